@@ -1,0 +1,292 @@
+package dev.steppe.planner;
+
+import static dev.steppe.planner.PlannerFixture.node;
+import static dev.steppe.planner.PlannerFixture.nodesOf;
+import static dev.steppe.planner.PlannerFixture.placesOf;
+import static dev.steppe.planner.PlannerFixture.service;
+import static dev.steppe.planner.PlannerFixture.withPolicies;
+import static dev.steppe.planner.PlannerFixture.withTask;
+import static dev.steppe.planner.SteppedFleet.batch;
+import static dev.steppe.planner.SteppedFleet.gang;
+import static dev.steppe.planner.SteppedFleet.gpus;
+import static dev.steppe.planner.SteppedFleet.group;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.steppe.keyvalue.RegionLimits;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.NamedAmounts;
+import dev.steppe.model.job.Resources;
+import dev.steppe.model.job.policy.GroupPolicies;
+import dev.steppe.model.node.NodeStatus;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.Held;
+import dev.steppe.model.placement.Usage;
+import dev.steppe.model.quota.QuotaLimit;
+import dev.steppe.planner.EvaluationRun.Step;
+import dev.steppe.planner.NodeClaim.Grant;
+import dev.steppe.planner.NodeClaim.Reservation;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What a planner leaves to waiting jobs; see {@code engine/docs/jobs/queue.md#claims}. */
+final class ClaimFilterTest {
+    private static final long NOW_MS = 10_000;
+    private static final JobKey RIVAL = JobKey.of("rival");
+    private static final QueuePosition AHEAD = new QueuePosition(50, 1);
+    private static final QueuePosition OWN = new QueuePosition(50, 2);
+    private static final QueuePosition BEHIND = new QueuePosition(50, 3);
+    private static final Job EIGHT = batch("job", 50, 8, 1);
+
+    private final PlannerFixture region = new PlannerFixture();
+
+    private static NodeAmounts cores(int count) {
+        return NodeAmounts.of(count * 1_000L, 0, 0);
+    }
+
+    private static Grant grant(QueuePosition position, int cores) {
+        return new Grant(position.equals(OWN) ? EIGHT.key() : RIVAL, position, cores, cores(cores));
+    }
+
+    private static NodeClaim granted(Grant... grants) {
+        return new NodeClaim(List.of(grants), List.of());
+    }
+
+    private static NodeClaim reserved(QueuePosition position, int cores, long startMs, Grant... grants) {
+        Precedence precedence = new Precedence(RIVAL, position, true, null);
+        return new NodeClaim(
+                List.of(grants), List.of(new Reservation(precedence, cores(cores), NodeAmounts.NONE, startMs)));
+    }
+
+    private static Claims claims(NodeClaim... byOrdinal) {
+        return new Claims(0, NOW_MS, byOrdinal, false, List.of());
+    }
+
+    private static Claims shares(NodeClaim... byOrdinal) {
+        return new Claims(0, NOW_MS, byOrdinal, true, List.of());
+    }
+
+    private static Claims onQuota(String quota, Usage amounts) {
+        QuotaClaim claim = new QuotaClaim(quota, new Precedence(RIVAL, AHEAD, true, null), amounts);
+        return new Claims(0, NOW_MS, new NodeClaim[0], false, List.of(claim));
+    }
+
+    private PlanAttempt attempt(Job job, Claims claims) {
+        Evaluation evaluation = region.world.submit(job);
+        return region.planner.attempt(evaluation, region.view(), claims, OWN);
+    }
+
+    private int placedCount(Job job, Claims claims) {
+        return nodesOf(attempt(job, claims)).size();
+    }
+
+    @Test
+    void leavesTheGrantsOfJobsAheadAndSaysSo() {
+        region.nodes(8);
+        PlanAttempt attempt = attempt(EIGHT, claims(granted(grant(AHEAD, 1), grant(AHEAD, 2))));
+
+        assertEquals(5, nodesOf(attempt).size());
+        assertEquals(Map.of(ClaimFilter.GRANTED, 1), attempt.failures().get(0).exhaustedBy());
+        assertTrue(Claims.isReason(ClaimFilter.GRANTED));
+        assertFalse(Claims.isReason("cpu"));
+    }
+
+    @Test
+    void takesTheGrantsOfJobsBehindOnlyWhenNothingElseIsFree() {
+        region.nodes(2, 3);
+        Claims claims = claims(granted(grant(BEHIND, 2)));
+
+        assertEquals(List.of("n1", "n1", "n1", "n0", "n0"), nodesOf(attempt(EIGHT, claims)));
+    }
+
+    @Test
+    void usesItsOwnGrantWhateverElseIsClaimed() {
+        region.nodes(8);
+        assertEquals(2, placedCount(EIGHT, claims(granted(grant(AHEAD, 8), grant(OWN, 2)))));
+    }
+
+    @Test
+    void withSharesTakesNoGrantOfItsPriorityOutOfTurn() {
+        region.nodes(8);
+        NodeClaim claim = granted(grant(OWN, 2), grant(BEHIND, 6));
+
+        assertEquals(8, placedCount(EIGHT, claims(claim)));
+        assertEquals(2, placedCount(EIGHT, shares(claim)));
+        assertEquals(5, placedCount(EIGHT, shares(granted(grant(BEHIND, 3)))));
+        assertEquals(8, placedCount(EIGHT, shares(granted(grant(QueuePosition.lastOf(49), 3)))));
+        assertEquals(8, placedCount(gang(EIGHT), shares(claim)), "a gang cannot be placed in turns");
+    }
+
+    @Test
+    void aShareThatIsUsedElsewhereEndsTheOwnGrant() {
+        region.nodes(2, 8);
+        Claims claims = shares(granted(grant(BEHIND, 1)), granted(grant(OWN, 1), grant(BEHIND, 7)));
+
+        assertEquals(List.of("n0"), nodesOf(attempt(EIGHT, claims)));
+    }
+
+    @Test
+    void leavesAReservationBesideTheGrants() {
+        region.nodes(8);
+        PlanAttempt attempt = attempt(EIGHT, claims(reserved(AHEAD, 5, Reservation.UNKNOWN, grant(AHEAD, 2))));
+
+        assertEquals(1, nodesOf(attempt).size());
+        assertEquals(Map.of(ClaimFilter.RESERVED, 1), attempt.failures().get(0).exhaustedBy());
+        assertTrue(Claims.isReason(ClaimFilter.RESERVED));
+        assertEquals(8, placedCount(EIGHT, claims(reserved(BEHIND, 5, Reservation.UNKNOWN))));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"999, 8", "1000, 8", "1001, 3", "0, 3"})
+    void fillsAReservationWithWorkThatEndsBeforeItsStart(long runMs, int placedCount) {
+        region.nodes(8);
+        Job job = withPolicies(
+                EIGHT, old -> new GroupPolicies(old.reschedule(), old.migrate(), old.disconnect(), runMs, null));
+
+        assertEquals(placedCount, placedCount(job, claims(reserved(AHEAD, 5, NOW_MS + 1_000))));
+    }
+
+    @Test
+    void leavesGrantedDevices() {
+        region.world.nodes(node("n0", 8, 4));
+        NodeAmounts threeGpus = new NodeAmounts(0, 0, 0, 0, 3_000, List.of(), NamedAmounts.NONE);
+
+        assertEquals(1, placedCount(gpus(EIGHT, 1, 0), claims(granted(new Grant(RIVAL, AHEAD, 1, threeGpus)))));
+    }
+
+    @Test
+    void judgesEachGroupByItsOwnNeeds() {
+        region.nodes(8);
+        Job job = Job.batch("job", group("large", 1, 6), group("small", 1, 5));
+
+        assertEquals(List.of("small0 n0"), placesOf(attempt(job, claims(granted(grant(AHEAD, 3))))));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 1", "5, 0"})
+    void aReplacementInheritsItsNodeUnlessItGrows(int cores, int placedCount) {
+        region.nodes(8);
+        region.run(service("job", 1, 4));
+
+        assertEquals(placedCount, placedCount(service("job", 1, cores), claims(granted(grant(AHEAD, 8)))));
+    }
+
+    @Test
+    void aReplacementOnItsNodeUsesUpNoGrant() {
+        region.nodes(8);
+        region.run(service("job", 1, 2));
+
+        assertEquals(2, placedCount(service("job", 3, 1), claims(granted(grant(AHEAD, 8), grant(OWN, 1)))));
+    }
+
+    @Test
+    void aSystemJobIgnoresClaims() {
+        region.nodes(8);
+        assertEquals(1, placedCount(service("job", 1, 1).withType(JobType.SYSTEM), claims(granted(grant(AHEAD, 8)))));
+    }
+
+    @Test
+    void preemptsOnANodeThatOnlyJobsBehindHaveReserved() {
+        region.allowPreemption();
+        region.nodes(8);
+        region.run(batch("low", 10, 1, 8));
+
+        assertEquals(8, placedCount(EIGHT, claims(reserved(BEHIND, 8, Reservation.UNKNOWN))));
+    }
+
+    @Test
+    void plansAReservationOnTheNodesOfItsFutureAndWithoutItsQuota() {
+        region.nodes(8);
+        List<Allocation> ending = region.run(batch("running", 50, 1, 8));
+        region.nodes(8);
+        region.quota(QuotaLimit.of(1_000, 0));
+        PlanAttempt attempt = attempt(EIGHT, new Claims(new FutureView(ending, Map.of(0, cores(6)))));
+
+        assertEquals(List.of("n0", "n0"), nodesOf(attempt));
+        assertEquals(Map.of(ClaimFilter.RESERVED, 2), attempt.failures().get(0).exhaustedBy());
+    }
+
+    @Test
+    void leavesTheClaimedPartOfAQuota() {
+        region.nodes(16);
+        region.quota(QuotaLimit.of(8_000, 0));
+
+        assertEquals(5, placedCount(EIGHT, onQuota("q", Usage.of(Resources.cores(3), Held.NONE))));
+    }
+
+    @Test
+    void leavesTheClaimedPartOfALimit() {
+        region.nodes(16);
+        region.write(RegionLimits.put("seats", 8));
+        Claims claims = onQuota(QuotaClaim.LIMITS, Usage.NONE.with(NamedAmounts.of("seats", 3)));
+
+        assertEquals(5, placedCount(withTask(EIGHT, task -> task.withLimit("seats", 1)), claims));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SERVICE, 1", "BATCH, 0"})
+    void onlyLostBatchWorkYieldsItsQuota(JobType type, int placedCount) {
+        region.nodes(4, 8);
+        region.quota(QuotaLimit.of(4_000, 0));
+        Job job = service("job", 1, 4).withType(type);
+        region.run(job);
+        region.world.status(NodeStatus.DOWN, "n0");
+
+        assertEquals(placedCount, placedCount(job, onQuota("q", Usage.of(Resources.cores(2), Held.NONE))));
+    }
+
+    /** The gang fits on two nodes of eight cores only without gaps. */
+    @ParameterizedTest
+    @ValueSource(strings = {"granted", "reserved", "future"})
+    void packsAGangIntoWhatIsNotClaimed(String kind) {
+        region.nodes(9, 8);
+        List<Allocation> ending = kind.equals("future") ? region.run(batch("ending", 50, 1, 8)) : List.of();
+        Claims claims =
+                switch (kind) {
+                    case "granted" -> claims(granted(grant(AHEAD, 1)));
+                    case "reserved" -> claims(reserved(AHEAD, 1, Reservation.UNKNOWN));
+                    default -> new Claims(new FutureView(ending, Map.of(0, cores(1), 1, NodeAmounts.NONE)));
+                };
+
+        assertEquals(7, placedCount(gang(Job.batch("job", group("large", 2, 3), group("small", 5, 2))), claims));
+    }
+
+    @Test
+    void suggestsNoSmallerRequestForAClaimedNode() {
+        region.nodes(8);
+        Job job = batch("job", 50, 1, 6);
+        Evaluation evaluation = region.world.submit(job);
+        Explanation explanation = region.planner.explain(
+                evaluation, region.view(), region.version(job), claims(granted(grant(AHEAD, 3))), OWN);
+
+        assertEquals(List.of(ClaimFilter.GRANTED), explanation.nodes().get("g").get(0).reasons());
+        assertEquals(Map.of(), explanation.remedies());
+    }
+
+    @Test
+    void aRunPlansUnderTheClaimsOfItsView() {
+        region.nodes(8);
+        Evaluation evaluation = region.world.submit(EIGHT);
+        Claims future = new Claims(new FutureView(List.of(), Map.of(0, cores(3))));
+
+        for (Claims claims : List.of(claims(granted(grant(AHEAD, 3))), future)) {
+            Step step = new EvaluationRun(region.planner, evaluation, 0).plan(region.view(), claims, OWN);
+            assertEquals(5, assertInstanceOf(Step.Submit.class, step).plan().places().size());
+        }
+    }
+
+    @Test
+    void claimsOfQuotasAloneCountAsClaims() {
+        assertTrue(Claims.none(7).isEmpty());
+        assertFalse(onQuota("q", Usage.NONE).isEmpty());
+    }
+}
