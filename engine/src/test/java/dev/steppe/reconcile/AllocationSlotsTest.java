@@ -1,6 +1,8 @@
 package dev.steppe.reconcile;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.BitSet;
 import org.junit.jupiter.api.Test;
@@ -61,5 +63,57 @@ final class AllocationSlotsTest {
         assertEquals(1, slots.nextForCanary(replaced, new BitSet()));
         assertEquals(4, slots.nextForCanary(replaced, new BitSet()));
         assertEquals(5, slots.nextForCanary(replaced, new BitSet()));
+    }
+
+    @Test
+    void takesARunOfFreeNamesUpToAHolderACanaryOrTheEnd() {
+        AllocationSlots many = new AllocationSlots(9, new BitSet());
+        many.take(3);
+        many.takeForCanary(6);
+        assertEquals(2, many.takeAfter(many.next(), 9));
+        assertEquals(1, many.takeAfter(many.next(), 9));
+        assertEquals(0, many.takeAfter(many.next(), 8));
+
+        assertTrue(many.isHeld(5));
+        assertFalse(many.isHeld(6));
+        assertEquals(1, many.freeCount());
+    }
+
+    @Test
+    void sharesTheNameOfACanaryAndThenTheLowestWithTheFewestHolders() {
+        AllocationSlots two = new AllocationSlots(2, new BitSet());
+        two.take(0);
+        two.takeForCanary(1);
+        for (int expected : new int[] {1, 0, 1, 0}) {
+            assertEquals(expected, two.next());
+        }
+    }
+
+    @Test
+    void givesTheServingVersionItsOwnNamesFirst() {
+        slots.take(4);
+        slots.takeForCanary(5);
+        assertEquals(6, slots.nextBeyond(7));
+        slots.takeForCanary(1);
+        assertEquals(0, slots.nextBeyond(7));
+        assertEquals(2, slots.nextBeyond(7));
+    }
+
+    @Test
+    void givesTheServingVersionNoNameBeyondItsCount() {
+        AllocationSlots single = new AllocationSlots(1, new BitSet());
+        single.take(0);
+        single.take(1);
+        assertEquals(0, single.nextBeyond(2));
+    }
+
+    @Test
+    void namesNoCanaryAfterAnAllocationBeyondTheCount() {
+        BitSet beyond = new BitSet();
+        beyond.set(4);
+        BitSet lost = new BitSet();
+        lost.set(2);
+        assertEquals(2, slots.nextForCanary(beyond, lost));
+        assertEquals(0, slots.nextForCanary(beyond, beyond));
     }
 }

@@ -33,6 +33,8 @@ final class ReschedulingTest {
         "EXPONENTIAL, 5,  0, 60/5 30/10,     20",
         "EXPONENTIAL, 5, 90, 60/40 30/80,    90",
         "EXPONENTIAL, 5, 90, 900/80,          5",
+        "EXPONENTIAL, 5, 90, 90/80,          90",
+        "EXPONENTIAL, 5, 90, 900/45,         90",
         "FIBONACCI,   5,  0, 30/5,            5",
         "FIBONACCI,   5,  0, 60/5 30/5,      10",
         "FIBONACCI,   5,  0, 60/5 30/10,     15",
@@ -52,6 +54,7 @@ final class ReschedulingTest {
         "2, false, 60/5,         true",
         "2, false, 60/5 30/5,    false",
         "2, false, 700/5 30/5,   true",
+        "2, false, 600/5 30/5,   true",
         "2, true,  60/5 30/5,    true",
     })
     void countsAttemptsWithinTenMinutes(int allowed, boolean unlimited, String attempts, boolean expected) {
@@ -63,6 +66,8 @@ final class ReschedulingTest {
     void leavesNoAttemptWhoseDelayIsLongerThanTheInterval() {
         Reschedule policy = new Reschedule(5, 60_000, 5_000, Growth.EXPONENTIAL, 0, false);
         assertEquals(false, Rescheduling.hasAttemptLeft(policy, attempts("20/40"), NOW_S * 1_000));
+        assertEquals(false, Rescheduling.hasAttemptLeft(policy, attempts("20/30"), NOW_S * 1_000));
+        assertEquals(true, Rescheduling.hasAttemptLeft(policy, attempts("20/29"), NOW_S * 1_000));
     }
 
     @ParameterizedTest
@@ -96,7 +101,7 @@ final class ReschedulingTest {
         expected.add(new Attempt(NOW_S * 1_000, allocation.id(), "n1", 320_000));
         History.Tracker unlimited = Rescheduling.carriedOver(Reschedule.OF_SERVICE, allocation, NOW_S * 1_000);
         assertEquals(new History.Tracker(expected, History.Last.PLACED), unlimited);
-        Reschedule limited = new Reschedule(9, 450_000, 5_000, Growth.CONSTANT, 0, false);
+        Reschedule limited = new Reschedule(9, 400_000, 5_000, Growth.CONSTANT, 0, false);
         assertEquals(
                 4,
                 Rescheduling.carriedOver(limited, allocation, NOW_S * 1_000)

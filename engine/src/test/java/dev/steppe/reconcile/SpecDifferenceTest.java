@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
@@ -11,6 +12,7 @@ import dev.steppe.model.job.need.GroupNeeds;
 import dev.steppe.model.job.need.NetworkAsk;
 import dev.steppe.model.job.need.TaskLife;
 import dev.steppe.model.job.need.TaskNeeds;
+import dev.steppe.model.job.policy.GroupPolicies;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
@@ -79,6 +81,25 @@ final class SpecDifferenceTest {
                         "web", 3, List.of(LINUX), group.tasks(), group.update(), 150, group.meta(), group.opaque()));
         assertTask(false, task -> task.with(task.needs(), new TaskLife(TaskLife.Phase.MAIN, false, false, 9_000)));
         assertEquals(false, SpecDifference.isDestructive(JOB, JOB.withPlace(List.of("dc1"), JOB.meta()), "web"));
+    }
+
+    @Test
+    void aBatchJobChangesOnlyItsTimeLimitIfItStaysInItsPlace() {
+        Job batch = JOB.withType(JobType.BATCH);
+        TaskGroup group = batch.groups().get(0);
+        GroupPolicies old = group.policies();
+        GroupPolicies policies = new GroupPolicies(old.reschedule(), old.migrate(), old.disconnect(), 60_000, null);
+        Job limited = batch.withGroups(List.of(group.toBuilder().policies(policies).build()));
+
+        assertEquals(true, SpecDifference.changesOnlyTimeLimit(batch, limited, "web"));
+        assertEquals(false, SpecDifference.changesOnlyTimeLimit(batch, limited, "api"));
+        for (Job other : List.of(
+                batch,
+                limited.withType(JobType.SERVICE),
+                limited.withNodePool("gpu"),
+                limited.withPlace(List.of("dc1"), JOB.meta()))) {
+            assertEquals(false, SpecDifference.changesOnlyTimeLimit(batch, other, "web"));
+        }
     }
 
     private static void assertTask(boolean destructive, UnaryOperator<Task> change) {
