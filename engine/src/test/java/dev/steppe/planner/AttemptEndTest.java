@@ -150,11 +150,11 @@ final class AttemptEndTest {
     @Test
     void aSystemJobWaitsForItsOnlyFullNodeOrElseForAny() {
         region.nodes(8, 1);
-        PlanAttempt one = region.attempt(AGENT);
+        PlanAttempt single = region.attempt(AGENT);
         region.nodes(1);
         PlanAttempt two = region.attemptAgain(AGENT);
 
-        assertEquals("n1", one.end().waiting().nodeId());
+        assertEquals("n1", single.end().waiting().nodeId());
         assertEquals("", two.end().waiting().nodeId());
         assertEquals(2, two.failures().get(0).unplacedCount());
         assertEquals(Map.of("cpu", 2), two.failures().get(0).exhaustedBy());
