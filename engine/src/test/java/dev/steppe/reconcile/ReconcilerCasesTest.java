@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.steppe.cases.CaseFile;
 import dev.steppe.cases.CaseLine;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -16,17 +15,48 @@ import org.junit.jupiter.api.TestFactory;
  * {@link CaseWorld} and {@link CaseAnswer} explain the words.
  */
 final class ReconcilerCasesTest {
-    private static final List<String> FILES =
-            List.of("size", "names", "nodes", "failures", "batch", "deployments", "canaries", "disconnects");
+    @TestFactory
+    Stream<DynamicTest> reachesTheCount() throws IOException {
+        return cases("size");
+    }
 
     @TestFactory
-    Stream<DynamicTest> playsEachCase() throws IOException {
-        List<DynamicTest> tests = new ArrayList<>();
-        for (String file : FILES) {
-            CaseFile.tests("reconcile/" + file + ".txt", ReconcilerCasesTest::play)
-                    .forEach(tests::add);
-        }
-        return tests.stream();
+    Stream<DynamicTest> runsEachNameOnce() throws IOException {
+        return cases("names");
+    }
+
+    @TestFactory
+    Stream<DynamicTest> leavesLostAndDrainedNodes() throws IOException {
+        return cases("nodes");
+    }
+
+    @TestFactory
+    Stream<DynamicTest> reschedulesFailures() throws IOException {
+        return cases("failures");
+    }
+
+    @TestFactory
+    Stream<DynamicTest> runsBatchWorkOnce() throws IOException {
+        return cases("batch");
+    }
+
+    @TestFactory
+    Stream<DynamicTest> rollsOutUpdates() throws IOException {
+        return cases("deployments");
+    }
+
+    @TestFactory
+    Stream<DynamicTest> triesCanaries() throws IOException {
+        return cases("canaries");
+    }
+
+    @TestFactory
+    Stream<DynamicTest> awaitsDisconnectedNodes() throws IOException {
+        return cases("disconnects");
+    }
+
+    private static Stream<DynamicTest> cases(String file) throws IOException {
+        return CaseFile.tests("reconcile/" + file + ".txt", ReconcilerCasesTest::play);
     }
 
     private static void play(List<CaseLine> lines) {
