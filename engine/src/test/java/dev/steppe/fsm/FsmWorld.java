@@ -19,6 +19,7 @@ import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Plan;
+import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.RolloutMembership;
@@ -53,8 +54,12 @@ final class FsmWorld {
     }
 
     FsmWorld(StateStore store, ReplayAudit audit) {
+        this(store, audit, HistorySink.NONE);
+    }
+
+    FsmWorld(StateStore store, ReplayAudit audit, HistorySink history) {
         this.store = store;
-        fsm = new EngineFsm(store, views::add, HistorySink.NONE, audit);
+        fsm = new EngineFsm(store, views::add, history, audit);
     }
 
     /** A region at level 0, where apply behaves as in release e3bee49. */
@@ -63,8 +68,12 @@ final class FsmWorld {
     }
 
     static FsmWorld atLevel1() {
+        return atLevel(1);
+    }
+
+    static FsmWorld atLevel(int level) {
         FsmWorld world = atLevel0();
-        world.apply(new Command.RaiseLevel(1));
+        world.apply(new Command.RaiseLevel(level));
         return world;
     }
 
@@ -88,6 +97,13 @@ final class FsmWorld {
         long hash = fsm.stateHash();
         assertEquals(
                 code, apply(command, CommandOutcome.Refused.class).refusal().code());
+        assertEquals(hash, fsm.stateHash(), "a refused command changed something");
+    }
+
+    /** The command is refused with these arguments, and changes nothing. */
+    void refuses(Command command, Refusal refusal) {
+        long hash = fsm.stateHash();
+        assertEquals(refusal, apply(command, CommandOutcome.Refused.class).refusal());
         assertEquals(hash, fsm.stateHash(), "a refused command changed something");
     }
 
