@@ -14,6 +14,7 @@ import dev.steppe.model.placement.Allocation.DesiredStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Plan.DeploymentChange;
 import dev.steppe.model.placement.Plan.Place;
@@ -60,10 +61,20 @@ final class PlanScene {
         return allocation(ordinal, nodeId, DesiredStatus.RUN, ClientStatus.RUNNING);
     }
 
+    AllocationId running(int ordinal, String nodeId, Held held) {
+        return allocation(ordinal, nodeId, DesiredStatus.RUN, ClientStatus.RUNNING, held);
+    }
+
     AllocationId allocation(int ordinal, String nodeId, DesiredStatus desired, ClientStatus client) {
+        return allocation(ordinal, nodeId, desired, client, Held.NONE);
+    }
+
+    private AllocationId allocation(int ordinal, String nodeId, DesiredStatus desired, ClientStatus client, Held held) {
         AllocationId id = AllocationId.of(1, ++allocationCount, 0);
-        state.putAllocation(StateSamples.allocation(id, WEB, ordinal, nodeId, 3)
-                .withStatus(new Allocation.Status(desired, client, Health.UNKNOWN, ""), 3));
+        state.putAllocation(StateSamples.allocation(id, WEB, ordinal, nodeId, 3).toBuilder()
+                .status(new Allocation.Status(desired, client, Health.UNKNOWN, ""))
+                .held(held)
+                .build());
         return id;
     }
 
