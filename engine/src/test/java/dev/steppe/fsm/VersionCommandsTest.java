@@ -111,12 +111,12 @@ final class VersionCommandsTest {
 
     @Test
     void anEventRecordsTheCountBeforeAndItsEntry() {
-        Command record = new Command.RecordScalingEvent(KEY, "g", ENCODED);
-        world.refuses(record, RefusalCode.JOB_NOT_FOUND);
+        Command recording = new Command.RecordScalingEvent(KEY, "g", ENCODED);
+        world.refuses(recording, RefusalCode.JOB_NOT_FOUND);
         world.submit(WEB);
 
         CommandOutcome.JobRegistered scaled = register(new Command.ScaleWithEvent(scaling(4), ENCODED));
-        world.apply(record, CommandOutcome.Done.class);
+        world.apply(recording, CommandOutcome.Done.class);
 
         assertEquals(
                 List.of(
