@@ -6,6 +6,7 @@ import static dev.steppe.planner.SteppedFleet.each;
 import static dev.steppe.planner.SteppedFleet.gang;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import dev.steppe.base.OperatingFault;
 import dev.steppe.command.Command;
@@ -173,6 +174,21 @@ final class OverlappingEventsTest {
 
         fleet.submit(job.withPriority(60));
         assertEquals(List.of(), fleet.live("work"), "finished work is not repeated");
+    }
+
+    @Test
+    void waitsForNoNodeWhenTheReplacementOfFinishedWorkIsLost() {
+        fleet.nodes(2, 8, 0);
+        fleet.submit(awaited(batch("work", 50, 1, 1), true));
+        Allocation original = fleet.live("work").get(0);
+        fleet.setStatus(NodeStatus.DISCONNECTED, original.nodeId());
+        Allocation replacement = fleet.live("work").get(1);
+        fleet.end(original, ClientStatus.COMPLETE);
+
+        fleet.setStatus(NodeStatus.DOWN, replacement.nodeId());
+
+        assertEquals(List.of(), fleet.live("work"));
+        fleet.view().forEachOpenEvaluation(open -> assertNotEquals(Evaluation.Status.BLOCKED, open.status()));
     }
 
     @Test

@@ -20,6 +20,9 @@ import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.Update;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Allocation.ClientStatus;
+import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.quota.QuotaLimit;
 import dev.steppe.reconcile.JobFixture;
 import java.util.List;
@@ -209,6 +212,31 @@ final class ReservationTest {
         world.run(batch("first", 1, 4), batch("large", 1, 4));
 
         assertEquals(Map.of("working", "large"), world.reservations());
+    }
+
+    @Test
+    void countsOnNoEndOfAServiceThatWasPurgedAndSubmittedAgain() {
+        world.reserve(AT_ONCE);
+        world.register(node("serving", 4));
+        world.run(rollingService("old"));
+        for (Allocation row : world.live("web")) {
+            var report = new Command.ReportAllocations.Report(row.id(), ClientStatus.RUNNING, Health.HEALTHY);
+            world.apply(new Command.ReportAllocations("serving", List.of(report)));
+        }
+        Allocation.Origin purged = world.live("web").get(0).origin();
+        world.apply(new Command.PurgeJob(JobKey.of("web"), 0));
+        world.run(rollingService("new"));
+        assertEquals(purged, world.live("web").get(0).origin(), "the update waits for the first replacement");
+        world.register(node("working", 4));
+
+        world.run(batch("first", 1, 4), batch("large", 1, 3));
+
+        assertEquals(Map.of("working", "large"), world.reservations());
+    }
+
+    private static Job rollingService(String taskName) {
+        Task task = Task.of(taskName, "exec", Resources.cores(1).memoryMib(100));
+        return Job.of("web", TaskGroup.of("web", 2, task).withUpdate(JobFixture.rolling(1)));
     }
 
     @Test

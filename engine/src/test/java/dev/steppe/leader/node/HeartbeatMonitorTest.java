@@ -98,6 +98,20 @@ final class HeartbeatMonitorTest {
         assertEquals(List.of(status(NodeStatus.DOWN, "a", "c")), taken());
     }
 
+    /** The log accepts a registration before the monitor starts, and nobody answers heartbeats until then. */
+    @Test
+    void waitsLongForANodeThatRegisteredBeforeItStarted() {
+        monitor.start(store.view(), 1_000);
+        store.tx().putNode(node("early"), NodeStatus.READY, 1);
+        monitor.published(store.commit(1, 999), 1_000);
+        store.tx().putNode(node("late"), NodeStatus.READY, 2);
+        monitor.published(store.commit(2, 1_000), 1_000);
+
+        monitor.onTime(1_000 + SILENCE_MS, proposals::add);
+
+        assertEquals(List.of(status(NodeStatus.DOWN, "late")), taken());
+    }
+
     /** The leader before may have told a client of 10,000 nodes to send its next heartbeat after almost 400 s. */
     @Test
     void waitsUnderANewLeaderForTheLongestIntervalOfTheOneBefore() {

@@ -26,6 +26,7 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Resources;
+import dev.steppe.model.job.policy.Reschedule;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
@@ -247,6 +248,36 @@ final class GarbageCollectorTest {
                         .count());
         passUntil(27 * HOUR_MS);
         assertEquals(List.of(), view.allocationsOfJob(job.key()));
+    }
+
+    /** Apply would collect the row at this level, and a planner would then replace it against the policy. */
+    @Test
+    void namesNoFailedAllocationThatCountsForItsGroupBelowLevelTwo() {
+        Job plain = StateSamples.job("j", 1, 10);
+        Job job = plain.withGroups(List.of(plain.groups().get(0).withReschedule(Reschedule.NEVER)));
+        Allocation.Status status =
+                new Allocation.Status(Allocation.DesiredStatus.RUN, ClientStatus.FAILED, Health.UNKNOWN, "");
+        Allocation counted = StateSamples.allocation(AllocationId.of(1, 1, 0), job, 0, "a", 1)
+                .withStatus(status, 1);
+        Allocation stopped = StateSamples.stopped(
+                StateSamples.allocation(AllocationId.of(1, 2, 0), job, 0, "a", 1)
+                        .withStatus(status, 1),
+                1);
+        StateStore store = new StateStore();
+        store.tx().putLevel(1);
+        store.tx().putNode(StateSamples.node("a", 1_000), NodeStatus.READY, 1);
+        store.tx().putJob(StateSamples.version(job, 0, 1));
+        store.tx().putAllocation(counted);
+        store.tx().putAllocation(stopped);
+        store.tx().putAllocation(StateSamples.allocation(AllocationId.of(1, 3, 0), job, 0, "a", 1));
+        collector.start(store.commit(1, nowMs), nowMs);
+
+        collector.force(nowMs);
+        for (int i = 0; i < 200 && collected.isEmpty(); i++) {
+            collector.onTime(nowMs, command -> collected.add((Command.Collect) command));
+        }
+
+        assertEquals(List.of(stopped.id()), collected.get(0).allocations());
     }
 
     /** Advances the time in steps of a minute, with as many calls as the collector requests. */

@@ -135,6 +135,21 @@ class FollowerStateRulesTest {
         assertEquals(deadlineNs, server.core.nextDeadlineNs());
     }
 
+    /** The sender may lead the later term with a new directory, whose rounds count from the start. */
+    @Test
+    void confirmsARoundInARefusalOnlyIfTheRequestIsOfItsTerm() {
+        OneCore server = new OneCore(3, 6, 1, 2);
+        AppendReply toEarlier =
+                (AppendReply) server.receives(append(2, 5, 9, 5).round(17)).onlyMessage();
+        assertFalse(toEarlier.accepted());
+        assertEquals(0, toEarlier.roundId());
+
+        AppendReply toCurrent =
+                (AppendReply) server.receives(append(2, 6, 9, 5).round(17)).onlyMessage();
+        assertFalse(toCurrent.accepted());
+        assertEquals(17, toCurrent.roundId());
+    }
+
     @Test
     void stopsWhenALeaderContradictsACommittedEntry() {
         OneCore first = new OneCore(3, 4, 1, 2).receives(append(2, 4, 2, 2).after(2, 2, 2));
