@@ -69,6 +69,7 @@ class LeaseExplorationTest {
     }
 
     @Test
+    @Tag("campaign")
     void answersNoStaleReadWhileClocksStayWithinTheirDrift() {
         assertTrue(leases(9).isComplete());
         assertTrue(changes(6).isComplete());

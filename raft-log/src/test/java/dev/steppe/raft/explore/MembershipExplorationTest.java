@@ -208,6 +208,7 @@ class MembershipExplorationTest {
     }
 
     @Test
+    @Tag("campaign")
     void forksNoGroupAsThePublishedOnesDid() {
         assertTrue(oneAddOneRemove(22).isComplete());
         assertTrue(twoAdds(23).isComplete());
@@ -215,6 +216,7 @@ class MembershipExplorationTest {
     }
 
     @Test
+    @Tag("campaign")
     void changesNothingBeforeALeaderIsSettled() {
         assertTrue(oneAddOneRemoveUnsettled(14).isComplete());
         assertTrue(twoAddsUnsettled(17).isComplete());

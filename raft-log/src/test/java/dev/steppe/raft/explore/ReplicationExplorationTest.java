@@ -160,6 +160,7 @@ class ReplicationExplorationTest {
     }
 
     @Test
+    @Tag("campaign")
     void agreesOnEveryEntryFromTheStart() {
         assertTrue(fromTheStart(14).isComplete());
     }

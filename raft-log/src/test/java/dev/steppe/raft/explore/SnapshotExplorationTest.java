@@ -174,6 +174,7 @@ class SnapshotExplorationTest {
     }
 
     @Test
+    @Tag("campaign")
     void racesWithEntriesAndCrashes() {
         assertTrue(onesThatHearLate(11).isComplete());
     }

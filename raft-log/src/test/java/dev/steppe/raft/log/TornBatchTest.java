@@ -83,6 +83,7 @@ final class TornBatchTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("campaign")
     void losesNothingAcknowledgedForAnyTearOfTheFirstAndTheLastPage(boolean isRecycled) throws OperatingFault {
         RaftLog log = open(isRecycled);
         List<String> acknowledged = entries(log);

@@ -55,6 +55,7 @@ class ChangedLimitsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
+    @Tag("campaign")
     void acceptsLongerEntriesAfterTheLimitsWereRaised(int memberCount) {
         InvokedGroup group = new InvokedGroup(memberCount, 61, LOW, Options.DEFAULT);
         commit(group, 5, 1_000);
@@ -147,6 +148,7 @@ class ChangedLimitsTest {
     }
 
     @Test
+    @Tag("campaign")
     void refusesACommandThatFitsNoFrameAndContinues() {
         int entryBytes = 5 << 20;
         Limits beyond = new Limits(32 << 20, entryBytes, entryBytes, 2 * entryBytes);
@@ -162,6 +164,7 @@ class ChangedLimitsTest {
     }
 
     @Test
+    @Tag("campaign")
     void keepsLeadingWhenALearnerLacksAnEntryThatFitsNoFrame() {
         int entryBytes = 5 << 20;
         Limits beyond = new Limits(32 << 20, entryBytes, entryBytes, 2 * entryBytes);

@@ -134,6 +134,7 @@ class FullDiskTest {
 
     @Test
     @Tag("effort")
+    @Tag("campaign")
     void losesNothingInAPowerCutWhileItFreesSpace() {
         for (int seed = 100; seed < 100 + Effort.times(4); seed++) {
             SeededEntropy entropy = new SeededEntropy(seed);

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.agrona.DirectBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -197,6 +198,7 @@ class LaggingMemberTest {
     }
 
     @Test
+    @Tag("campaign")
     void isRestoredWhileEarlierTransfersContinue() {
         InvokedGroup group = group(5, 403);
         Server first = lagging(group);
@@ -215,6 +217,7 @@ class LaggingMemberTest {
     }
 
     @Test
+    @Tag("campaign")
     void resumesAfterItsLinkWentDown() {
         InvokedGroup group = group(3, 404);
         Server away = lagging(group);
@@ -260,6 +263,7 @@ class LaggingMemberTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("campaign")
     void resumesAfterARestartAtTheEndOfTheReceivedPart(boolean isLearner) {
         InvokedGroup group = group(3, 409);
         fill(group);
@@ -326,6 +330,7 @@ class LaggingMemberTest {
 
     /** A follower that never returns can only hold back one file and a limited part of the log. */
     @Test
+    @Tag("campaign")
     void keepsNoSnapshotForARemovedMember() {
         InvokedGroup group = group(3, 407);
         Server away = lagging(group);

@@ -13,6 +13,7 @@ import dev.steppe.raft.message.RaftMessage.AppendRequest;
 import dev.steppe.raft.node.InvokedGroup.Server;
 import dev.steppe.raft.node.ProposalRecord.Outcome;
 import dev.steppe.raft.storage.memory.PowerLossModel;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Logs whose beginning is replaced by snapshots. */
@@ -57,6 +58,7 @@ class SnapshotGroupTest {
     }
 
     @Test
+    @Tag("campaign")
     void sendsASnapshotToAMemberThatWasDownForTooLong() {
         InvokedGroup group = new InvokedGroup(3, 82, RaftConfig.Limits.TINY, OFTEN);
         Server leader = group.leader();

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.steppe.raft.node.InvokedGroup.Server;
 import dev.steppe.raft.storage.memory.MemoryDisk;
 import dev.steppe.raft.storage.memory.PowerLossModel;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A new disk under an old id ({@code raft-log/FAULTS.md#membership-and-upgrade}), and the beginning of new groups. */
@@ -47,6 +48,7 @@ class WipedDirectoryTest {
 
     /** Once the old directory is pinned, its successor is refused until an operator changes the membership. */
     @Test
+    @Tag("campaign")
     void isIgnoredWhileTheOldDirectoryIsPinned() {
         InvokedGroup group = new InvokedGroup(3, 202);
         group.commitExactly(10);
