@@ -30,8 +30,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The order in which {@link Planning} places jobs, what its search leaves alone, and the input that it refuses. */
 final class PlacingRulesTest {
-    private static final Job LICENSED =
-            Job.of("licensed", TaskGroup.of("g", 2, Task.of("run", "exec", 10, 10).withLimit("nuke", 1)));
+    private static final Job LICENSED = Job.of(
+            "licensed", TaskGroup.of("g", 2, Task.of("run", "exec", 10, 10).withLimit("nuke", 1)));
 
     /** Fills two nodes, but not if the largest jobs come first. */
     private static final List<Job> TIGHT = jobs(400, 400, 300, 300, 300, 300);
@@ -75,7 +75,9 @@ final class PlacingRulesTest {
     @Test
     void placesSystemJobsAndGangsBeforeLargerJobs() {
         Job large = job("large", 1, 950);
-        assertEquals("[agent.g[0] on n0]", placed(searching(1), large, job("agent", 1, 100).withType(JobType.SYSTEM)));
+        assertEquals(
+                "[agent.g[0] on n0]",
+                placed(searching(1), large, job("agent", 1, 100).withType(JobType.SYSTEM)));
         assertEquals("[gang.g[0] on n0, gang.g[1] on n0]", placed(searching(1), large, gang(2, 100)));
     }
 

@@ -1,6 +1,5 @@
 package dev.steppe.api;
 
-
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.Resources;

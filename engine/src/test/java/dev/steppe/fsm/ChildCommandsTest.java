@@ -71,7 +71,9 @@ final class ChildCommandsTest {
                 "{\"A\":{}}|{\"A\":{},\"Payload\":\"eA==\"}"
             })
     void thePayloadJoinsTheOpaqueFieldsOfTheParent(String fields, String expected) {
-        world.submit(parameterized("p", PayloadRule.OPTIONAL).toBuilder().opaque(Opaque.of(fields)).build());
+        world.submit(parameterized("p", PayloadRule.OPTIONAL).toBuilder()
+                .opaque(Opaque.of(fields))
+                .build());
 
         registers(new Command.DispatchNamed(dispatch("x"), "a"));
 
@@ -109,7 +111,8 @@ final class ChildCommandsTest {
                 new Command.DispatchWithPriority(dispatch(""), "b", -1),
                 new Command.DispatchWithPriority(dispatch(""), "a", 0)));
 
-        List<CommandOutcome> outcomes = world.apply(both, CommandOutcome.JobsRegistered.class).jobs();
+        List<CommandOutcome> outcomes =
+                world.apply(both, CommandOutcome.JobsRegistered.class).jobs();
 
         assertInstanceOf(CommandOutcome.Refused.class, outcomes.get(0));
         assertInstanceOf(CommandOutcome.JobRegistered.class, outcomes.get(1));

@@ -96,9 +96,10 @@ final class CollectionTest {
         collect(row);
 
         assertEquals(
-                List.of(keepsDetails
-                        ? new CollectedAllocation(row, "name-n1", evalId, states)
-                        : CollectedAllocation.of(row)),
+                List.of(
+                        keepsDetails
+                                ? new CollectedAllocation(row, "name-n1", evalId, states)
+                                : CollectedAllocation.of(row)),
                 archive.rows);
     }
 
@@ -193,7 +194,16 @@ final class CollectionTest {
 
     private Deployment deployment(long id, long version, DeploymentStatus status, RolloutMembership rollout) {
         Deployment row = new Deployment(
-                id, WEB.key(), new Deployment.Version(1, version), status, StatusReason.NONE, "", List.of(), rollout, id, id);
+                id,
+                WEB.key(),
+                new Deployment.Version(1, version),
+                status,
+                StatusReason.NONE,
+                "",
+                List.of(),
+                rollout,
+                id,
+                id);
         world.state().putDeployment(row);
         return row;
     }

@@ -73,7 +73,9 @@ final class CommandRulesTest {
 
         @Override
         public Refusal checkAllocation(AllocationId id) {
-            return view.allocation(id) == null ? null : checkNode(view.allocation(id).nodeId());
+            return view.allocation(id) == null
+                    ? null
+                    : checkNode(view.allocation(id).nodeId());
         }
 
         @Override
@@ -109,8 +111,7 @@ final class CommandRulesTest {
         assertEquals(
                 tooMany("allocations"),
                 validate(new Command.ReportAllocations("n1", Collections.nCopies(10_001, report))));
-        assertEquals(
-                tooMany("keys"), validate(new Command.WriteKeyValues(Collections.nCopies(10_001, put("k", 0)))));
+        assertEquals(tooMany("keys"), validate(new Command.WriteKeyValues(Collections.nCopies(10_001, put("k", 0)))));
     }
 
     @Test
@@ -130,8 +131,12 @@ final class CommandRulesTest {
     void aPriorityIncludesItsBounds() {
         assertNull(CommandRules.priority(JobRules.PRIORITY_MIN));
         assertNull(CommandRules.priority(JobRules.PRIORITY_MAX));
-        assertEquals(RefusalCode.PRIORITY_INVALID, CommandRules.priority(JobRules.PRIORITY_MIN - 1).code());
-        assertEquals(RefusalCode.PRIORITY_INVALID, CommandRules.priority(JobRules.PRIORITY_MAX + 1).code());
+        assertEquals(
+                RefusalCode.PRIORITY_INVALID,
+                CommandRules.priority(JobRules.PRIORITY_MIN - 1).code());
+        assertEquals(
+                RefusalCode.PRIORITY_INVALID,
+                CommandRules.priority(JobRules.PRIORITY_MAX + 1).code());
     }
 
     @Test
@@ -153,7 +158,8 @@ final class CommandRulesTest {
         assertEquals(tooLong("job id"), validate(new Command.WithKeyValues(wrong, writes(put("k", 0)))));
         assertEquals(
                 RefusalCode.KEY_INVALID,
-                validate(new Command.WithKeyValues(stop, writes(put("k", 0), put("k", 0)))).code());
+                validate(new Command.WithKeyValues(stop, writes(put("k", 0), put("k", 0))))
+                        .code());
     }
 
     @Test
@@ -213,7 +219,8 @@ final class CommandRulesTest {
         world = FsmWorld.atLevel(2);
         world.submit(LIMITED);
         TaskGroup group = FsmWorld.group(LIMITED);
-        Job wider = LIMITED.withGroups(List.of(group, group.toBuilder().name("h").build()));
+        Job wider =
+                LIMITED.withGroups(List.of(group, group.toBuilder().name("h").build()));
 
         assertNull(levelOf(scaling(2), 2));
         assertNull(levelOf(scaling(1), 2));
@@ -254,7 +261,8 @@ final class CommandRulesTest {
                 1_000,
                 RolloutStrategy.Approval.NONE,
                 RolloutStrategy.Commit.FAST);
-        Job advanced = basic.withMultiregion(new Multiregion(baking, basic.multiregion().regions()));
+        Job advanced = basic.withMultiregion(
+                new Multiregion(baking, basic.multiregion().regions()));
 
         assertNull(levelOf(stage(basic), 0));
         assertNull(levelOf(stage(advanced), 1));

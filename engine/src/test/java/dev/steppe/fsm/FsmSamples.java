@@ -47,11 +47,15 @@ final class FsmSamples {
     }
 
     static Job withGroup(Job job, UnaryOperator<TaskGroup.Builder> change) {
-        return job.withGroups(List.of(change.apply(FsmWorld.group(job).toBuilder()).build()));
+        return job.withGroups(
+                List.of(change.apply(FsmWorld.group(job).toBuilder()).build()));
     }
 
     static Job withTask(Job job, UnaryOperator<Task> change) {
-        return withGroup(job, group -> group.tasks(List.of(change.apply(FsmWorld.group(job).tasks().get(0)))));
+        return withGroup(
+                job,
+                group -> group.tasks(
+                        List.of(change.apply(FsmWorld.group(job).tasks().get(0)))));
     }
 
     static Job scalable(Job job, int min, int max) {

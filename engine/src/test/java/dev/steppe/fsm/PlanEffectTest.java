@@ -49,7 +49,8 @@ final class PlanEffectTest {
     @Test
     void eachPlacementHasItsOwnIdAndGroupAndCountsForItsDeployment() {
         TaskGroup group = FsmWorld.group(WEB);
-        Job job = WEB.withGroups(List.of(group, group.toBuilder().name("h").count(1).build()));
+        Job job = WEB.withGroups(
+                List.of(group, group.toBuilder().name("h").count(1).build()));
         long evalId = world.submit(job);
         List<Place> places = new ArrayList<>(world.freshPlaces(job, "n1"));
         places.set(0, places.get(0).toBuilder().nodeId("n2").build());
@@ -65,7 +66,9 @@ final class PlanEffectTest {
                         .mapToObj(row -> world.state().allocation(AllocationId.of(FsmWorld.TERM, 1, row)))
                         .map(row -> row.slot().name() + " " + row.nodeId())
                         .toList());
-        assertEquals(List.of(3, 1), active().groups().stream().map(GroupState::placedCount).toList());
+        assertEquals(
+                List.of(3, 1),
+                active().groups().stream().map(GroupState::placedCount).toList());
         assertEquals(Canaries.NONE, active().group("g").canaries());
     }
 
@@ -75,8 +78,13 @@ final class PlanEffectTest {
         world.completeDeployment(world.state().evaluationsOfJob(KEY).get(0).id(), KEY);
         Allocation old = world.state().allocationsOfJob(KEY).get(0);
         long evalId = world.submit(FsmWorld.withUpdate(WEB, Update.DEFAULT.withCanary(1, false)));
-        Place canary = world.freshPlaces(WEB, "n2").get(0).toBuilder().canary(true).build();
-        Place earlier = canary.toBuilder().canary(false).jobVersion(0).inDeployment(false).build();
+        Place canary =
+                world.freshPlaces(WEB, "n2").get(0).toBuilder().canary(true).build();
+        Place earlier = canary.toBuilder()
+                .canary(false)
+                .jobVersion(0)
+                .inDeployment(false)
+                .build();
 
         world.commitFully(world.plan(
                 evalId,
@@ -87,7 +95,9 @@ final class PlanEffectTest {
 
         List<Allocation> rows = world.state().allocationsOfJob(KEY);
         long createIndex = old.origin().jobCreateIndex();
-        assertEquals(new Allocation.Origin(createIndex, 1, active().id(), true), rows.get(3).origin());
+        assertEquals(
+                new Allocation.Origin(createIndex, 1, active().id(), true),
+                rows.get(3).origin());
         assertEquals(new Allocation.Origin(createIndex, 0, first), rows.get(4).origin());
         assertEquals(List.of(rows.get(3).id()), active().group("g").canaries().placed());
     }
@@ -98,8 +108,11 @@ final class PlanEffectTest {
         long first = world.runAll(WEB, "n1");
         world.reportAllHealthy(KEY);
         AllocationId id = world.state().allocationsOfJob(KEY).get(0).id();
-        Update update = Update.DEFAULT.toBuilder().minHealthyTimeMs(Update.DEFAULT.minHealthyTimeMs() + longerMs).build();
-        Job next = FsmSamples.withGroup(WEB.withPriority(60), group -> group.update(update).loose(Opaque.of(loose)));
+        Update update = Update.DEFAULT.toBuilder()
+                .minHealthyTimeMs(Update.DEFAULT.minHealthyTimeMs() + longerMs)
+                .build();
+        Job next = FsmSamples.withGroup(
+                WEB.withPriority(60), group -> group.update(update).loose(Opaque.of(loose)));
         DeploymentChange change = new DeploymentChange(GroupGoal.allOf(next), first, false);
 
         world.commitFully(world.plan(world.submit(next), KEY, List.of(), List.of(), change).toBuilder()
@@ -121,13 +134,17 @@ final class PlanEffectTest {
         world.reportAllHealthy(low.key());
         AllocationId victim = world.state().allocationsOfJob(low.key()).get(0).id();
         long evalId = world.submit(WEB);
-        List<Place> places = List.of(world.freshPlaces(WEB, "n1").get(0), world.freshPlaces(WEB, "n2").get(1));
+        List<Place> places = List.of(
+                world.freshPlaces(WEB, "n1").get(0),
+                world.freshPlaces(WEB, "n2").get(1));
 
         world.commitFully(world.plan(evalId, KEY, places, List.of(), FsmWorld.creation(WEB)).toBuilder()
                 .evictions(List.of(new Eviction(victim, 1)))
                 .build());
 
-        assertEquals(AllocationId.of(FsmWorld.TERM, 2, 1), world.state().allocation(victim).history().preemptedBy());
+        assertEquals(
+                AllocationId.of(FsmWorld.TERM, 2, 1),
+                world.state().allocation(victim).history().preemptedBy());
         assertEquals(0, world.state().deployment(deploymentId).group("g").healthyCount());
         assertEquals(world.index(), world.basis(low.key()).placementIndex());
         assertEquals(List.of(Trigger.JOB_REGISTER, Trigger.PREEMPTION), world.triggers(low.key()));

@@ -71,7 +71,8 @@ final class ReferencesTest {
     @Test
     void aPoolNamesOneUseAtLevel1() {
         FsmWorld old = FsmWorld.atLevel1();
-        old.nodes(node("n1", 1_000), node("n2", 1_000).toBuilder().nodePool("gpu").build());
+        old.nodes(
+                node("n1", 1_000), node("n2", 1_000).toBuilder().nodePool("gpu").build());
         old.submit(WEB.withNodePool("gpu"));
 
         old.refuses(new Command.DropNodePool("default"), RefusalCode.POOL_BUILT_IN);

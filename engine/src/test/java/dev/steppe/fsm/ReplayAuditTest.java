@@ -27,7 +27,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Which later entries show that a replay refuses what the first apply refused too. */
 final class ReplayAuditTest {
     private static final Job WEB = StateSamples.job("web", 2, 100);
-    private static final FeasibilityCheck NOT_ON_N1 = (node, job, group) -> node.id().equals("n1") ? "barred" : null;
+    private static final FeasibilityCheck NOT_ON_N1 =
+            (node, job, group) -> node.id().equals("n1") ? "barred" : null;
 
     private final List<String> warnings = new ArrayList<>();
     private final ReplayAudit audit =
@@ -79,7 +80,8 @@ final class ReplayAuditTest {
 
     @Test
     void aReportOfItsNodeProvesThatARefusedRowWasStored() {
-        AllocationId id = AllocationId.of(FsmWorld.TERM, world.commit(plan("n1", 0)).sequence(), 0);
+        AllocationId id =
+                AllocationId.of(FsmWorld.TERM, world.commit(plan("n1", 0)).sequence(), 0);
         world.commitFully(plan("n2", 0));
         world.apply(report("n2", id));
         assertFalse(audit.isInDoubt());
@@ -95,7 +97,9 @@ final class ReplayAuditTest {
     }
 
     private Plan plan(String nodeId, int ordinal) {
-        Place place = world.freshPlaces(WEB, nodeId).get(ordinal).toBuilder().inDeployment(false).build();
+        Place place = world.freshPlaces(WEB, nodeId).get(ordinal).toBuilder()
+                .inDeployment(false)
+                .build();
         return world.plan(evalId, WEB.key(), List.of(place), List.of(), DeploymentChange.NONE);
     }
 }

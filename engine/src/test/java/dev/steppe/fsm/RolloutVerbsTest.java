@@ -39,8 +39,8 @@ final class RolloutVerbsTest {
     @Test
     void aWaitingOrRunningPartIsHeldAndResumedOnce() {
         world.stage(WEB, 0, "r");
-        for (RolloutVerb verb : List.of(
-                RolloutVerb.HOLD, RolloutVerb.RESUME, RolloutVerb.RUN, RolloutVerb.HOLD, RolloutVerb.RESUME)) {
+        for (RolloutVerb verb :
+                List.of(RolloutVerb.HOLD, RolloutVerb.RESUME, RolloutVerb.RUN, RolloutVerb.HOLD, RolloutVerb.RESUME)) {
             assertEquals(VerbOutcome.APPLIED, move(verb, 0), verb::name);
             assertEquals(VerbOutcome.ALREADY, move(verb, 0), verb::name);
         }
@@ -96,7 +96,8 @@ final class RolloutVerbsTest {
                 20,
                 RolloutStrategy.Approval.NONE,
                 RolloutStrategy.Commit.FAST);
-        world.stage(WEB.withMultiregion(new Multiregion(baking, WEB.multiregion().regions())), 0, "r");
+        world.stage(
+                WEB.withMultiregion(new Multiregion(baking, WEB.multiregion().regions())), 0, "r");
         move(RolloutVerb.RUN, 0);
         long evalId = world.state().evaluationsOfJob(KEY).get(0).id();
         world.commitFully(world.plan(evalId, KEY, world.freshPlaces(WEB, "n1"), List.of(), DeploymentChange.NONE));
@@ -106,12 +107,17 @@ final class RolloutVerbsTest {
         world.report(world.state().allocationsOfJob(KEY).get(0), ClientStatus.RUNNING, Health.UNHEALTHY);
         assertFalse(part().isBaking());
         assertEquals(
-                world.logTimeMs() + Update.DEFAULT.progressDeadlineMs(), part().group("g").requireProgressByMs());
+                world.logTimeMs() + Update.DEFAULT.progressDeadlineMs(),
+                part().group("g").requireProgressByMs());
 
         world.completeDeployment(evalId, KEY);
         Command complete = new Command.MoveRollout(RolloutVerb.COMPLETE, "r", KEY, 0, StatusReason.NONE, "east");
-        assertEquals(VerbOutcome.REFUSED, world.apply(complete, CommandOutcome.RolloutMoved.class).outcome());
-        assertEquals(VerbOutcome.APPLIED, world.apply(complete, CommandOutcome.RolloutMoved.class).outcome());
+        assertEquals(
+                VerbOutcome.REFUSED,
+                world.apply(complete, CommandOutcome.RolloutMoved.class).outcome());
+        assertEquals(
+                VerbOutcome.APPLIED,
+                world.apply(complete, CommandOutcome.RolloutMoved.class).outcome());
         assertEquals(DeploymentStatus.BLOCKED, part().status());
         assertEquals(world.logTimeMs(), part().membership().statusSinceMs());
     }

@@ -180,7 +180,8 @@ final class TokenRulesTest {
     private void needs(Command command, AclRule... rules) {
         assertTrue(isGranted(command, rules), command::toString);
         for (AclRule missing : rules) {
-            AclRule[] rest = Stream.of(rules).filter(rule -> !rule.equals(missing)).toArray(AclRule[]::new);
+            AclRule[] rest =
+                    Stream.of(rules).filter(rule -> !rule.equals(missing)).toArray(AclRule[]::new);
             assertFalse(isGranted(command, rest), () -> command + " without " + missing);
         }
     }

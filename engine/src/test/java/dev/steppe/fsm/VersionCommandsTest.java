@@ -95,7 +95,9 @@ final class VersionCommandsTest {
         tag(0, tag);
         tag(0, "");
         tag(1, tag);
-        assertEquals(List.of(tag, ""), world.state().jobVersions(KEY).stream().map(JobVersion::tag).toList());
+        assertEquals(
+                List.of(tag, ""),
+                world.state().jobVersions(KEY).stream().map(JobVersion::tag).toList());
     }
 
     @Test
@@ -174,7 +176,8 @@ final class VersionCommandsTest {
         Job wrong = WEB.withPriority(-1);
 
         assertFalse(refusalOf(wrong).endsWith(" more)"));
-        assertTrue(refusalOf(FsmSamples.withGroup(wrong, group -> group.count(-1))).endsWith(" (and 1 more)"));
+        assertTrue(
+                refusalOf(FsmSamples.withGroup(wrong, group -> group.count(-1))).endsWith(" (and 1 more)"));
     }
 
     private String refusalOf(Job job) {
@@ -203,7 +206,9 @@ final class VersionCommandsTest {
 
     private static Command preserving(Job job, int evalPriority) {
         return new Command.SubmitPreserving(
-                new Command.SubmitWithSource(submission(job), Opaque.NONE), new Preservation(true, false), evalPriority);
+                new Command.SubmitWithSource(submission(job), Opaque.NONE),
+                new Preservation(true, false),
+                evalPriority);
     }
 
     private static Command.ScaleGroup scaling(int count) {

@@ -34,7 +34,8 @@ final class BatchLimitsTest {
     void boundsTheJobsAndBytesOfAnEntry(int lengthBytes, int perEntryCount) {
         IntStream.rangeClosed(0, perEntryCount).forEach(i -> submit(lengthBytes));
 
-        assertEquals(perEntryCount, ((Command.SubmitJobs) log.open().get(0)).jobs().size());
+        assertEquals(
+                perEntryCount, ((Command.SubmitJobs) log.open().get(0)).jobs().size());
         assertEquals(1, submissions.doWork());
     }
 

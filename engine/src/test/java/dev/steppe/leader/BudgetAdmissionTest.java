@@ -74,7 +74,8 @@ final class BudgetAdmissionTest {
     @Test
     void keepsRoomForTheRowsOfUnplannedEvaluationsFromNewWorkOnly() {
         unplannedCount = 10;
-        long roomBytes = MARK_BYTES - log.view().sizeBytes() - 10L * (RowSize.QUEUED_BYTES + RowSize.CLASS_VERDICT_BYTES);
+        long roomBytes =
+                MARK_BYTES - log.view().sizeBytes() - 10L * (RowSize.QUEUED_BYTES + RowSize.CLASS_VERDICT_BYTES);
 
         assertNull(admit(roomBytes + 1, true));
         admit(roomBytes, true).accept(new Accepted(7, 1, -1));

@@ -42,7 +42,9 @@ final class DeferredResponsesTest {
 
         assertEquals(
                 List.of(1, 0, 1),
-                Stream.of(10_000, 10_999, 11_000).map(nowMs -> deferred.doWork(5, nowMs)).toList());
+                Stream.of(10_000, 10_999, 11_000)
+                        .map(nowMs -> deferred.doWork(5, nowMs))
+                        .toList());
 
         assertEquals(
                 new Unknown(

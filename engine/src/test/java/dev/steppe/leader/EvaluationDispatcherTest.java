@@ -50,7 +50,8 @@ final class EvaluationDispatcherTest {
 
         server.follow(2);
         assertNull(server.leader.queueView());
-        log.write(EvaluationDeletion.cancellation(List.of(log.newestEvaluation(WEB).id()), 1, log.view()));
+        log.write(EvaluationDeletion.cancellation(
+                List.of(log.newestEvaluation(WEB).id()), 1, log.view()));
         log.submit(job("db", 1, 100));
         server.lead();
 
@@ -114,7 +115,9 @@ final class EvaluationDispatcherTest {
                 log.commit().stream().map(Object::getClass).toList());
         assertEquals(
                 List.of(Evaluation.Status.FAILED, Evaluation.Status.PENDING),
-                log.view().evaluationsOfJob(WEB).stream().map(Evaluation::status).toList());
+                log.view().evaluationsOfJob(WEB).stream()
+                        .map(Evaluation::status)
+                        .toList());
     }
 
     @ParameterizedTest
@@ -130,7 +133,9 @@ final class EvaluationDispatcherTest {
         assertEquals(
                 List.of(perEntryCount, 1),
                 log.open().stream()
-                        .map(command -> ((Command.ConcludeEvaluations) command).conclusions().size())
+                        .map(command -> ((Command.ConcludeEvaluations) command)
+                                .conclusions()
+                                .size())
                         .toList());
     }
 
@@ -153,7 +158,8 @@ final class EvaluationDispatcherTest {
     void repairsAJobWithoutAnEvaluationAndSaysSo() {
         log.pausePlanning(true);
         log.submit(job("web", 1, 100));
-        log.write(EvaluationDeletion.cancellation(List.of(log.newestEvaluation(WEB).id()), 1, log.view()));
+        log.write(EvaluationDeletion.cancellation(
+                List.of(log.newestEvaluation(WEB).id()), 1, log.view()));
         log.pausePlanning(false);
 
         List<String> warnings = Warnings.of(() -> IntStream.range(0, 10).forEach(i -> server.pass(1_000)));

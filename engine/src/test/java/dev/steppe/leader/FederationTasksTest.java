@@ -175,7 +175,9 @@ final class FederationTasksTest {
         log.reads.remove().onReadable(1);
         server.work();
 
-        assertEquals(id(1), assertInstanceOf(RegionMessage.ViewResponse.class, sent.get(0)).id());
+        assertEquals(
+                id(1),
+                assertInstanceOf(RegionMessage.ViewResponse.class, sent.get(0)).id());
     }
 
     @Test
@@ -277,7 +279,9 @@ final class FederationTasksTest {
 
         assertInstanceOf(Accepted.class, server.response());
 
-        assertEquals(APP, assertInstanceOf(RegionMessage.ViewRequest.class, sent.get(0)).job());
+        assertEquals(
+                APP,
+                assertInstanceOf(RegionMessage.ViewRequest.class, sent.get(0)).job());
     }
 
     @Test
@@ -392,8 +396,8 @@ final class FederationTasksTest {
 
     /** The part of this region in a rollout that {@code other} coordinates. */
     static Command stage(JobKey job) {
-        var membership =
-                new RolloutMembership("other-1-1", "local", List.of("local", "other"), 1, OnFailure.DEFAULT, 1, 600_000, 0);
+        var membership = new RolloutMembership(
+                "other-1-1", "local", List.of("local", "other"), 1, OnFailure.DEFAULT, 1, 600_000, 0);
         return new Command.StageJob(ServerFixture.twoRegionJob(job), 0, 0, membership, 5);
     }
 

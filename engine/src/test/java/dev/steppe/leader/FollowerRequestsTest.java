@@ -157,7 +157,8 @@ final class FollowerRequestsTest {
     @Test
     void isBusyWhenTooManyOfItsOwnRequestsWait() {
         IntStream.rangeClosed(0, 16_384)
-                .forEach(id -> server.leader.onToLeader(new LeaderMessage.ToLeader(new Read(id), server.responses::add)));
+                .forEach(id ->
+                        server.leader.onToLeader(new LeaderMessage.ToLeader(new Read(id), server.responses::add)));
 
         assertEquals(List.of(new Busy(16_384)), server.responses);
     }

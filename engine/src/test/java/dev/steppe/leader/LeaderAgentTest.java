@@ -230,7 +230,11 @@ final class LeaderAgentTest {
         server.follow(2);
 
         assertEquals(
-                Set.of(new NotLeader(1, 2), new NotLeader(2, 2), new ChangedServices(3, List.of()), new NotLeader(4, -1)),
+                Set.of(
+                        new NotLeader(1, 2),
+                        new NotLeader(2, 2),
+                        new ChangedServices(3, List.of()),
+                        new NotLeader(4, -1)),
                 Set.copyOf(server.responses));
     }
 
@@ -257,7 +261,10 @@ final class LeaderAgentTest {
         log.submit(ServerFixture.job(WEB, 1));
 
         assertEquals(
-                1, assertInstanceOf(AssignmentChanges.class, server.response()).assignments().size());
+                1,
+                assertInstanceOf(AssignmentChanges.class, server.response())
+                        .assignments()
+                        .size());
     }
 
     @ParameterizedTest

@@ -286,7 +286,8 @@ final class LeaderTasksTest {
     private static Job rolling() {
         return Job.of(
                 WEB.id(),
-                TaskGroup.of("g", 1, Task.of("t", "docker", 100, 10)).withUpdate(new Update(1, 500, 2_000, 3_000, false)));
+                TaskGroup.of("g", 1, Task.of("t", "docker", 100, 10))
+                        .withUpdate(new Update(1, 500, 2_000, 3_000, false)));
     }
 
     private Deployment deployment() {

@@ -29,7 +29,9 @@ final class LevelUpgradeTest {
         upgrade.lead(1, 1_000);
         log.membersLevel = OptionalInt.of(2);
 
-        assertEquals(List.of(0, 1, 0), Stream.of(1_099, 1_100, 1_200).map(upgrade::doWork).toList());
+        assertEquals(
+                List.of(0, 1, 0),
+                Stream.of(1_099, 1_100, 1_200).map(upgrade::doWork).toList());
         assertEquals(List.of(new Command.RaiseLevel(2)), log.open());
     }
 }

@@ -59,7 +59,8 @@ final class ManualLog implements RaftServer<CommandOutcome> {
     final Mailbox<LeaderMessage.Internal> inbox = new Mailbox<>(8_192);
 
     final Proposals proposals = new Proposals(this, inbox, 16);
-    final Published<StateView> published = new Published<>(StateStore.ofEmptyLog().view());
+    final Published<StateView> published =
+            new Published<>(StateStore.ofEmptyLog().view());
     final ArrayDeque<ReadListener> reads = new ArrayDeque<>();
     final ArrayDeque<Change> changes = new ArrayDeque<>();
 
@@ -161,7 +162,9 @@ final class ManualLog implements RaftServer<CommandOutcome> {
     }
 
     Plan planOf(JobKey job) {
-        return new Planner(PlannerConfig.DEFAULT).attempt(newestEvaluation(job), view()).plan();
+        return new Planner(PlannerConfig.DEFAULT)
+                .attempt(newestEvaluation(job), view())
+                .plan();
     }
 
     Evaluation newestEvaluation(JobKey job) {
@@ -187,7 +190,8 @@ final class ManualLog implements RaftServer<CommandOutcome> {
     }
 
     void register(String... nodeIds) {
-        write(new Command.RegisterNodes(Stream.of(nodeIds).map(ServerFixture::node).toList()));
+        write(new Command.RegisterNodes(
+                Stream.of(nodeIds).map(ServerFixture::node).toList()));
     }
 
     void pausePlanning(boolean isPaused) {

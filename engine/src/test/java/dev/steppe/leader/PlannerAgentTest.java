@@ -94,7 +94,8 @@ final class PlannerAgentTest {
         assertEquals(1, applier.waitingCount());
         assertEquals(1, applier.doWork());
         assertTrue(applier.isDormant());
-        assertEquals(501, ((Command.CommitPlans) log.commit().get(0)).plans().get(0).sequence());
+        assertEquals(
+                501, ((Command.CommitPlans) log.commit().get(0)).plans().get(0).sequence());
         assertEquals(2, applier.doWork());
         assertEquals(2, planner.doWork());
 
@@ -188,7 +189,12 @@ final class PlannerAgentTest {
 
         run();
 
-        assertEquals(1, ((LeaderMessage.LeaseFailed) messages().get(0)).conclusion().failures().size());
+        assertEquals(
+                1,
+                ((LeaderMessage.LeaseFailed) messages().get(0))
+                        .conclusion()
+                        .failures()
+                        .size());
     }
 
     @Test
@@ -200,13 +206,15 @@ final class PlannerAgentTest {
         log.loseTrack();
         run();
 
-        assertEquals(List.of(new LeaderMessage.LeaseFinished(planner, lease, 1, null, Shortfall.NONE, null)), messages());
+        assertEquals(
+                List.of(new LeaderMessage.LeaseFinished(planner, lease, 1, null, Shortfall.NONE, null)), messages());
         assertEquals(0, planner.planner().rowsInFlight(log.view()));
     }
 
     @Test
     void plansAgainAfterARefusalAndSaysThatItIsStillWorking() {
-        Lease lease = grant(Job.batch("web", TaskGroup.of("g", 1, Task.of("t", "docker", 100, 10)))).lease();
+        Lease lease = grant(Job.batch("web", TaskGroup.of("g", 1, Task.of("t", "docker", 100, 10))))
+                .lease();
         planner.doWork();
         log.register("n2");
         log.write(new Command.SetNodeStatus(List.of("n1"), NodeStatus.DOWN));
@@ -214,7 +222,9 @@ final class PlannerAgentTest {
         run();
 
         assertEquals(
-                List.of(new LeaderMessage.LeaseContinued(planner, 1), new LeaderMessage.LeaseConcluded(planner, lease, 1)),
+                List.of(
+                        new LeaderMessage.LeaseContinued(planner, 1),
+                        new LeaderMessage.LeaseConcluded(planner, lease, 1)),
                 messages());
         assertEquals("n2", log.view().allocationsOfJob(WEB).get(0).nodeId());
     }
@@ -301,7 +311,9 @@ final class PlannerAgentTest {
 
         assertEquals(isBusy ? 4 : 2, planner.doWork());
 
-        assertEquals(rowCount, ((LeaderMessage.SweepReported) messages().get(0)).report().rowCount());
+        assertEquals(
+                rowCount,
+                ((LeaderMessage.SweepReported) messages().get(0)).report().rowCount());
     }
 
     @Test

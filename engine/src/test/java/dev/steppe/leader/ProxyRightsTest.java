@@ -31,7 +31,8 @@ final class ProxyRightsTest {
     private final ManualLog log = new ManualLog();
     private final RecordedMembers members = new RecordedMembers(log);
     private final ClientRelay relay = ClientRelayTest.relayOf(log, members);
-    private final ProxyRights rights = new ProxyRights(request -> request.onResponse().accept(OF_OWN_STATE));
+    private final ProxyRights rights =
+            new ProxyRights(request -> request.onResponse().accept(OF_OWN_STATE));
     private final List<Answer> responses = new ArrayList<>();
 
     @Test
@@ -103,7 +104,8 @@ final class ProxyRightsTest {
     }
 
     private void handle() {
-        rights.handle(new LeaderMessage.Request(new ReadRights(7, ""), Principal.node(5), responses::add), relay, 1_000);
+        rights.handle(
+                new LeaderMessage.Request(new ReadRights(7, ""), Principal.node(5), responses::add), relay, 1_000);
     }
 
     private void respond(LongFunction<Answer> response) {

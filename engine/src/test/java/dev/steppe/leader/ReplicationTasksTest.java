@@ -86,7 +86,9 @@ final class ReplicationTasksTest {
         log.deliver();
         workAndCommit();
 
-        assertEquals("", assertInstanceOf(RegionMessage.Pulled.class, links.sent.get(0)).refusal());
+        assertEquals(
+                "",
+                assertInstanceOf(RegionMessage.Pulled.class, links.sent.get(0)).refusal());
     }
 
     @Test
@@ -144,8 +146,8 @@ final class ReplicationTasksTest {
     }
 
     private void lead(String source) {
-        tasks.connect(
-                new ReplicationTasks.Wiring(new Authority("local", source), RecordedRegions.directory(), links, () -> 9));
+        tasks.connect(new ReplicationTasks.Wiring(
+                new Authority("local", source), RecordedRegions.directory(), links, () -> 9));
         tasks.lead(1);
     }
 

@@ -118,8 +118,18 @@ final class RequestHandlerTest {
     void servesTheReadsOfClientsFromItsView() {
         AllocationId id = log.place(JOB).get(0).id();
 
-        assertEquals(id, ((Assigned) server.ask(new Sync(7, List.of("n1")))).assignments().get(0).id());
-        assertEquals(id, ((AllocationStates) server.ask(new ReadAllocationStates(7, "n1"))).states().get(0).id());
+        assertEquals(
+                id,
+                ((Assigned) server.ask(new Sync(7, List.of("n1"))))
+                        .assignments()
+                        .get(0)
+                        .id());
+        assertEquals(
+                id,
+                ((AllocationStates) server.ask(new ReadAllocationStates(7, "n1")))
+                        .states()
+                        .get(0)
+                        .id());
         assertEquals(new Shutdown(7, false), server.ask(new ReadShutdown(7, id)));
         assertEquals(new Predecessors(7, List.of()), server.ask(new ReadPredecessors(7, id)));
         assertEquals(new Disks(7, List.of(), List.of(), 0), server.ask(new ReadDisks(7, "n1", List.of(id))));
@@ -141,8 +151,8 @@ final class RequestHandlerTest {
     @ParameterizedTest
     @CsvSource({"0, SubmitJobsWithSources", "1, SubmitJob"})
     void dropsASourceThatHasNoRoomInTheEntry(int excessBytes, String entries) {
-        int jobBytes =
-                new CommandCodec().encode(new Command.SubmitJob(JOB, Command.ANY_INDEX, 0), new ExpandableArrayBuffer(), 0);
+        int jobBytes = new CommandCodec()
+                .encode(new Command.SubmitJob(JOB, Command.ANY_INDEX, 0), new ExpandableArrayBuffer(), 0);
         Opaque source = Opaque.of(new byte[ManualServer.ENTRY_MAX_BYTES - jobBytes - 1_024 + excessBytes]);
 
         server.post(new Submit(7, JOB, Command.ANY_INDEX, 0, source));
@@ -154,14 +164,19 @@ final class RequestHandlerTest {
     @CsvSource({"0, true", "1, false"})
     void stagesASourceOnlyIfThatHasRoomBesideThreeCopiesOfTheJob(int excessBytes, boolean isStaged) {
         Job job = ServerFixture.twoRegionJob(WEB);
-        int jobBytes =
-                new CommandCodec().encode(new Command.SubmitJob(job, Command.ANY_INDEX, 0), new ExpandableArrayBuffer(), 0);
+        int jobBytes = new CommandCodec()
+                .encode(new Command.SubmitJob(job, Command.ANY_INDEX, 0), new ExpandableArrayBuffer(), 0);
         server.ask(new Submit(
-                7, job, Command.ANY_INDEX, 0, Opaque.of(new byte[ManualServer.ENTRY_MAX_BYTES - 3 * jobBytes - 1_024 + excessBytes])));
+                7,
+                job,
+                Command.ANY_INDEX,
+                0,
+                Opaque.of(new byte[ManualServer.ENTRY_MAX_BYTES - 3 * jobBytes - 1_024 + excessBytes])));
         server.watcher.intents.offer(new RolloutIntent.Look(1, WEB, "", List.of("local")));
         server.work();
         log.reads.remove().onReadable(1);
-        var membership = new RolloutMembership("local-1-1", "local", List.of("local", "other"), 1, OnFailure.DEFAULT, 1, 1, 0);
+        var membership =
+                new RolloutMembership("local-1-1", "local", List.of("local", "other"), 1, OnFailure.DEFAULT, 1, 1, 0);
 
         server.watcher.intents.offer(new RolloutIntent.Stage(2, "local", job, 0, Command.ANY_INDEX, membership, 0));
 
@@ -185,7 +200,8 @@ final class RequestHandlerTest {
         assertInstanceOf(Refused.class, server.ask(new SubmitRollout(7, invalid, new TreeMap<>(), false, 0)));
         assertInstanceOf(Refused.class, server.propose(new Command.StopJob(endless)));
         assertInstanceOf(
-                Refused.class, server.ask(new StopEverywhere(7, new Command.DeregisterJob(endless, false, 0, false), 0)));
+                Refused.class,
+                server.ask(new StopEverywhere(7, new Command.DeregisterJob(endless, false, 0, false), 0)));
         assertInstanceOf(Refused.class, server.ask(Principal.LOCAL_CLIENT, new Propose(7, report("n".repeat(70_000)))));
 
         assertEquals(List.of(), log.takeCommitted());
@@ -225,9 +241,10 @@ final class RequestHandlerTest {
 
     @Test
     void refusesACloneOfARegisteredNode() {
-        Function<String, Command> instance = name -> new Command.RegisterNodes(List.of(ServerFixture.node("n2").toBuilder()
-                .attributes(new TreeMap<>(Map.of(Node.INSTANCE_ATTRIBUTE, name)))
-                .build()));
+        Function<String, Command> instance =
+                name -> new Command.RegisterNodes(List.of(ServerFixture.node("n2").toBuilder()
+                        .attributes(new TreeMap<>(Map.of(Node.INSTANCE_ATTRIBUTE, name)))
+                        .build()));
 
         assertInstanceOf(Accepted.class, server.propose(instance.apply("original")));
         assertEquals(RefusalCode.NODE_ID_IN_USE, code(server.propose(instance.apply("copy"))));
@@ -238,7 +255,8 @@ final class RequestHandlerTest {
         String id = "2b778dd9-f5f1-6f29-b4b4-9a5fa948757a";
         String hash = Secrets.hash("secret");
         log.enforce();
-        log.write(AclTables.TOKENS.put(id, new AclToken(id, hash, AclToken.Spec.management("").global(), 0, 0), 0));
+        log.write(AclTables.TOKENS.put(
+                id, new AclToken(id, hash, AclToken.Spec.management("").global(), 0, 0), 0));
         var stop = new StopEverywhere(7, STOP, 0);
 
         assertEquals(RefusalCode.PERMISSION_DENIED, code(server.ask(new WithToken("", stop))));
@@ -301,7 +319,9 @@ final class RequestHandlerTest {
             server.settle();
 
             assertEquals(
-                    List.of(new Unknown(1, "no majority"), new Accepted(2, log.view().index(), -1)),
+                    List.of(
+                            new Unknown(1, "no majority"),
+                            new Accepted(2, log.view().index(), -1)),
                     ManualLog.take(server.responses));
         }
     }
@@ -439,6 +459,8 @@ final class RequestHandlerTest {
     }
 
     private static String names(List<Command> commands) {
-        return commands.stream().map(command -> command.getClass().getSimpleName()).collect(Collectors.joining(" "));
+        return commands.stream()
+                .map(command -> command.getClass().getSimpleName())
+                .collect(Collectors.joining(" "));
     }
 }

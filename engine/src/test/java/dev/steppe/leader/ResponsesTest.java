@@ -57,7 +57,9 @@ final class ResponsesTest {
                         new NotLeader(7, -1),
                         new Refused(7, Refusal.of(RefusalCode.REFUSED_BY_LOG, "why")),
                         new Unknown(7, "why")),
-                Stream.of(Proposals.Loss.values()).map(loss -> Responses.lost(7, loss, "why")).toList());
+                Stream.of(Proposals.Loss.values())
+                        .map(loss -> Responses.lost(7, loss, "why"))
+                        .toList());
     }
 
     @Test

@@ -97,15 +97,16 @@ final class TemplateRequestsTest {
         assertEquals(
                 List.of("web web  []", "web web server [a]"),
                 reads.stream()
-                        .map(read -> read.job().id() + " " + read.group().name() + " " + read.task() + " " + read.paths())
+                        .map(read ->
+                                read.job().id() + " " + read.group().name() + " " + read.task() + " " + read.paths())
                         .toList());
     }
 
     @Test
     void readsAsTheParentOfAChild() {
         Job child = ServerFixture.job(JobKey.of("web/dispatch-a"), 1);
-        Allocation ofChild =
-                log.place(child.withLineage(new Lineage(null, null, "web", false))).get(0);
+        Allocation ofChild = log.place(child.withLineage(new Lineage(null, null, "web", false)))
+                .get(0);
 
         assertEquals(WEB, TemplateReader.of(ofChild, log.view()).job());
     }
@@ -117,7 +118,8 @@ final class TemplateRequestsTest {
 
         log.write(Write.put("of/web", Opaque.NONE, 0));
 
-        assertEquals(7, assertInstanceOf(ChangedVariables.class, server.response()).requestId());
+        assertEquals(
+                7, assertInstanceOf(ChangedVariables.class, server.response()).requestId());
     }
 
     @Test
@@ -150,8 +152,7 @@ final class TemplateRequestsTest {
 
     @Test
     void passesOnTheFirstResponseOfTheCatalogToARegisteredNode() {
-        assertEquals(
-                new Refused(7, "node n9 is not registered"), server.ask(new WatchServices(7, "n9", List.of())));
+        assertEquals(new Refused(7, "node n9 is not registered"), server.ask(new WatchServices(7, "n9", List.of())));
         assertNull(watchServices(OWN, FOREIGN));
         log.skip(1);
         assertNull(server.response());
@@ -211,7 +212,8 @@ final class TemplateRequestsTest {
         assertEquals(OWN.name(), onlyListing(watchServices(OWN)).name());
         assertEquals(
                 reader(row).name(),
-                onlyListing(server.ask(new WatchServices(7, "n2", List.of(reader(row))))).name());
+                onlyListing(server.ask(new WatchServices(7, "n2", List.of(reader(row)))))
+                        .name());
         assertNull(watchServices(OWN, reader(row)));
     }
 

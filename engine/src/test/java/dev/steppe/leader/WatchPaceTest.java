@@ -81,7 +81,8 @@ final class WatchPaceTest {
         long index = log.view().index();
         log.place(job("web", 1).withPriority(60));
         watch(index);
-        assertEquals(1, ((AssignmentChanges) responses.get(1)).assignments().get(0).jobVersion());
+        assertEquals(
+                1, ((AssignmentChanges) responses.get(1)).assignments().get(0).jobVersion());
 
         index = log.view().index();
         log.write(new Command.StopJob(JobKey.of("web")));
@@ -123,14 +124,17 @@ final class WatchPaceTest {
         var unknown = new VariablesMark(new AllocationId(1, 1), 0);
         variables.add(new WatchVariables(7, "n1", List.of(unknown)), responses::add, seen, 0);
         List<VariablesMark> known = ((ChangedVariables) responses.get(0)).changed();
-        IntStream.range(0, 258).forEach(i -> variables.add(new WatchVariables(i, "n" + i, known), responses::add, seen, 0));
+        IntStream.range(0, 258)
+                .forEach(i -> variables.add(new WatchVariables(i, "n" + i, known), responses::add, seen, 0));
         variables.add(new WatchVariables(7, "n0", List.of()), responses::add, seen, 0);
 
         log.write(Write.put("key", Opaque.NONE, 0));
 
         assertEquals(
                 List.of(256, 1, 0, 1),
-                Stream.of(0, 0, 29_999, 30_000).map(nowMs -> variables.doWork(seen, nowMs)).toList());
+                Stream.of(0, 0, 29_999, 30_000)
+                        .map(nowMs -> variables.doWork(seen, nowMs))
+                        .toList());
     }
 
     private void watch(long sinceIndex) {
@@ -138,6 +142,7 @@ final class WatchPaceTest {
     }
 
     private static Job job(String id, int count) {
-        return Job.of(id, TaskGroup.of("g", count, Task.of("t", "docker", 10, 10)).withUpdate(Update.NONE));
+        return Job.of(
+                id, TaskGroup.of("g", count, Task.of("t", "docker", 10, 10)).withUpdate(Update.NONE));
     }
 }

@@ -110,7 +110,8 @@ final class OpenRolloutsTest {
     /** Answers the only request, which is a look: every region has this deployment. */
     private void answerLook(Deployment deployment) {
         assertEquals(1, sent.size());
-        long requestId = assertInstanceOf(RolloutIntent.Look.class, sent.remove(0)).requestId();
+        long requestId =
+                assertInstanceOf(RolloutIntent.Look.class, sent.remove(0)).requestId();
         RegionView[] views = RegionSamples.REGIONS.stream()
                 .map(region -> view(region, 1, deployment))
                 .toArray(RegionView[]::new);

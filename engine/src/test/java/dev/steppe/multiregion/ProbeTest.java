@@ -69,7 +69,9 @@ final class ProbeTest {
 
         assertEquals(REGIONS, open.elsewhere(List.of("d")));
         assertEquals(List.of(), open.elsewhere(List.of("c", "d")));
-        assertEquals(List.of(), probe(view("a", 1, deployment(DeploymentStatus.FAILED))).elsewhere(List.of("d")));
+        assertEquals(
+                List.of(),
+                probe(view("a", 1, deployment(DeploymentStatus.FAILED))).elsewhere(List.of("d")));
     }
 
     @ParameterizedTest

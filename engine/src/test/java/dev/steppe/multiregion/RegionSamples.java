@@ -67,6 +67,10 @@ final class RegionSamples {
     }
 
     static Looked looked(long requestId, RegionView... views) {
-        return new Looked(requestId, Stream.of(views).map(view -> new Looked.Seen(view.region(), view)).toList());
+        return new Looked(
+                requestId,
+                Stream.of(views)
+                        .map(view -> new Looked.Seen(view.region(), view))
+                        .toList());
     }
 }

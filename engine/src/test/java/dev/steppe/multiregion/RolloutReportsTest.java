@@ -29,7 +29,8 @@ import org.junit.jupiter.api.Test;
 final class RolloutReportsTest {
     private static final long SEEN_MS = 500;
     private static final long AGE_MS = 30;
-    private static final String AFTER_FAILURE = "an operator, as b failed: release it, fail it, or submit the job again";
+    private static final String AFTER_FAILURE =
+            "an operator, as b failed: release it, fail it, or submit the job again";
 
     private final Map<String, SeenRollouts.Seen> seen = new TreeMap<>();
     private OnFailure policy = OnFailure.DEFAULT;
@@ -50,14 +51,15 @@ final class RolloutReportsTest {
                                 "a", "running", "text", 1, 5, 7, 1_030, 3_970, "its allocations to become healthy", 30),
                         new RegionPart(
                                 "b", "pending", "text", 1, 0, 2, NO_TIME, NO_TIME, "c, which cannot be reached", 30),
-                        new RegionPart("c", "", "", -1, 0, 0, NO_TIME, NO_TIME, "region c was not reached yet", NO_TIME)),
+                        new RegionPart(
+                                "c", "", "", -1, 0, 0, NO_TIME, NO_TIME, "region c was not reached yet", NO_TIME)),
                 parts());
     }
 
     @Test
     void aRegionInAnotherRolloutHasNoPart() {
-        Deployment other = deployment(RUNNING)
-                .withMembership(RegionSamples.rollout("other", policy, RegionSamples.REGIONS), 1);
+        Deployment other =
+                deployment(RUNNING).withMembership(RegionSamples.rollout("other", policy, RegionSamples.REGIONS), 1);
         see(deployment(BLOCKED), other, deployment(BLOCKED));
 
         assertEquals(new RegionPart("b", "", "", 1, 0, 0, NO_TIME, NO_TIME, "", 30), parts().get(1));
@@ -83,7 +85,9 @@ final class RolloutReportsTest {
                 stallingBy(RolloutMembership.UNAPPROVED_MS, deployment(RUNNING)));
         String baking = "the time for which it has to stay healthy";
 
-        assertEquals(List.of(970L, 0L, NO_TIME), parts().stream().map(RegionPart::dueMs).toList());
+        assertEquals(
+                List.of(970L, 0L, NO_TIME),
+                parts().stream().map(RegionPart::dueMs).toList());
         assertEquals(List.of(baking, baking, "an approval: release it, or fail it"), waits());
     }
 
@@ -100,7 +104,8 @@ final class RolloutReportsTest {
 
     @Test
     void aStoppedRegionIsNotWaitedFor() {
-        Deployment stopped = deployment(CANCELLED).toBuilder().reason(StatusReason.STOPPED).build();
+        Deployment stopped =
+                deployment(CANCELLED).toBuilder().reason(StatusReason.STOPPED).build();
         see(deployment(BLOCKED), stopped, deployment(PENDING, 0));
         assertEquals(List.of("c to complete", "", "its turn"), waits());
 
@@ -136,7 +141,9 @@ final class RolloutReportsTest {
 
     @Test
     void theNewestRolloutIsTheFirstOfTheHighestVersion() {
-        Deployment newer = deployment(RUNNING).toBuilder().version(new Deployment.Version(1, 2)).build();
+        Deployment newer = deployment(RUNNING).toBuilder()
+                .version(new Deployment.Version(1, 2))
+                .build();
         see(deployment(BLOCKED), newer, newer.toBuilder().id(2).build());
         assertEquals(newer, RolloutReports.newest(seen));
 

@@ -15,8 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** When a rollout counts as stalled, with ticks of five seconds. */
 final class StallDetectorTest {
-    private static final RolloutMembership ROLLOUT =
-            RegionSamples.rollout("r", OnFailure.DEFAULT, List.of("a", "b"));
+    private static final RolloutMembership ROLLOUT = RegionSamples.rollout("r", OnFailure.DEFAULT, List.of("a", "b"));
     private static final Deployment PENDING = deployment(DeploymentStatus.PENDING, 0);
 
     private final StallDetector detector = new StallDetector(WatcherSettings.DEFAULT, ROLLOUT);

@@ -66,7 +66,8 @@ final class SubmissionStepsTest {
         Deployment pending =
                 RegionSamples.stallingBy(isHeld ? RolloutMembership.HELD_MS : 0, deployment(DeploymentStatus.PENDING));
 
-        send(new Answered(take("RUN a NONE", "reply b-3-77 1 ").get(0).requestId(), "a", outcome, view("a", 0, pending), ""));
+        send(new Answered(
+                take("RUN a NONE", "reply b-3-77 1 ").get(0).requestId(), "a", outcome, view("a", 0, pending), ""));
 
         assertEquals(isRepeated ? RETRY_MS : Long.MAX_VALUE, watcher.nextDeadlineMs());
         watcher.onTime(RETRY_MS - 1, open::add);
@@ -127,7 +128,13 @@ final class SubmissionStepsTest {
         RolloutStrategy.Waiting hold = RolloutStrategy.Waiting.HOLD;
         submit(WorldJobs.with(
                 new RolloutStrategy(
-                        1, OnFailure.DEFAULT, hold, hold, 0, RolloutStrategy.Approval.NONE, RolloutStrategy.Commit.FAST),
+                        1,
+                        OnFailure.DEFAULT,
+                        hold,
+                        hold,
+                        0,
+                        RolloutStrategy.Approval.NONE,
+                        RolloutStrategy.Commit.FAST),
                 NEXT));
         look();
         take("reply  -1 region c runs an older build, which knows only MaxParallel and OnFailure of"
@@ -214,7 +221,8 @@ final class SubmissionStepsTest {
         } else if (intent instanceof RolloutIntent.Stage stage) {
             return "stage " + stage.region();
         } else if (intent instanceof RolloutIntent.Move move) {
-            return move.verb().name() + " " + move.region() + " " + move.reason().name();
+            return move.verb().name() + " " + move.region() + " "
+                    + move.reason().name();
         }
         RolloutIntent.Reply reply = (RolloutIntent.Reply) intent;
         return "reply " + reply.rolloutId() + " " + reply.version() + " " + reply.refusal();

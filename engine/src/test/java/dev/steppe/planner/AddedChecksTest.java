@@ -74,7 +74,9 @@ final class AddedChecksTest {
         Evaluation evaluation = region.world.submit(WEB.withPriority(60));
         Plan plan = planOf(refusing("b").attempt(evaluation, region.view()));
 
-        assertEquals(List.of(running.get(0).id()), plan.updates().stream().map(Plan.InPlace::id).toList());
+        assertEquals(
+                List.of(running.get(0).id()),
+                plan.updates().stream().map(Plan.InPlace::id).toList());
     }
 
     @ParameterizedTest
@@ -88,7 +90,10 @@ final class AddedChecksTest {
 
         assertEquals(
                 isBound ? region.view().node("a").specIndex() : 0,
-                planOf(planner.attempt(evaluation, region.view())).updates().get(0).nodeSpecIndex());
+                planOf(planner.attempt(evaluation, region.view()))
+                        .updates()
+                        .get(0)
+                        .nodeSpecIndex());
     }
 
     @Test

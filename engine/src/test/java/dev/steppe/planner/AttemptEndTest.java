@@ -83,7 +83,8 @@ final class AttemptEndTest {
     void failsWithoutAPlanForATriggerThatTheTypeDoesNotKnow(JobType type, Trigger trigger, Evaluation.Status status) {
         region.nodes(8);
         Evaluation evaluation = region.world.submit(AGENT.withType(type));
-        PlanAttempt attempt = region.planner.attempt(evaluation.toBuilder().trigger(trigger).build(), region.view());
+        PlanAttempt attempt =
+                region.planner.attempt(evaluation.toBuilder().trigger(trigger).build(), region.view());
 
         assertEquals(status, attempt.conclusion());
         assertEquals(status == Evaluation.Status.FAILED, attempt.plan() == null);
@@ -98,7 +99,9 @@ final class AttemptEndTest {
 
         assertEquals(new Resources(2_000, 10, 300), attempt.waiting().blockage().least());
         assertEquals(Trigger.QUEUED_ALLOCS, attempt.waiting().trigger());
-        assertEquals(List.of(true), List.copyOf(attempt.waiting().blockage().classes().values()));
+        assertEquals(
+                List.of(true),
+                List.copyOf(attempt.waiting().blockage().classes().values()));
         assertFalse(attempt.waiting().blockage().escaped());
         assertEquals(List.of("3 g", "2 lean"), missingOf(attempt.shortfall()));
         assertFalse(attempt.shortfall().replaces());
@@ -108,7 +111,9 @@ final class AttemptEndTest {
     void aJobThatMayPreemptWaitsForAnyRoom() {
         region.allowPreemption();
         region.nodes(1);
-        assertEquals(Resources.NONE, region.attempt(service("web", 1, 2)).waiting().blockage().least());
+        assertEquals(
+                Resources.NONE,
+                region.attempt(service("web", 1, 2)).waiting().blockage().least());
     }
 
     @Test
@@ -144,7 +149,8 @@ final class AttemptEndTest {
         assertNull(some.waiting().trigger());
         assertEquals(List.of("1 g"), missingOf(some.shortfall()));
         assertEquals(
-                new Step.Conclude(Evaluation.Status.COMPLETE, region.view().index(), List.of(), Waiting.NONE), all.end());
+                new Step.Conclude(Evaluation.Status.COMPLETE, region.view().index(), List.of(), Waiting.NONE),
+                all.end());
     }
 
     @Test
@@ -165,7 +171,8 @@ final class AttemptEndTest {
     @Test
     void aSystemJobCountsTheNodesThatItsOwnGroupsFill() {
         region.nodes(3, 3, 8);
-        PlanAttempt attempt = region.attempt(Job.of("agent", group("a", 1, 2), group("b", 1, 2)).withType(JobType.SYSTEM));
+        PlanAttempt attempt = region.attempt(
+                Job.of("agent", group("a", 1, 2), group("b", 1, 2)).withType(JobType.SYSTEM));
 
         assertEquals(List.of("a0 n0", "a0 n1", "a0 n2", "b0 n2"), placesOf(attempt));
         assertEquals(Map.of("cpu", 2), attempt.failures().get(0).exhaustedBy());
@@ -189,7 +196,8 @@ final class AttemptEndTest {
         region.run(AGENT);
         PlanAttempt renamed = region.attempt(Job.of("agent", group("new", 1, 3)).withType(JobType.SYSTEM));
         PlanAttempt grown = region.attempt(service("agent", 1, 3).withType(JobType.SYSTEM));
-        PlanAttempt both = region.attempt(Job.of("agent", group("g", 1, 4), group("new", 1, 2)).withType(JobType.SYSTEM));
+        PlanAttempt both = region.attempt(
+                Job.of("agent", group("g", 1, 4), group("new", 1, 2)).withType(JobType.SYSTEM));
 
         assertEquals(List.of(List.of(), List.of()), List.of(renamed.failures(), grown.failures()));
         assertEquals(List.of("new0 n0"), placesOf(renamed));
@@ -203,7 +211,9 @@ final class AttemptEndTest {
         region.world.nodes(node("n0", 8).toBuilder()
                 .attributes(new TreeMap<>(Map.of("nomad.version", version)))
                 .build());
-        assertEquals(goalCount, planOf(region.attempt(rolling(AGENT))).deployment().create().size());
+        assertEquals(
+                goalCount,
+                planOf(region.attempt(rolling(AGENT))).deployment().create().size());
     }
 
     @Test
@@ -211,14 +221,15 @@ final class AttemptEndTest {
         region.nodes(4);
         List<Allocation> running =
                 region.run(gang(Job.of("gang", group("gone", 1, 1), group("same", 1, 1), group("grows", 2, 1))));
-        Explanation explanation = region.explain(rolling(gang(Job.of("gang", group("same", 1, 1), group("grows", 2, 1),
-                group("new", 2, 1)))));
+        Explanation explanation = region.explain(
+                rolling(gang(Job.of("gang", group("same", 1, 1), group("grows", 2, 1), group("new", 2, 1)))));
         Plan plan = planOf(explanation.attempt());
 
         assertEquals(List.of(new Plan.Stop(running.get(0).id(), false, StopReason.NOT_NEEDED)), plan.stops());
         assertEquals(List.of(List.of(), List.of()), List.of(plan.places(), plan.updates()));
         assertEquals(Plan.DeploymentChange.NONE, plan.deployment());
-        assertEquals(Map.of("same", 0, "grows", 0, "new", 2), explanation.counts().queued());
+        assertEquals(
+                Map.of("same", 0, "grows", 0, "new", 2), explanation.counts().queued());
     }
 
     @Test
@@ -239,7 +250,9 @@ final class AttemptEndTest {
         region.answer(region.world.requestEvaluation(job.key()));
         assertTrue(GatedJob.isWaitOf(blocked(job)));
         assertFalse(GatedJob.isWaitOf(blocked(job).withBlockage(Blockage.NONE, "")));
-        assertEquals(Evaluation.Status.BLOCKED, region.planner.attempt(blocked(job), region.view()).conclusion());
+        assertEquals(
+                Evaluation.Status.BLOCKED,
+                region.planner.attempt(blocked(job), region.view()).conclusion());
     }
 
     @Test

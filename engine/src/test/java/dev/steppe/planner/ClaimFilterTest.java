@@ -250,12 +250,11 @@ final class ClaimFilterTest {
     void packsAGangIntoWhatIsNotClaimed(String kind) {
         region.nodes(9, 8);
         List<Allocation> ending = kind.equals("future") ? region.run(batch("ending", 50, 1, 8)) : List.of();
-        Claims claims =
-                switch (kind) {
-                    case "granted" -> claims(granted(grant(AHEAD, 1)));
-                    case "reserved" -> claims(reserved(AHEAD, 1, Reservation.UNKNOWN));
-                    default -> new Claims(new FutureView(ending, Map.of(0, cores(1), 1, NodeAmounts.NONE)));
-                };
+        Claims claims = switch (kind) {
+            case "granted" -> claims(granted(grant(AHEAD, 1)));
+            case "reserved" -> claims(reserved(AHEAD, 1, Reservation.UNKNOWN));
+            default -> new Claims(new FutureView(ending, Map.of(0, cores(1), 1, NodeAmounts.NONE)));
+        };
 
         assertEquals(7, placedCount(gang(Job.batch("job", group("large", 2, 3), group("small", 5, 2))), claims));
     }
@@ -268,7 +267,9 @@ final class ClaimFilterTest {
         Explanation explanation = region.planner.explain(
                 evaluation, region.view(), region.version(job), claims(granted(grant(AHEAD, 3))), OWN);
 
-        assertEquals(List.of(ClaimFilter.GRANTED), explanation.nodes().get("g").get(0).reasons());
+        assertEquals(
+                List.of(ClaimFilter.GRANTED),
+                explanation.nodes().get("g").get(0).reasons());
         assertEquals(Map.of(), explanation.remedies());
     }
 
@@ -280,7 +281,8 @@ final class ClaimFilterTest {
 
         for (Claims claims : List.of(claims(granted(grant(AHEAD, 3))), future)) {
             Step step = new EvaluationRun(region.planner, evaluation, 0).plan(region.view(), claims, OWN);
-            assertEquals(5, assertInstanceOf(Step.Submit.class, step).plan().places().size());
+            assertEquals(
+                    5, assertInstanceOf(Step.Submit.class, step).plan().places().size());
         }
     }
 

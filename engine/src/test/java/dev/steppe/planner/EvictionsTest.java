@@ -164,7 +164,8 @@ final class EvictionsTest {
         fleet.nodes(2, 8, 0);
         TaskGroup member = SteppedFleet.group("g", 1, 8).withUpdate(Update.DEFAULT.withCanary(1, false));
         fleet.submit(gang(Job.of("gang", member)).withPriority(20));
-        fleet.submit(gang(Job.of("gang", member.toBuilder().diskMb(500).build())).withPriority(81));
+        fleet.submit(
+                gang(Job.of("gang", member.toBuilder().diskMb(500).build())).withPriority(81));
         assertEquals(2, fleet.live("gang").size());
 
         fleet.submit(batch("urgent", 90, 1, 8));

@@ -64,10 +64,12 @@ final class ExplanationTest {
         List<String> lacking = List.of("cpu", "disk");
         assertEquals(
                 List.of(
-                        new NodeVerdict("wrong", NodeVerdict.Kind.FILTERED, unmet.get(0), unmet, WANTED, wrong.capacity()),
+                        new NodeVerdict(
+                                "wrong", NodeVerdict.Kind.FILTERED, unmet.get(0), unmet, WANTED, wrong.capacity()),
                         new NodeVerdict("small", NodeVerdict.Kind.EXHAUSTED, "cpu", lacking, WANTED, small.capacity()),
                         new NodeVerdict("fits", NodeVerdict.Kind.FITS, null, List.of(), WANTED, WANTED),
-                        new NodeVerdict("last", NodeVerdict.Kind.FILTERED, unmet.get(0), unmet, WANTED, wrong.capacity())),
+                        new NodeVerdict(
+                                "last", NodeVerdict.Kind.FILTERED, unmet.get(0), unmet, WANTED, wrong.capacity())),
                 explanation.nodes().get("g"));
         assertEquals(Map.of(), explanation.remedies());
         assertEquals(Map.of("g", 0), explanation.counts().queued());
@@ -79,17 +81,25 @@ final class ExplanationTest {
         region.world.nodes(sized("n0", 7_000, 9_000, 9_000));
         Explanation explanation = region.explain(each(JOB, group -> group.withCount(3)));
 
-        assertEquals(NodeVerdict.Kind.EXHAUSTED, explanation.nodes().get("g").get(0).kind());
-        assertEquals(new Remedy("n0", new Resources(1_000, 0, 0), List.of()), explanation.remedies().get("g"));
+        assertEquals(
+                NodeVerdict.Kind.EXHAUSTED, explanation.nodes().get("g").get(0).kind());
+        assertEquals(
+                new Remedy("n0", new Resources(1_000, 0, 0), List.of()),
+                explanation.remedies().get("g"));
         assertEquals(Map.of("g", 2), explanation.counts().queued());
     }
 
     @Test
     void countsTheFullAndTheFilteredNodesOfEachClass() {
         region.world.nodes(
-                sized("a", 1, 9_000, 9_000).withMeta("disk", "fast").toBuilder().nodeClass("small").build(),
+                sized("a", 1, 9_000, 9_000).withMeta("disk", "fast").toBuilder()
+                        .nodeClass("small")
+                        .build(),
                 sized("b", 9_000, 9_000, 9_000).toBuilder().nodeClass("slow").build());
-        GroupFailure.Detail detail = region.attempt(JOB.withConstraints(List.of(FAST))).failures().get(0).detail();
+        GroupFailure.Detail detail = region.attempt(JOB.withConstraints(List.of(FAST)))
+                .failures()
+                .get(0)
+                .detail();
 
         assertEquals(Map.of("small", 1), detail.classExhausted());
         assertEquals(Map.of("slow", 1), detail.classFiltered());
@@ -125,7 +135,10 @@ final class ExplanationTest {
         region.world.nodes(sized("n0", cpuMhz, memoryMb, 9_000).withAmount("mbit", mbit));
         region.run(withTask(service("filler", 1, 1), task -> task.withAmount("mbit", 10)));
 
-        assertEquals(Map.of(), region.explain(withTask(JOB, task -> task.withAmount("mbit", 10))).remedies());
+        assertEquals(
+                Map.of(),
+                region.explain(withTask(JOB, task -> task.withAmount("mbit", 10)))
+                        .remedies());
     }
 
     @Test
@@ -169,7 +182,8 @@ final class ExplanationTest {
                 each(JOB, group -> group.withConstraints(List.of(FAST))), task -> task.withConstraints(List.of(NEAR)));
         Remedy remedy = remedy(job, sized("first", 2_000, 9_000, 9_000), sized("second", 3_000, 9_000, 9_000));
 
-        assertEquals(new Remedy("first", new Resources(2_000, 0, 0), List.of(FAST.toString(), NEAR.toString())), remedy);
+        assertEquals(
+                new Remedy("first", new Resources(2_000, 0, 0), List.of(FAST.toString(), NEAR.toString())), remedy);
     }
 
     @ParameterizedTest

@@ -81,7 +81,8 @@ final class FaultReportTest {
 
         assertNull(report(evaluation, CAUSE));
         assertEquals(
-                PlanAttempt.nothing(region.view().index()), FaultReport.tooLong(evaluation, region.view(), 2, 1, false));
+                PlanAttempt.nothing(region.view().index()),
+                FaultReport.tooLong(evaluation, region.view(), 2, 1, false));
         region.write(new Command.PurgeJob(evaluation.job(), 0));
         assertNull(report(evaluation, CAUSE));
     }

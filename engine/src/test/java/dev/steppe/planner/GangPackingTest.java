@@ -29,7 +29,8 @@ final class GangPackingTest {
     @Test
     void keepsToTheFeasibleNodesAndTheMostPerNode() {
         int[] capacities = {9, 9, 9};
-        assertEquals(List.of("[0, 2]", "[1, 1, 2]"), divide(capacities, members(2, 1, 1, 0, 2), members(3, 1, 2, 1, 2)));
+        assertEquals(
+                List.of("[0, 2]", "[1, 1, 2]"), divide(capacities, members(2, 1, 1, 0, 2), members(3, 1, 2, 1, 2)));
         assertEquals(List.of(), divide(capacities, members(3, 1, 1, 0, 2), members(1, 1, 2, 1, 2)));
     }
 
@@ -45,7 +46,8 @@ final class GangPackingTest {
             int most = mostSmallBeside(largeCount, capacities);
             GangPacking.Group large = members(largeCount, 3, 9, 0, 1, 2);
 
-            assertEquals(2, divide(capacities, large, members(most, 2, 9, 0, 1, 2)).size());
+            assertEquals(
+                    2, divide(capacities, large, members(most, 2, 9, 0, 1, 2)).size());
             assertEquals(List.of(), divide(capacities, large, members(most + 1, 2, 9, 0, 1, 2)));
         }
     }
@@ -60,7 +62,8 @@ final class GangPackingTest {
                         .map(node -> capacities[node] - 3 * counts[node])
                         .toArray();
                 if (IntStream.of(left).allMatch(room -> room >= 0)) {
-                    most = Math.max(most, IntStream.of(left).map(room -> room / 2).sum());
+                    most = Math.max(
+                            most, IntStream.of(left).map(room -> room / 2).sum());
                 }
             }
         }
@@ -74,6 +77,9 @@ final class GangPackingTest {
         Arrays.fill(capacities, 1);
         int[] nodes = IntStream.range(0, nodeCount).toArray();
 
-        assertEquals(groupCount, divide(capacities, members(1, 1, 1, nodes), members(2_047, 1, 1, nodes)).size());
+        assertEquals(
+                groupCount,
+                divide(capacities, members(1, 1, 1, nodes), members(2_047, 1, 1, nodes))
+                        .size());
     }
 }

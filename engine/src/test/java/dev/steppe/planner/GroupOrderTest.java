@@ -84,7 +84,9 @@ final class GroupOrderTest {
         TaskGroup large = gpus(Job.of("a", group("large", 2, 1)), 3, 0).groups().get(0);
         TaskGroup small = gpus(Job.of("b", group("small", 5, 1)), 2, 0).groups().get(0);
 
-        assertEquals(7, nodesOf(region.attempt(gang(Job.batch("gang", large, small)))).size());
+        assertEquals(
+                7,
+                nodesOf(region.attempt(gang(Job.batch("gang", large, small)))).size());
     }
 
     @Test
@@ -92,7 +94,8 @@ final class GroupOrderTest {
         region.nodes(9, 9);
         Constraint distinct = new Constraint("", Constraint.Operator.DISTINCT_HOSTS, "true");
         TaskGroup apart = group("apart", 2, 1).withConstraints(List.of(distinct));
-        PlanAttempt attempt = region.attempt(gang(Job.batch("gang", apart, group("large", 2, 3), group("small", 5, 2))));
+        PlanAttempt attempt =
+                region.attempt(gang(Job.batch("gang", apart, group("large", 2, 3), group("small", 5, 2))));
 
         assertEquals(9, nodesOf(attempt).size());
         region.commit(attempt);
@@ -117,6 +120,9 @@ final class GroupOrderTest {
         region.quota(QuotaLimit.of(16_000, 0));
         region.write(RegionLimits.put("seats", 7));
 
-        assertEquals(7, nodesOf(region.attempt(withTask(TIGHT, task -> task.withLimit("seats", 1)))).size());
+        assertEquals(
+                7,
+                nodesOf(region.attempt(withTask(TIGHT, task -> task.withLimit("seats", 1))))
+                        .size());
     }
 }

@@ -85,7 +85,9 @@ final class HeldUpdateTest {
 
             List<Evaluation> evaluations = fleet.view().evaluationsOfJob(apart.key());
             Evaluation last = evaluations.get(evaluations.size() - 1);
-            assertTrue(new Planner(PlannerConfig.DEFAULT).attempt(last, fleet.view()).hasMore());
+            assertTrue(new Planner(PlannerConfig.DEFAULT)
+                    .attempt(last, fleet.view())
+                    .hasMore());
         });
 
         assertEquals(List.of(1L), versions());

@@ -327,15 +327,17 @@ final class JobWaitsTest {
         JobVersion version = region.version(WEB);
         ReconcileResult.Placement first =
                 new ReconcileResult.Placement("g", 0, version, false, null, null, false, false, "", 1);
-        ReconcileResult.Placement successor =
-                new ReconcileResult.Placement("g", 0, version, false, running.get(1).id(), null, false, true, "", 1);
+        ReconcileResult.Placement successor = new ReconcileResult.Placement(
+                "g", 0, version, false, running.get(1).id(), null, false, true, "", 1);
 
         assertEquals(
                 List.of(of(Reason.CAPACITY, 1), of(Reason.ATTEMPTS_USED_UP, 1)),
                 new JobWaits(region.view(), version).state(List.of(first), null).waits());
         assertEquals(
                 List.of(of(Reason.CAPACITY, 1)),
-                new JobWaits(region.view(), version).state(List.of(successor), null).waits());
+                new JobWaits(region.view(), version)
+                        .state(List.of(successor), null)
+                        .waits());
     }
 
     @Test
@@ -368,7 +370,8 @@ final class JobWaitsTest {
         region.write(new Command.MarkAllocations(List.of(only.id()), anew, Trigger.ALLOC_STOP));
         region.settle();
         region.report(only, ClientStatus.COMPLETE);
-        Evaluation followUp = region.world.evaluation(region.view().allocation(only.id()).history().followUpEvalId());
+        Evaluation followUp = region.world.evaluation(
+                region.view().allocation(only.id()).history().followUpEvalId());
 
         assertWaits(of(Reason.RESCHEDULE_DELAY, 1).withUntilMs(wallMs(followUp.waitUntilMs())));
     }

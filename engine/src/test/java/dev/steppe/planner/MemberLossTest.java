@@ -32,7 +32,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The single plan that follows an event in a gang. Members 0, 1 and 2 run on n0, n1 and n2. */
 final class MemberLossTest {
-    private static final Reschedule DELAYED = new Reschedule(2, 3_600_000, 30_000, Reschedule.Growth.CONSTANT, 0, false);
+    private static final Reschedule DELAYED =
+            new Reschedule(2, 3_600_000, 30_000, Reschedule.Growth.CONSTANT, 0, false);
     private static final Job REPLACING = each(gang(service("gang", 3, 2)), group -> group.withReschedule(DELAYED));
     private static final Job RESTARTING =
             REPLACING.toBuilder().onMemberLoss(MemberLoss.RESTART).build();
@@ -57,9 +58,12 @@ final class MemberLossTest {
         List<String> changes = new ArrayList<>();
         if (attempt.plan() != null) {
             for (Plan.Stop stop : attempt.plan().stops()) {
-                changes.add(stop.reason() + " " + region.view().allocation(stop.id()).slot().ordinal());
+                changes.add(stop.reason() + " "
+                        + region.view().allocation(stop.id()).slot().ordinal());
             }
-            attempt.plan().places().forEach(row -> changes.add((row.rescheduled() ? "retry " : "place ") + row.ordinal()));
+            attempt.plan()
+                    .places()
+                    .forEach(row -> changes.add((row.rescheduled() ? "retry " : "place ") + row.ordinal()));
             region.commit(attempt);
         }
         assertEquals(expected, changes.stream().sorted().collect(Collectors.joining(", ")));
@@ -211,7 +215,8 @@ final class MemberLossTest {
         start(job);
         region.world.status(NodeStatus.DOWN, "n1");
         Update update = JobFixture.rolling(maxParallel).withCanary(canaryCount, false);
-        region.world.submit(each(job, group -> group.withUpdate(update).toBuilder().diskMb(500).build()));
+        region.world.submit(each(
+                job, group -> group.withUpdate(update).toBuilder().diskMb(500).build()));
         assertChanges(changes);
     }
 
@@ -219,7 +224,9 @@ final class MemberLossTest {
     void aLostCanaryRestartsNothing() {
         start(RESTARTING);
         Update update = JobFixture.rolling(1).withCanary(1, false);
-        region.world.submit(each(RESTARTING, group -> group.withUpdate(update).toBuilder().diskMb(500).build()));
+        region.world.submit(each(
+                RESTARTING,
+                group -> group.withUpdate(update).toBuilder().diskMb(500).build()));
         assertChanges("place 0");
         region.migrate(region.live(RESTARTING).get(3));
         assertChanges("MIGRATING 0, place 0");

@@ -31,7 +31,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Amounts are written as CPU, memory, disk, cores, thousandths of devices, and {@code mbit}. */
 final class NodeAmountsTest {
     private static NodeAmounts amounts(String text, Integer... staticPorts) {
-        long[] values = Arrays.stream(text.split(" +")).mapToLong(Long::parseLong).toArray();
+        long[] values =
+                Arrays.stream(text.split(" +")).mapToLong(Long::parseLong).toArray();
         NamedAmounts named = NamedAmounts.of("mbit", values[5]);
         return new NodeAmounts(values[0], values[1], values[2], values[3], values[4], List.of(staticPorts), named);
     }
@@ -132,7 +133,8 @@ final class NodeAmountsTest {
                 .devices(List.of(new DeviceGroup("acme", "gpu", "g", instances, new TreeMap<>())))
                 .build();
         PlannerFixture region = new PlannerFixture();
-        region.world.nodes(node("n0", 4).toBuilder().equipment(equipment).build().withAmount("mbit", 10));
+        region.world.nodes(
+                node("n0", 4).toBuilder().equipment(equipment).build().withAmount("mbit", 10));
         region.run(withTask(gpus(service("web", 1, 1), 0, 400), task -> task.withAmount("mbit", 3)));
 
         assertEquals(amounts("3000 9900 99700 4 1600 7"), NodeAmounts.freeOn(0, region.view()));
@@ -154,7 +156,8 @@ final class NodeAmountsTest {
     })
     void theLackIsTheLargestMissingShareOnAReadyNodeThatIsLargeEnough(String need, long millionths) {
         PlannerFixture region = new PlannerFixture();
-        region.world.nodes(node("down", 9).withAmount("mbit", 900), node("busy", 4).withAmount("mbit", 100));
+        region.world.nodes(
+                node("down", 9).withAmount("mbit", 900), node("busy", 4).withAmount("mbit", 100));
         region.world.status(NodeStatus.DOWN, "down");
         region.run(withTask(service("web", 1, 3), task -> task.withAmount("mbit", 20)));
 

@@ -43,14 +43,17 @@ final class OpenNodesTest {
         TaskGroup group = version.spec().groups().get(0);
         GroupFeasibility feasibility =
                 new FeasibilityMemo(1, region.planner.checks()).of(version, group, region.view());
-        return Shortfall.openNodes(version, group, feasibility, cache, region.view()).toString();
+        return Shortfall.openNodes(version, group, feasibility, cache, region.view())
+                .toString();
     }
 
     private @Nullable List<String> toReconcile(Job job) {
         JobVersion version = region.version(job);
         ChangedNodes followed = cache.of(job.key()).toReconcile(version, region.view());
         assertEquals(new UnsettledNodes.Cache().of(job.key()).toReconcile(version, region.view()), followed);
-        return followed == null ? null : followed.nodes().stream().map(row -> row.node().id()).toList();
+        return followed == null
+                ? null
+                : followed.nodes().stream().map(row -> row.node().id()).toList();
     }
 
     private Allocation firstOn(String nodeId, Job job) {
@@ -92,7 +95,8 @@ final class OpenNodesTest {
         Job job = Job.of("agent", group("first", 2, 1), group("g", 3, 1)).withType(JobType.SYSTEM);
         region.run(job);
 
-        assertEquals(2, Shortfall.missingCountOn(0, region.version(job), job.groups().get(1), region.view()));
+        assertEquals(
+                2, Shortfall.missingCountOn(0, region.version(job), job.groups().get(1), region.view()));
         assertEquals("{}", open(job));
     }
 
@@ -139,7 +143,9 @@ final class OpenNodesTest {
                 region.view().allocationsOfJob(AGENT.key()).stream()
                         .filter(row -> !row.nodeId().equals("n2"))
                         .toList(),
-                cache.of(AGENT.key()).toReconcile(region.version(AGENT), region.view()).allocations());
+                cache.of(AGENT.key())
+                        .toReconcile(region.version(AGENT), region.view())
+                        .allocations());
     }
 
     @ParameterizedTest

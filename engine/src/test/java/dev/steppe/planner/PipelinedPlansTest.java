@@ -93,6 +93,7 @@ final class PipelinedPlansTest {
         region.nodes(2);
         chosenNode(run("first"));
 
-        assertEquals(1, region.explain(service("second", 1, 2)).attempt().failures().size());
+        assertEquals(
+                1, region.explain(service("second", 1, 2)).attempt().failures().size());
     }
 }

@@ -147,7 +147,9 @@ final class PlacementTrialTest {
                         .preferences(new Preferences(List.of(affinity), List.of()))
                         .build(),
                 each(plain, group -> group.withAffinity(affinity.condition(), 50)),
-                withTask(plain, task -> task.toBuilder().affinities(List.of(affinity)).build()));
+                withTask(
+                        plain,
+                        task -> task.toBuilder().affinities(List.of(affinity)).build()));
 
         assertFalse(work(plain).hasPreferences());
         for (Job job : jobs) {

@@ -52,11 +52,13 @@ final class PlanBudgetTest {
     }
 
     private static Job pinning(Job job) {
-        return withTask(job, task -> Task.of("t", "exec", 0, 100).with(new TaskNeeds(1, 0, 0, List.of()), TaskLife.MAIN));
+        return withTask(
+                job, task -> Task.of("t", "exec", 0, 100).with(new TaskNeeds(1, 0, 0, List.of()), TaskLife.MAIN));
     }
 
     private static Node withCores(String id, int count, int coreMhz) {
-        Equipment.Cores cores = new Equipment.Cores(IntStream.range(0, count).boxed().toList(), coreMhz);
+        Equipment.Cores cores =
+                new Equipment.Cores(IntStream.range(0, count).boxed().toList(), coreMhz);
         return Node.of(id, "dc1", new Resources(count * coreMhz, 10_000, 100_000)).toBuilder()
                 .equipment(Equipment.PLAIN.toBuilder().cores(cores).build())
                 .build();
@@ -152,7 +154,8 @@ final class PlanBudgetTest {
         region.quota(QuotaLimit.of(2_000, 0));
         region.run(batch("low", 10, 1, 2));
 
-        assertEquals(placedCount, nodesOf(region.attempt(batch("high", 90, 2, 2))).size());
+        assertEquals(
+                placedCount, nodesOf(region.attempt(batch("high", 90, 2, 2))).size());
     }
 
     @Test
@@ -162,7 +165,8 @@ final class PlanBudgetTest {
         region.quota(QuotaLimit.of(2_000, 0));
         region.run(batch("low", 10, 1, 2));
 
-        assertNull(region.attempt(batch("high", 90, 1, 2).withConstraints(onNode("=", "none"))).plan());
+        assertNull(region.attempt(batch("high", 90, 1, 2).withConstraints(onNode("=", "none")))
+                .plan());
     }
 
     @Test
@@ -183,7 +187,9 @@ final class PlanBudgetTest {
         region.write(RegionLimits.put("seats", 5));
         region.run(seated(service("web", 2, 1), 2));
 
-        assertEquals(placedCount, nodesOf(region.attempt(seated(service("web", 2, 2), seatCount))).size());
+        assertEquals(
+                placedCount,
+                nodesOf(region.attempt(seated(service("web", 2, 2), seatCount))).size());
     }
 
     @Test
@@ -204,9 +210,12 @@ final class PlanBudgetTest {
         region.quota(QuotaLimit.of(quotaCores * 1_000, 0));
         region.write(RegionLimits.put("seats", seatCount));
         region.run(seated(service("web", 2, 1), 1));
-        Job next = each(seated(service("web", 5, 1), 1), group -> group.toBuilder().diskMb(500).build());
+        Job next = each(
+                seated(service("web", 5, 1), 1),
+                group -> group.toBuilder().diskMb(500).build());
 
-        assertEquals(replacedCount, planOf(region.attempt(rolling(next, 3))).stops().size());
+        assertEquals(
+                replacedCount, planOf(region.attempt(rolling(next, 3))).stops().size());
     }
 
     @ParameterizedTest
@@ -230,6 +239,7 @@ final class PlanBudgetTest {
         region.world.nodes(withCores("slow", 1, 1_000), withCores("fast", 2, 3_000));
         TaskGroup pinned = pinning(service("web", 2, 1)).groups().get(0);
 
-        assertEquals(List.of("g0 slow", "g1 fast"), placesOf(region.attempt(Job.of("web", pinned, group("rest", 1, 4)))));
+        assertEquals(
+                List.of("g0 slow", "g1 fast"), placesOf(region.attempt(Job.of("web", pinned, group("rest", 1, 4)))));
     }
 }

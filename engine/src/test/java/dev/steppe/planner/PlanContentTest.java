@@ -59,7 +59,9 @@ final class PlanContentTest {
             Equipment equipment = Equipment.PLAIN.toBuilder()
                     .volumes(new TreeMap<>(Map.of(name, new Equipment.HostVolume(false, ""))))
                     .build();
-            region.world.nodes(node("n" + region.view().nodeCount(), 8).toBuilder().equipment(equipment).build());
+            region.world.nodes(node("n" + region.view().nodeCount(), 8).toBuilder()
+                    .equipment(equipment)
+                    .build());
         }
     }
 
@@ -99,8 +101,8 @@ final class PlanContentTest {
         region.nodes(2);
         List<Allocation> running = region.run(Job.of("web", group("a", 1, 1), group("b", 1, 1)));
         region.nodes(8);
-        Plan plan = planOf(region.attempt(
-                Job.of("web", group("a", 1, 1), group("b", 1, 1).withConstraints(onNode("=", "n1")))));
+        Plan plan = planOf(
+                region.attempt(Job.of("web", group("a", 1, 1), group("b", 1, 1).withConstraints(onNode("=", "n1")))));
 
         assertEquals(List.of(new Plan.InPlace(running.get(0).id(), false)), plan.updates());
         assertEquals(List.of(new Plan.Stop(running.get(1).id(), false, StopReason.UPDATED)), plan.stops());
@@ -128,7 +130,9 @@ final class PlanContentTest {
 
         assertEquals(
                 List.of(StopReason.UPDATED, StopReason.UPDATED),
-                planOf(region.attempt(job)).stops().stream().map(Plan.Stop::reason).toList());
+                planOf(region.attempt(job)).stops().stream()
+                        .map(Plan.Stop::reason)
+                        .toList());
     }
 
     @ParameterizedTest
@@ -178,7 +182,8 @@ final class PlanContentTest {
         VolumeAsk shared = new VolumeAsk(
                 "data", VolumeAsk.Kind.CSI, "shared", true, "multi-node-reader-only", "file-system", false, false);
         GroupNeeds needs = new GroupNeeds(NetworkAsk.NONE, List.of(shared), false, false);
-        Job job = each(service("web", 1, 1), group -> group.toBuilder().needs(needs).build());
+        Job job = each(
+                service("web", 1, 1), group -> group.toBuilder().needs(needs).build());
 
         assertEquals(1, region.attempt(job).waiting().blockage().missing().size());
     }
@@ -187,10 +192,13 @@ final class PlanContentTest {
     void theSearchReadsConditionsOnDevicesAsFeasibilityDoes() {
         FeasibleNodeReader reader = new FeasibleNodeReader(ConditionParser.NEWEST);
         DeviceGroup devices = node("n0", 1, 2).equipment().devices().get(0);
-        DeviceAsk first = new DeviceAsk("gpu", 1, 0, List.of(new Constraint("${device.ids}", "set_contains", "n0-0")), List.of());
+        DeviceAsk first =
+                new DeviceAsk("gpu", 1, 0, List.of(new Constraint("${device.ids}", "set_contains", "n0-0")), List.of());
 
-        assertTrue(reader.deviceCondition(new Constraint("${device.model}", "=", "g")).test(devices));
-        assertFalse(reader.deviceCondition(new Constraint("${device.model}", "=", "h")).test(devices));
+        assertTrue(reader.deviceCondition(new Constraint("${device.model}", "=", "g"))
+                .test(devices));
+        assertFalse(reader.deviceCondition(new Constraint("${device.model}", "=", "h"))
+                .test(devices));
         assertEquals(
                 List.of(devices.instances().get(0)),
                 devices.instances().stream().filter(reader.instances(first)).toList());

@@ -70,7 +70,9 @@ final class PlanLimitsTest {
 
     private static int changeCount(PlanAttempt attempt) {
         Plan plan = planOf(attempt);
-        return Math.max(plan.places().size(), plan.stops().size()) + plan.updates().size() + plan.marks().size();
+        return Math.max(plan.places().size(), plan.stops().size())
+                + plan.updates().size()
+                + plan.marks().size();
     }
 
     @ParameterizedTest
@@ -102,7 +104,10 @@ final class PlanLimitsTest {
 
         assertEquals(
                 List.of(1, updateCount, placeCount),
-                List.of(plan.stops().size(), plan.updates().size(), plan.places().size()));
+                List.of(
+                        plan.stops().size(),
+                        plan.updates().size(),
+                        plan.places().size()));
     }
 
     @Test
@@ -117,7 +122,9 @@ final class PlanLimitsTest {
         PlanAttempt whole = region.planner.attempt(evaluation, region.view());
         long sizeBytes = PlanSize.of(planOf(whole));
 
-        assertEquals(List.of(new Plan.Mark(failed.id(), Plan.MarkKind.FOUND_NO_NODE, 0)), planOf(whole).marks());
+        assertEquals(
+                List.of(new Plan.Mark(failed.id(), Plan.MarkKind.FOUND_NO_NODE, 0)),
+                planOf(whole).marks());
         assertEquals(whole, within(100, sizeBytes, evaluation));
         assertNull(within(100, sizeBytes - 1, evaluation).plan());
         assertEquals(whole.failures(), within(100, sizeBytes - 1, evaluation).failures());
@@ -141,7 +148,8 @@ final class PlanLimitsTest {
         assertFalse(refused.hasMore());
         assertEquals(Waiting.FOR_CALM, refused.waiting());
         assertEquals(
-                "the plan may take " + rowBytes + " bytes of the log, and an entry has room for " + (rowBytes - 1) + advice,
+                "the plan may take " + rowBytes + " bytes of the log, and an entry has room for " + (rowBytes - 1)
+                        + advice,
                 refused.failures().get(0).reasons().firstKey());
     }
 
@@ -159,7 +167,9 @@ final class PlanLimitsTest {
         PlannerConfig least = new PlannerConfig(Shard.WHOLE, 1, 1, 1);
 
         assertEquals(least, least.withEntryBytes(0));
-        assertEquals(new PlannerConfig(new Shard(1, 2), 1, 9, 1), least.withEntryBytes(PlanSize.ENTRY_BYTES + 9).at(1, 2));
+        assertEquals(
+                new PlannerConfig(new Shard(1, 2), 1, 9, 1),
+                least.withEntryBytes(PlanSize.ENTRY_BYTES + 9).at(1, 2));
         assertThrows(IllegalArgumentException.class, () -> new PlannerConfig(Shard.WHOLE, 0, 1, 1));
         assertThrows(IllegalArgumentException.class, () -> new PlannerConfig(Shard.WHOLE, 1, 0, 1));
         assertThrows(IllegalArgumentException.class, () -> new PlannerConfig(Shard.WHOLE, 1, 1, 0));

@@ -76,7 +76,8 @@ final class PlannerFixture {
     }
 
     static Job withTask(Job job, UnaryOperator<Task> change) {
-        return each(job, group -> group.withTasks(List.of(change.apply(group.tasks().get(0)))));
+        return each(
+                job, group -> group.withTasks(List.of(change.apply(group.tasks().get(0)))));
     }
 
     static Job withPolicies(Job job, UnaryOperator<GroupPolicies> change) {

@@ -46,7 +46,13 @@ final class PrecedenceTest {
         "own,     50,  9, true,  true,  false, false",
     })
     void priorityComesFirstThenTheShareThenTheAge(
-            String namespace, int priority, long id, boolean byAge, boolean hasWeights, boolean binds, boolean isAhead) {
+            String namespace,
+            int priority,
+            long id,
+            boolean byAge,
+            boolean hasWeights,
+            boolean binds,
+            boolean isAhead) {
         Precedence own = new Precedence(OWN, POSITION, byAge, hasWeights ? new TreeSet<>(Set.of("earlier")) : null);
         QueuePosition other = new QueuePosition(priority, id);
 

@@ -74,7 +74,8 @@ final class SparedVictimsTest {
     }
 
     private static Node withVolume(Node node) {
-        SortedMap<String, Equipment.HostVolume> data = new TreeMap<>(Map.of("data", new Equipment.HostVolume(false, "")));
+        SortedMap<String, Equipment.HostVolume> data =
+                new TreeMap<>(Map.of("data", new Equipment.HostVolume(false, "")));
         return node.toBuilder()
                 .equipment(node.equipment().toBuilder().volumes(data).build())
                 .build();
@@ -114,7 +115,8 @@ final class SparedVictimsTest {
         region.nodes(2, 6);
         run(SMALL, LARGE);
         region.nodes(2);
-        Job job = Job.batch("high", group("a", 1, 2), group("b", 1, 2), group("c", 2, 2)).withPriority(90);
+        Job job = Job.batch("high", group("a", 1, 2), group("b", 1, 2), group("c", 2, 2))
+                .withPriority(90);
 
         assertEquals(Map.of("b", 1), region.explain(job).counts().preemptions());
         assertPlan(job, "n2 n1 n1 n1", "large 1");
@@ -125,8 +127,12 @@ final class SparedVictimsTest {
         region.nodes(2, 8);
         run(SMALL, batch("large", 20, 1, 8));
         Evaluation evaluation = region.world.submit(HIGH);
-        Plan.Place before = planOf(EngineWorld.attemptWithoutSparing(evaluation, region.view())).places().get(0);
-        Plan.Place after = planOf(region.planner.attempt(evaluation, region.view())).places().get(0);
+        Plan.Place before = planOf(EngineWorld.attemptWithoutSparing(evaluation, region.view()))
+                .places()
+                .get(0);
+        Plan.Place after = planOf(region.planner.attempt(evaluation, region.view()))
+                .places()
+                .get(0);
 
         assertEquals(List.of("n0", "n1"), List.of(before.nodeId(), after.nodeId()));
         assertNotEquals(before.score(), after.score());
@@ -175,13 +181,15 @@ final class SparedVictimsTest {
     void aSparedVictimNeedsItsNamedAmounts(int count, String nodes, String victims) {
         region.world.nodes(node("n0", 64).withAmount("mbit", 8));
         run(withTask(SMALL, task -> task.withAmount("mbit", 2)), withTask(LARGE, task -> task.withAmount("mbit", 6)));
-        assertPlan(withTask(batch("high", 90, count, 2), task -> task.withAmount("mbit", 2)), nodes, victims.split(";"));
+        assertPlan(
+                withTask(batch("high", 90, count, 2), task -> task.withAmount("mbit", 2)), nodes, victims.split(";"));
     }
 
     @ParameterizedTest
     @CsvSource({"4, large 0", "3, small 0;large 1"})
     void aSparedVictimNeedsASlotOfItsNode(int allocationsMax, String victims) {
-        Equipment limited = Equipment.PLAIN.toBuilder().allocationsMax(allocationsMax).build();
+        Equipment limited =
+                Equipment.PLAIN.toBuilder().allocationsMax(allocationsMax).build();
         region.world.nodes(node("n0", 8).toBuilder().equipment(limited).build());
         run(SMALL, LARGE);
         assertPlan(HIGH, "n0 n0 n0", victims.split(";"));

@@ -35,8 +35,11 @@ final class SystemJobScopeTest {
 
     /** The node of each row; null if the whole job is reconciled. */
     private @Nullable List<String> scope() {
-        ChangedNodes changed = ChangedNodes.of(newest(), region.version(AGENT), region.view(), new UnsettledNodes.Cache());
-        return changed == null ? null : changed.allocations().stream().map(Allocation::nodeId).toList();
+        ChangedNodes changed =
+                ChangedNodes.of(newest(), region.version(AGENT), region.view(), new UnsettledNodes.Cache());
+        return changed == null
+                ? null
+                : changed.allocations().stream().map(Allocation::nodeId).toList();
     }
 
     @Test
@@ -93,6 +96,12 @@ final class SystemJobScopeTest {
         region.nodes(8);
 
         assertEquals(
-                3, region.planner.account(newest(), region.view()).counts().desiredUpdates().get("g").get(Change.IGNORE));
+                3,
+                region.planner
+                        .account(newest(), region.view())
+                        .counts()
+                        .desiredUpdates()
+                        .get("g")
+                        .get(Change.IGNORE));
     }
 }

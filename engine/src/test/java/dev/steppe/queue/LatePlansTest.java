@@ -44,7 +44,8 @@ final class LatePlansTest {
     }
 
     private static Job licensed(String id, int count) {
-        return Job.batch(id, TaskGroup.of("g", count, Task.of("t", "exec", 100, 100).withLimit("nuke", 1)));
+        return Job.batch(
+                id, TaskGroup.of("g", count, Task.of("t", "exec", 100, 100).withLimit("nuke", 1)));
     }
 
     /** The plans of the jobs are made, and not yet proposed. */
@@ -91,7 +92,8 @@ final class LatePlansTest {
 
     @Test
     void beginsOnlyTheMovesThatTheirGroupCanStillSpare() {
-        world.run(Job.of("web", TaskGroup.of("g", 2, Task.of("t", "exec", 100, 100)).withUpdate(Update.NONE)));
+        world.run(Job.of(
+                "web", TaskGroup.of("g", 2, Task.of("t", "exec", 100, 100)).withUpdate(Update.NONE)));
         world.register(node("target", 8));
         List<Allocation> rows = world.live("web");
         world.apply(new Command.ReportAllocations(

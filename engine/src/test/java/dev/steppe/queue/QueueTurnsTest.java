@@ -51,7 +51,8 @@ final class QueueTurnsTest {
     private long holderCountAmong(int count, int priority) {
         world.register(IntStream.range(0, count).mapToObj(i -> node("n" + i, 2)).toArray(Node[]::new));
         world.run(in("b", batch("first", count + 1, 2)));
-        IntStream.range(0, count).forEach(i -> world.submit(in("a", batch("large" + i, 1, 2).withPriority(priority))));
+        IntStream.range(0, count)
+                .forEach(i -> world.submit(in("a", batch("large" + i, 1, 2).withPriority(priority))));
         world.settle();
         return world.reservations().values().stream()
                 .filter(holders -> holders.contains("large"))

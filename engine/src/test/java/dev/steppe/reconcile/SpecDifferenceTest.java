@@ -89,7 +89,8 @@ final class SpecDifferenceTest {
         TaskGroup group = batch.groups().get(0);
         GroupPolicies old = group.policies();
         GroupPolicies policies = new GroupPolicies(old.reschedule(), old.migrate(), old.disconnect(), 60_000, null);
-        Job limited = batch.withGroups(List.of(group.toBuilder().policies(policies).build()));
+        Job limited =
+                batch.withGroups(List.of(group.toBuilder().policies(policies).build()));
 
         assertEquals(true, SpecDifference.changesOnlyTimeLimit(batch, limited, "web"));
         assertEquals(false, SpecDifference.changesOnlyTimeLimit(batch, limited, "api"));

@@ -137,7 +137,10 @@ final class DependenciesTest {
 
     @Test
     void awaitsDrainedWorkUntilItIsRetried() {
-        manual.submit(job("first"), job("second").afterSuccessOf("first"), job("cleanup").afterEndOf("first"));
+        manual.submit(
+                job("first"),
+                job("second").afterSuccessOf("first"),
+                job("cleanup").afterEndOf("first"));
         manual.register(node("b"));
         manual.must(engine.drain("a", DrainSpec.atOnce()));
         assertEquals(List.of("the success of job first"), manual.waitsFor("second"));

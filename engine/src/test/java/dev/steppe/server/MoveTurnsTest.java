@@ -116,9 +116,11 @@ final class MoveTurnsTest {
     void waitsUntilTheRestOfItsGroupRunsAndIsHealthy(Allocation.ClientStatus status, Allocation.Health health) {
         Job web = service("web", 2, task());
         TaskGroup group = web.groups().get(0);
-        manual.submit(web.withGroups(List.of(group, group.toBuilder().name("other").build())));
+        manual.submit(
+                web.withGroups(List.of(group, group.toBuilder().name("other").build())));
         Allocation rest = live("web", 1);
-        manual.report(manual.live("web").stream().filter(row -> !row.equals(rest)).toList(), AllocationReport::running);
+        manual.report(
+                manual.live("web").stream().filter(row -> !row.equals(rest)).toList(), AllocationReport::running);
         manual.register(node("e"));
         rebalance(move("web", 0, "e"));
 

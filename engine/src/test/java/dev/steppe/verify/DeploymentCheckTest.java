@@ -46,7 +46,8 @@ final class DeploymentCheckTest {
         scene = new PlanScene(WEB, WEB.withPriority(60));
         AllocationId id = scene.running(0, "n1");
         scene.refuses(creating(0, 0).updates(List.of(new InPlace(id, true))), "must be 1 to 2");
-        Place successor = scene.place(0, "n2").toBuilder().inDeployment(true).previous(id).build();
+        Place successor =
+                scene.place(0, "n2").toBuilder().inDeployment(true).previous(id).build();
         Plan.Builder replacing =
                 creating(0, 0).places(List.of(successor)).stops(List.of(new Stop(id, false, StopReason.UPDATED)));
         scene.refuses(replacing, "must be 1 to 2");
@@ -98,7 +99,8 @@ final class DeploymentCheckTest {
         scene.refuses(adjusting("g", 2, 2), "at most 1");
         scene.refuses(adjusting("g", 2, -1), "at most 1");
         scene.refuses(adjusting("h", 2, 0), "does not count group h");
-        scene.accepts(scene.plan().deployment(new DeploymentChange(List.of(), 0, true, List.of(new GroupGoal("g", 1)))));
+        scene.accepts(
+                scene.plan().deployment(new DeploymentChange(List.of(), 0, true, List.of(new GroupGoal("g", 1)))));
     }
 
     @Test

@@ -80,7 +80,9 @@ final class MarkCheckTest {
     @Test
     void aFollowUpIsDueInTheWindowOfItsAllocationOrUpToFiveSecondsBefore() {
         AllocationId id = scene.running(0, "n1");
-        scene.change(id, row -> row.history(History.NONE.toBuilder().modifyTimeMs(1_000).build()));
+        scene.change(
+                id,
+                row -> row.history(History.NONE.toBuilder().modifyTimeMs(1_000).build()));
         scene.node(StateSamples.node("n1", 1_000), NodeStatus.DISCONNECTED);
 
         scene.accepts(disconnecting(id, 73_001));

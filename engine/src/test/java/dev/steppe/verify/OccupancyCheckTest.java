@@ -34,7 +34,8 @@ final class OccupancyCheckTest {
     @Test
     void aNodeTakesAllocationsUpToItsMaximum() {
         Equipment equipment = Equipment.PLAIN.toBuilder().allocationsMax(1).build();
-        scene.node(StateSamples.node("n1", 1_000).toBuilder().equipment(equipment).build(), NodeStatus.READY);
+        scene.node(
+                StateSamples.node("n1", 1_000).toBuilder().equipment(equipment).build(), NodeStatus.READY);
         scene.accepts(scene.placing(scene.place(0, "n1")));
         scene.refuses(scene.placing(scene.place(0, "n1"), scene.place(1, "n1")), "it has 1 allocations, at most 1");
 
@@ -97,7 +98,10 @@ final class OccupancyCheckTest {
     void onlyItsSuccessorTakesOverTheLimitOfAStoppedAllocation() {
         scene = withTask(task -> task.withLimit("solver", 1));
         scene.state()
-                .putKeyValue(RegionLimits.TABLE.storedKey("solver"), RegionLimits.TABLE.values().encode(1L), 2);
+                .putKeyValue(
+                        RegionLimits.TABLE.storedKey("solver"),
+                        RegionLimits.TABLE.values().encode(1L),
+                        2);
         Held solver = new Held(List.of(), List.of(), List.of(), 0, NamedAmounts.NONE, NamedAmounts.of("solver", 1));
         scene.accepts(scene.placing(holding(0, solver)));
         scene.refuses(scene.placing(holding(0, solver), holding(1, solver)), "is exhausted");
@@ -110,8 +114,12 @@ final class OccupancyCheckTest {
 
     private void askForThreePorts() {
         NetworkAsk network = new NetworkAsk(
-                "", IntStream.range(0, 3).mapToObj(i -> new NetworkAsk.Port("p" + i, 0, 0, "", false)).toList());
-        scene = new PlanScene(PlanScene.webWith(group -> group.needs(new GroupNeeds(network, List.of(), false, false))));
+                "",
+                IntStream.range(0, 3)
+                        .mapToObj(i -> new NetworkAsk.Port("p" + i, 0, 0, "", false))
+                        .toList());
+        scene = new PlanScene(
+                PlanScene.webWith(group -> group.needs(new GroupNeeds(network, List.of(), false, false))));
         SchedulerConfig.Preemption none = new SchedulerConfig.Preemption(false, false, false, false);
         scene.state().putConfig(new SchedulerConfig(SchedulerConfig.Algorithm.BINPACK, none, false, false, false));
     }

@@ -38,7 +38,10 @@ final class PlacementCheckTest {
         scene.accepts(scene.placing(scene.place(1, "n1"), first));
         scene.refuses(scene.placing(first, scene.place(2, "n1")), "web.g[2] is not wanted");
         scene.refuses(scene.placing(first, scene.place(-1, "n1")), "web.g[-1] is not wanted");
-        scene.refuses(scene.placing(first, first.toBuilder().ordinal(1).score(1_000_001).build()), "has score");
+        scene.refuses(
+                scene.placing(
+                        first, first.toBuilder().ordinal(1).score(1_000_001).build()),
+                "has score");
         scene.refuses(scene.placing(first, scene.place(1, "n1"), first), "one more than group g may have");
     }
 
@@ -46,8 +49,10 @@ final class PlacementCheckTest {
     void aSuccessorKeepsANameBeyondTheCount() {
         AllocationId id = scene.allocation(5, "n1", DesiredStatus.STOP, ClientStatus.COMPLETE);
 
-        scene.accepts(scene.placing(scene.place(5, "n1").toBuilder().previous(id).build()));
-        scene.refuses(scene.placing(scene.place(4, "n1").toBuilder().previous(id).build()), "is not wanted");
+        scene.accepts(
+                scene.placing(scene.place(5, "n1").toBuilder().previous(id).build()));
+        scene.refuses(
+                scene.placing(scene.place(4, "n1").toBuilder().previous(id).build()), "is not wanted");
     }
 
     @Test
@@ -81,10 +86,13 @@ final class PlacementCheckTest {
 
     @Test
     void aPlacementHoldsEveryPartThatItsGroupAsksFor() {
-        scene = withTask(TASK.toBuilder().needs(new TaskNeeds(1, 0, 0, List.of())).build());
+        scene = withTask(
+                TASK.toBuilder().needs(new TaskNeeds(1, 0, 0, List.of())).build());
         scene.node(
                 StateSamples.node("n1", 1_000).toBuilder()
-                        .equipment(Equipment.PLAIN.toBuilder().cores(new Equipment.Cores(List.of(0), 100)).build())
+                        .equipment(Equipment.PLAIN.toBuilder()
+                                .cores(new Equipment.Cores(List.of(0), 100))
+                                .build())
                         .build(),
                 NodeStatus.READY);
         scene.refuses(scene.placing(scene.place(0, "n1")), "it has 0 cores, its group asks for 1");
@@ -112,7 +120,9 @@ final class PlacementCheckTest {
         AllocationId id = scene.running(1, "n1");
         scene.state()
                 .putKeyValue(
-                        JobGate.TABLE.storedKey(WEB.key()), JobGate.TABLE.values().encode(JobGate.OPEN.held(true)), 6);
+                        JobGate.TABLE.storedKey(WEB.key()),
+                        JobGate.TABLE.values().encode(JobGate.OPEN.held(true)),
+                        6);
 
         scene.refuses(scene.placing(scene.place(0, "n1")), "is held, or awaits other jobs");
         scene.accepts(scene.plan().stops(List.of(new Stop(id, false, StopReason.NOT_NEEDED))));
@@ -125,7 +135,10 @@ final class PlacementCheckTest {
     }
 
     private Place canary(int ordinal) {
-        return scene.place(ordinal, "n2").toBuilder().inDeployment(true).canary(true).build();
+        return scene.place(ordinal, "n2").toBuilder()
+                .inDeployment(true)
+                .canary(true)
+                .build();
     }
 
     private Place onPort(int ordinal, int number) {

@@ -109,7 +109,15 @@ final class PlanScene {
         Deployment active = state.activeDeployment(job);
         Plan.Basis basis = new Plan.Basis(
                 1, job.version(), 0, active == null ? 0 : active.id(), active == null ? 0 : active.modifyIndex());
-        return new Plan(evaluation.id(), WEB.key(), basis, false, List.of(), List.of(), List.of(), DeploymentChange.NONE)
+        return new Plan(
+                        evaluation.id(),
+                        WEB.key(),
+                        basis,
+                        false,
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        DeploymentChange.NONE)
                 .toBuilder();
     }
 
@@ -137,6 +145,7 @@ final class PlanScene {
     }
 
     static Job webWith(UnaryOperator<TaskGroup.Builder> change) {
-        return WEB.withGroups(List.of(change.apply(WEB.groups().get(0).toBuilder()).build()));
+        return WEB.withGroups(
+                List.of(change.apply(WEB.groups().get(0).toBuilder()).build()));
     }
 }

@@ -98,7 +98,8 @@ final class StopCheckTest {
         List<InPlace> updates =
                 List.of(new InPlace(scene.running(0, "n1"), false), new InPlace(scene.running(1, "n1"), false));
 
-        PlanVerdict verdict = new PlanVerifier().verify(scene.plan().updates(updates).build(), scene.state(), 0);
+        PlanVerdict verdict =
+                new PlanVerifier().verify(scene.plan().updates(updates).build(), scene.state(), 0);
 
         assertInstanceOf(PlanVerdict.Refused.class, verdict);
         assertEquals(2, verdict.refusals().size());
@@ -143,8 +144,12 @@ final class StopCheckTest {
     void aReplacementCountsAsARescheduleByTheReasonOfItsStop(
             ClientStatus client, StopReason reason, boolean isRescheduled, boolean isValid) {
         AllocationId id = scene.allocation(0, "n1", DesiredStatus.RUN, client);
-        scene.change(id, row -> row.history(History.NONE.withTransition(new History.Transition(true, false, false, false))));
-        Place successor = scene.place(0, "n2").toBuilder().previous(id).rescheduled(isRescheduled).build();
+        scene.change(
+                id, row -> row.history(History.NONE.withTransition(new History.Transition(true, false, false, false))));
+        Place successor = scene.place(0, "n2").toBuilder()
+                .previous(id)
+                .rescheduled(isRescheduled)
+                .build();
 
         assertEquals(
                 isValid

@@ -26,7 +26,8 @@ class CiScriptsTest {
 
     private Run run(String... command) throws IOException, InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-        builder.environment().put("STEPPE_LONG_PASSES", directory.resolve("passes").toString());
+        builder.environment()
+                .put("STEPPE_LONG_PASSES", directory.resolve("passes").toString());
         Process process = builder.start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         return new Run(process.waitFor(), output.strip());
@@ -41,7 +42,8 @@ class CiScriptsTest {
 
     @Test
     void aCommandThatHangsFails() throws Exception {
-        assertEquals(new Run(124, "[ERROR] Timed out after 1 s: sleep 500"), run("../.ci/bounded", "1", "sleep", "500"));
+        assertEquals(
+                new Run(124, "[ERROR] Timed out after 1 s: sleep 500"), run("../.ci/bounded", "1", "sleep", "500"));
     }
 
     @Test

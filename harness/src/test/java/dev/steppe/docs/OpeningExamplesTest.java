@@ -82,8 +82,10 @@ final class OpeningExamplesTest {
         CommandLine steppe = SteppeMain.commandLine();
         String file = Files.createFile(directory.resolve("any.hcl")).toString();
         for (String page : pages()) {
-            for (MatchResult command : COMMAND.matcher(examples(page, "sh")).results().toList()) {
-                String[] words = command.group(1).replaceAll("\\S+\\.(hcl|snap)", file).split(" ", -1);
+            for (MatchResult command :
+                    COMMAND.matcher(examples(page, "sh")).results().toList()) {
+                String[] words =
+                        command.group(1).replaceAll("\\S+\\.(hcl|snap)", file).split(" ", -1);
                 assertDoesNotThrow(() -> steppe.parseArgs(words), page + ": " + command.group());
             }
         }
@@ -91,8 +93,9 @@ final class OpeningExamplesTest {
 
     @Test
     void allSettingsTogetherHaveOnlyTheWarningThatThePageAboutAccessNames() throws IOException {
-        String validation =
-                CommandRun.merged("config", "validate", saveFiles()).endedWith(0).out();
+        String validation = CommandRun.merged("config", "validate", saveFiles())
+                .endedWith(0)
+                .out();
         List<String> warnings =
                 validation.lines().filter(line -> line.contains("warning")).toList();
         assertEquals(1, warnings.size(), validation);

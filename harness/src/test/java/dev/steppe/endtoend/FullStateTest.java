@@ -29,7 +29,8 @@ final class FullStateTest {
     @Test
     void refusesNewJobsUntilOthersArePurged() throws Exception {
         try (AgentFixture agents = AgentFixture.ofClasses(directory)) {
-            RunningAgent agent = agents.start("only", "server { enabled = true }").ready();
+            RunningAgent agent =
+                    agents.start("only", "server { enabled = true }").ready();
             ApiClient api = agent.api();
 
             int number = fill(api, "(-Xmx)");

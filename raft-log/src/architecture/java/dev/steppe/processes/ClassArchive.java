@@ -30,13 +30,13 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 /**
  * An archive of parsed and linked classes (AppCDS), which spares a child JVM much of its start.
  *
- * <p>A module has an archive if its tests have the program {@value #TRAINING}, which does what its children do. The
- * JVM archives no folders, so the archive comes with jars of them. The tests' own folders follow the jars unarchived:
- * a changed test needs no new archive. All lies in {@code target/class-archive/KEY}, where the key is a hash of the
- * JDK and the classes. The first JVM that needs the archive makes it, while the others wait for a file lock.
+ * <p>A module has an archive if its tests have the program {@value #TRAINING}, which does what its children do. The JVM
+ * archives no folders, so the archive comes with jars of them. The tests' own folders follow the jars unarchived: a
+ * changed test needs no new archive. All lies in {@code target/class-archive/KEY}, where the key is a hash of the JDK
+ * and the classes. The first JVM that needs the archive makes it, while the others wait for a file lock.
  *
- * <p>An archive pays from about ten children on. So Maven sets {@code steppe.test.archive} to false, except for
- * the system tests and the extended tests.
+ * <p>An archive pays from about ten children on. So Maven sets {@code steppe.test.archive} to false, except for the
+ * system tests and the extended tests.
  */
 final class ClassArchive {
     private static final String TRAINING = "dev.steppe.cli.ChildTraining";

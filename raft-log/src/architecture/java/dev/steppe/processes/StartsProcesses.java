@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Marks a test class that starts our programs or real tasks. Its tests are system tests. Child
- * processes that outlive such a class are ended, also those of a test that timed out before its {@code finally}.
+ * Marks a test class that starts our programs or real tasks. Its tests are system tests. Child processes that outlive
+ * such a class are ended, also those of a test that timed out before its {@code finally}.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

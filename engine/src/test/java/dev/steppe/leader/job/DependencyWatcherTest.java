@@ -33,7 +33,9 @@ final class DependencyWatcherTest {
     void run() {
         world.nodes(EngineWorld.node("n1", 1_000));
         Evaluation evaluation = world.submit(batch(FIRST.id()));
-        Plan plan = new Planner(PlannerConfig.DEFAULT).attempt(evaluation, world.view()).plan();
+        Plan plan = new Planner(PlannerConfig.DEFAULT)
+                .attempt(evaluation, world.view())
+                .plan();
         world.commit(plan.concludingAt(world.view().index()));
         watcher.start(world.view());
         await("second");
@@ -98,7 +100,8 @@ final class DependencyWatcherTest {
         assertEquals(
                 List.of(256, 1),
                 at(0).stream()
-                        .map(command -> ((Command.SettleDependencies) command).jobs().size())
+                        .map(command ->
+                                ((Command.SettleDependencies) command).jobs().size())
                         .toList());
     }
 

@@ -147,8 +147,19 @@ final class DeploymentStepsTest {
         publish(running(group(1, 0)), 20);
         assertEquals(List.of(), publish(running(group(2, 0)), 30), "the first one is in no view yet");
 
-        store.tx().putEvaluation(new Evaluation(
-                9, JOB.key(), 50, Trigger.DEPLOYMENT_WATCHER, Evaluation.Status.COMPLETE, 0, 1, snapshotIndex, List.of(), 5, 5));
+        store.tx()
+                .putEvaluation(new Evaluation(
+                        9,
+                        JOB.key(),
+                        50,
+                        Trigger.DEPLOYMENT_WATCHER,
+                        Evaluation.Status.COMPLETE,
+                        0,
+                        1,
+                        snapshotIndex,
+                        List.of(),
+                        5,
+                        5));
 
         assertEquals(Collections.nCopies(evaluationCount, EVALUATE), publish(40));
     }
@@ -173,7 +184,8 @@ final class DeploymentStepsTest {
                 7_000,
                 RolloutStrategy.Approval.NONE,
                 RolloutStrategy.Commit.FAST);
-        var membership = new RolloutMembership("r1", "east", List.of("east"), strategy, 1, 600_000, 7_000, List.of(), 0);
+        var membership =
+                new RolloutMembership("r1", "east", List.of("east"), strategy, 1, 600_000, 7_000, List.of(), 0);
         Deployment baking = running(group(3, 0)).withMembership(membership, 1);
         List<Command> complete =
                 List.of(new Command.MoveRollout(RolloutVerb.COMPLETE, "r1", JOB.key(), 0, StatusReason.NONE, "east"));
@@ -191,7 +203,8 @@ final class DeploymentStepsTest {
         allocation(1, Health.HEALTHY);
         allocation(2, Health.UNHEALTHY);
 
-        List<Command> commands = publish(running(group(1, 1).toBuilder().progressDeadlineMs(0).build()), 10);
+        List<Command> commands =
+                publish(running(group(1, 1).toBuilder().progressDeadlineMs(0).build()), 10);
 
         String detail = "allocation " + new AllocationId(1, 2) + " of group g";
         assertEquals(List.of(EVALUATE, new Command.FailDeployment(1, StatusReason.UNHEALTHY, detail)), commands);
@@ -244,8 +257,9 @@ final class DeploymentStepsTest {
 
     private void allocation(int sequence, Health health) {
         var status = new Allocation.Status(DesiredStatus.RUN, ClientStatus.RUNNING, health, "");
-        store.tx().putAllocation(StateSamples.allocation(new AllocationId(1, sequence), JOB, sequence, "n1", 1)
-                .withOrigin(new Allocation.Origin(1, 0, 1), status, 1));
+        store.tx()
+                .putAllocation(StateSamples.allocation(new AllocationId(1, sequence), JOB, sequence, "n1", 1)
+                        .withOrigin(new Allocation.Origin(1, 0, 1), status, 1));
     }
 
     private List<Command> publish(Deployment deployment, long nowMs) {

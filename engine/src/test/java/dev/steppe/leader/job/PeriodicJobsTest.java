@@ -58,7 +58,11 @@ final class PeriodicJobsTest implements PeriodicJobs.Proposer {
 
         assertEquals(List.of(), runAt(120_000));
         assertEquals(
-                skip(SkippedLaunch.Cause.OVERLAP, 120_000, 120_000, "an earlier launch was unfinished, and it prohibits overlap"),
+                skip(
+                        SkippedLaunch.Cause.OVERLAP,
+                        120_000,
+                        120_000,
+                        "an earlier launch was unfinished, and it prohibits overlap"),
                 stored());
     }
 
@@ -129,7 +133,8 @@ final class PeriodicJobsTest implements PeriodicJobs.Proposer {
         assertEquals(
                 List.of(16, 1),
                 proposed.stream()
-                        .map(command -> ((Command.WriteKeyValues) command).writes().size())
+                        .map(command ->
+                                ((Command.WriteKeyValues) command).writes().size())
                         .toList());
     }
 
@@ -181,7 +186,9 @@ final class PeriodicJobsTest implements PeriodicJobs.Proposer {
 
         assertEquals(
                 launchCount,
-                proposed.stream().filter(Command.LaunchPeriodic.class::isInstance).count());
+                proposed.stream()
+                        .filter(Command.LaunchPeriodic.class::isInstance)
+                        .count());
     }
 
     @ParameterizedTest
@@ -227,7 +234,9 @@ final class PeriodicJobsTest implements PeriodicJobs.Proposer {
 
     private void submit(JobKey key, String timeZone) {
         var times = new Lineage.Periodic(true, List.of("* * * * *"), true, timeZone);
-        Job job = StateSamples.job(key.id(), 1, 10).withType(JobType.BATCH).withLineage(new Lineage(times, null, "", false));
+        Job job = StateSamples.job(key.id(), 1, 10)
+                .withType(JobType.BATCH)
+                .withLineage(new Lineage(times, null, "", false));
         apply(new Command.SubmitJob(job, Command.ANY_INDEX, 0));
     }
 

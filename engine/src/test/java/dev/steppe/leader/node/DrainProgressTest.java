@@ -59,7 +59,8 @@ final class DrainProgressTest {
         assertEquals(9_000, drainer.nextDeadlineMs());
 
         Transition stop = new Transition(true, false, false, true);
-        assertEquals(List.of(new Command.MarkAllocations(List.of(NodeRows.id(1)), stop, Trigger.NODE_DRAIN)), at(9_000));
+        assertEquals(
+                List.of(new Command.MarkAllocations(List.of(NodeRows.id(1)), stop, Trigger.NODE_DRAIN)), at(9_000));
     }
 
     @ParameterizedTest

@@ -45,7 +45,8 @@ final class EphemeralDisksTest {
         "STOP, COMPLETE, 0, "
     })
     void keepsADiskWhileAReplacementIsToTakeItOver(DesiredStatus desired, ClientStatus client, int count, String heir) {
-        StateView view = chain(job(count, true, false), ENDED, new Allocation.Status(desired, client, Health.UNKNOWN, ""));
+        StateView view =
+                chain(job(count, true, false), ENDED, new Allocation.Status(desired, client, Health.UNKNOWN, ""));
 
         List<AwaitedDisk> awaited = heir == null ? List.of() : List.of(new AwaitedDisk(NodeRows.id(1), heir));
         assertEquals(new Disks(7, List.of(NodeRows.id(99)), awaited, 5), disks(view, 1, 2, 99));
@@ -66,8 +67,7 @@ final class EphemeralDisksTest {
 
     @Test
     void keepsEveryDiskInARegionThatMayStillBeRestored() {
-        assertEquals(
-                new Disks(7, List.of(), List.of(new AwaitedDisk(NodeRows.id(1), "")), 5), disks(rows.commit(), 1));
+        assertEquals(new Disks(7, List.of(), List.of(new AwaitedDisk(NodeRows.id(1), "")), 5), disks(rows.commit(), 1));
     }
 
     @Test
@@ -102,14 +102,20 @@ final class EphemeralDisksTest {
     private Job job(int count, boolean isSticky, boolean migrates) {
         Job plain = StateSamples.job("web", count, 10);
         GroupNeeds needs = new GroupNeeds(NetworkAsk.NONE, List.of(), isSticky, migrates);
-        return rows.job(plain.withGroups(List.of(plain.groups().get(0).toBuilder().needs(needs).build())));
+        return rows.job(plain.withGroups(
+                List.of(plain.groups().get(0).toBuilder().needs(needs).build())));
     }
 
     private StateView chain(Job job, Allocation.Status... statuses) {
         IntStream.rangeClosed(1, statuses.length)
-                .forEach(i -> rows.put(i, job, i == 1 ? "n1" : "n2", row -> row.status(statuses[i - 1])
-                        .previous(i == 1 ? null : NodeRows.id(i - 1))
-                        .history(History.NONE.withSuccessor(i == statuses.length ? null : NodeRows.id(i + 1), null))));
+                .forEach(i -> rows.put(
+                        i,
+                        job,
+                        i == 1 ? "n1" : "n2",
+                        row -> row.status(statuses[i - 1])
+                                .previous(i == 1 ? null : NodeRows.id(i - 1))
+                                .history(History.NONE.withSuccessor(
+                                        i == statuses.length ? null : NodeRows.id(i + 1), null))));
         return rows.commit();
     }
 }

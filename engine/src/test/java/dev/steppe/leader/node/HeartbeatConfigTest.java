@@ -12,7 +12,8 @@ final class HeartbeatConfigTest {
     @ParameterizedTest
     @CsvSource({"0, 1, 1, 1", "1, 0, 1, 1", "1, 1, 0, 1", "1, 1, 1, 0"})
     void refusesATimeBelowOne(long intervalMs, long spacingNs, long graceMs, long failoverMs) {
-        assertThrows(IllegalArgumentException.class, () -> new HeartbeatConfig(intervalMs, spacingNs, graceMs, failoverMs));
+        assertThrows(
+                IllegalArgumentException.class, () -> new HeartbeatConfig(intervalMs, spacingNs, graceMs, failoverMs));
     }
 
     @Test

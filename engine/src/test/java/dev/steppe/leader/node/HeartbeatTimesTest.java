@@ -122,7 +122,9 @@ final class HeartbeatTimesTest {
     void grantsTimesThatSpreadByTheGoldenRatio() {
         assertEquals(
                 List.of(1_618L, 1_236L, 1_854L),
-                Stream.generate(() -> monitor.onRenewal(List.of(), 0, proposals::add)).limit(3).toList());
+                Stream.generate(() -> monitor.onRenewal(List.of(), 0, proposals::add))
+                        .limit(3)
+                        .toList());
     }
 
     @Test

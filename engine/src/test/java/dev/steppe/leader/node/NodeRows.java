@@ -36,7 +36,8 @@ final class NodeRows {
     /** Its address is {@code at-ID}, and its client {@code of-ID}. */
     NodeRow node(String id, NodeStatus status) {
         Node node = StateSamples.node(id, 100_000).toBuilder()
-                .attributes(new TreeMap<>(Map.of(Node.ADDRESS_ATTRIBUTE, "at-" + id, Node.CLIENT_ATTRIBUTE, "of-" + id)))
+                .attributes(
+                        new TreeMap<>(Map.of(Node.ADDRESS_ATTRIBUTE, "at-" + id, Node.CLIENT_ATTRIBUTE, "of-" + id)))
                 .build();
         return store.tx().putNode(node, status, index);
     }
@@ -48,7 +49,9 @@ final class NodeRows {
 
     void put(int sequence, Job job, String nodeId, UnaryOperator<Allocation.Builder> change) {
         Allocation plain = StateSamples.allocation(id(sequence), job, 0, nodeId, 1);
-        store.tx().putAllocation(change.apply(plain.toBuilder().modifyIndex(index)).build());
+        store.tx()
+                .putAllocation(
+                        change.apply(plain.toBuilder().modifyIndex(index)).build());
     }
 
     void put(int sequence, Job job, String nodeId, Allocation.Status status) {

@@ -95,7 +95,9 @@ final class CollectionPassTest {
 
         assertEquals(
                 List.of(1_024, 1),
-                proposals.stream().map(command -> ((Command.Collect) command).nodes().size()).toList());
+                proposals.stream()
+                        .map(command -> ((Command.Collect) command).nodes().size())
+                        .toList());
     }
 
     @Test
@@ -213,7 +215,8 @@ final class CollectionPassTest {
             if (plan != null) {
                 world.commit(plan);
             }
-            Conclusion done = new Conclusion(evaluation.id(), Evaluation.Status.COMPLETE, world.view().index(), List.of());
+            Conclusion done = new Conclusion(
+                    evaluation.id(), Evaluation.Status.COMPLETE, world.view().index(), List.of());
             world.apply(new Command.ConcludeEvaluations(EngineWorld.TERM, List.of(done)));
         }
     }

@@ -50,7 +50,8 @@ final class CommandGrowthTest {
                 Arguments.of(submit(WEB.withPriority(60)), new Growth(versionBytes(WEB, Opaque.NONE, 0), false)),
                 Arguments.of(submit(job("web", 1, 4)), new Growth(versionBytes(WEB, Opaque.NONE, 2), true)),
                 Arguments.of(
-                        new Command.SubmitWithSource(submit(other), TEXT), new Growth(versionBytes(other, TEXT, 5), true)),
+                        new Command.SubmitWithSource(submit(other), TEXT),
+                        new Growth(versionBytes(other, TEXT, 5), true)),
                 Arguments.of(dispatch, dispatched),
                 Arguments.of(new Command.DispatchNamed(dispatch, "new"), dispatched),
                 Arguments.of(new Command.DispatchWithPriority(dispatch, "new", 60), dispatched),
@@ -60,7 +61,8 @@ final class CommandGrowthTest {
                         new Growth(512 + ownBytes, true)),
                 Arguments.of(launch, new Growth(childBytes, true)),
                 Arguments.of(new Command.ForceLaunch(launch), new Growth(childBytes, true)),
-                Arguments.of(new Command.RecordScalingEvent(WEB.key(), "a", TEXT), new Growth(HeapSize.of(TEXT), false)),
+                Arguments.of(
+                        new Command.RecordScalingEvent(WEB.key(), "a", TEXT), new Growth(HeapSize.of(TEXT), false)),
                 Arguments.of(pool, new Growth(512, false)),
                 Arguments.of(new Command.WithKeyValues(pool, put("a")), new Growth(512 + rowBytes, false)),
                 Arguments.of(new Command.WithKeyValues(pool, put(VARIABLE)), new Growth(512 + variableBytes, true)),
@@ -72,7 +74,8 @@ final class CommandGrowthTest {
                 Arguments.of(put("operator/a", TaskStateKeys.PREFIX + "a"), Growth.NONE),
                 Arguments.of(new Command.WriteKeyValues(List.of(Write.delete("a", 1))), Growth.NONE),
                 Arguments.of(
-                        new Command.ChangeVariable(VARIABLE, Command.ChangeVariable.Operation.ACQUIRE, TEXT, 0, "", TEXT),
+                        new Command.ChangeVariable(
+                                VARIABLE, Command.ChangeVariable.Operation.ACQUIRE, TEXT, 0, "", TEXT),
                         new Growth(variableBytes, false)),
                 Arguments.of(new Command.StopJob(WEB.key()), Growth.NONE));
     }
@@ -92,7 +95,8 @@ final class CommandGrowthTest {
         world.apply(new Command.StopJob(WEB.key()));
 
         assertEquals(
-                new Growth(versionBytes(WEB, Opaque.NONE, 3), true), Growth.of(submit(WEB.withPriority(60)), world.view()));
+                new Growth(versionBytes(WEB, Opaque.NONE, 3), true),
+                Growth.of(submit(WEB.withPriority(60)), world.view()));
     }
 
     private static long versionBytes(Job job, Opaque source, long addedCount) {
@@ -100,7 +104,8 @@ final class CommandGrowthTest {
     }
 
     private static Command.WriteKeyValues put(String... keys) {
-        return new Command.WriteKeyValues(Stream.of(keys).map(key -> Write.put(key, TEXT, 0)).toList());
+        return new Command.WriteKeyValues(
+                Stream.of(keys).map(key -> Write.put(key, TEXT, 0)).toList());
     }
 
     private static Command.SubmitJob submit(Job job) {

@@ -16,7 +16,8 @@ final class DiskReclaimerTest {
 
     @ParameterizedTest
     @CsvSource({"9, 1, 0, snapshot", "9, 1, 1, ''", "40, 20, 0, snapshot", "40, 20, 1, ''"})
-    void takesASnapshotAfterTheStateHasLostHalfAndEightMebibytes(long peakMiB, long sizeMiB, long moreBytes, String call) {
+    void takesASnapshotAfterTheStateHasLostHalfAndEightMebibytes(
+            long peakMiB, long sizeMiB, long moreBytes, String call) {
         cycle(peakMiB * MIB, 1, 0);
         long sizeBytes = sizeMiB * MIB + moreBytes;
 

@@ -63,8 +63,8 @@ public final class ChildServer implements AutoCloseable {
      */
     public static ChildServer start(String name, ProcessBuilder program, Path log, Predicate<String> listener)
             throws IOException {
-        ChildServer server = new ChildServer(
-                name, program.redirectError(log.toFile()).start(), log);
+        ChildServer server =
+                new ChildServer(name, program.redirectError(log.toFile()).start(), log);
         Thread reader = new Thread(() -> server.read(listener), "output of " + name);
         reader.setDaemon(true);
         reader.start();

@@ -7,8 +7,7 @@ import dev.steppe.raft.api.RaftConfig.Timing;
 
 /**
  * Time-outs with which servers start, and whether they support leases. In a quarter of the runs they are drawn anew for
- * each start of each server, so that members differ. Uses its own random stream, so that all other runs are
- * unaffected.
+ * each start of each server, so that members differ. Uses its own random stream, so that all other runs are unaffected.
  */
 final class RandomTimeouts {
     private static final long SALT = 0x7_1135L;

@@ -15,11 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param coverage how often each mark occurred, by label
  */
 public record SeedOutcome(
-        @Nullable Failure failure,
-        long traceHash,
-        long eventCount,
-        long virtualNs,
-        SortedMap<String, Long> coverage) {
+        @Nullable Failure failure, long traceHash, long eventCount, long virtualNs, SortedMap<String, Long> coverage) {
     /** Takes an ordered copy. */
     public SeedOutcome {
         coverage = Required.map("SeedOutcome.coverage", coverage);

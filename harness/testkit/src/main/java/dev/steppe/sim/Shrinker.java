@@ -42,7 +42,8 @@ final class Shrinker<S extends Record> {
             shrinker.leaveOutSteps();
             shrinker.shortenPauses();
         } while (!shrinker.shortest.equals(before));
-        String text = "# violates " + failure.invariant() + "\n" + world.format().write(shrinker.shortest);
+        String text =
+                "# violates " + failure.invariant() + "\n" + world.format().write(shrinker.shortest);
         return new Failure(failure.invariant(), failure.detail(), failure.atEvent(), shrinker.failure.steps(), text);
     }
 

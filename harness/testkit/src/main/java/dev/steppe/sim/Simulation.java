@@ -92,7 +92,8 @@ public final class Simulation {
     public static Map<String, Object> replay(
             List<World<?>> worlds, String scene, @Nullable PrintWriter lines, Consumer<String> narrator)
             throws ParseException {
-        List<String> names = worlds.stream().map(world -> world.format().world()).toList();
+        List<String> names =
+                worlds.stream().map(world -> world.format().world()).toList();
         Simulation simulation = new Simulation(lines, narrator);
         simulation.replay(worlds.get(names.indexOf(SceneFormat.worldOf(scene, names))), scene);
         return simulation.summary();

@@ -25,7 +25,10 @@ class RaftWorldTest {
     @Tag("effort")
     void keepsRulesForFreshSeeds() {
         int count = Effort.times(30);
-        assertEquals(count, Seeds.assertClean(RaftRun.WORLD, Seeds.fresh(), count, FAULTS_MS).get("core-converged"));
+        assertEquals(
+                count,
+                Seeds.assertClean(RaftRun.WORLD, Seeds.fresh(), count, FAULTS_MS)
+                        .get("core-converged"));
     }
 
     @Test

@@ -72,7 +72,8 @@ public final class Seeds {
             Failure failure = Shrinker.shrink(world, scene, outcome.failure());
             fail("seed " + seed + ": " + failure.detail() + "\n" + failure.scene());
         }
-        Scene<S> read = assertDoesNotThrow(() -> world.format().read(world.format().write(scene)), "seed " + seed);
+        Scene<S> read =
+                assertDoesNotThrow(() -> world.format().read(world.format().write(scene)), "seed " + seed);
         assertEquals(scene, read, "seed " + seed);
         return new Drawn<>(outcome, read);
     }

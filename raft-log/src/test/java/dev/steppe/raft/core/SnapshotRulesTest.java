@@ -341,7 +341,8 @@ class SnapshotRulesTest {
             server.receives(withEntries(append(2, 6, 1, 1).after(1, 1, 12), 5, 11));
             server.step(new RaftInput.SnapshotReceived(10, 5, voters(5)));
             assertEquals(10, server.core.snapshotIndex());
-            assertEquals(10, server.step(new RaftInput.Compacted(10)).core.logTerms().baseIndex());
+            assertEquals(
+                    10, server.step(new RaftInput.Compacted(10)).core.logTerms().baseIndex());
         }
 
         @Test

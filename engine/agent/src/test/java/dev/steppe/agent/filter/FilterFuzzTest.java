@@ -88,9 +88,6 @@ final class FilterFuzzTest {
     @Tag("effort")
     void staysWithinItsBudget() throws Exception {
         Fuzzer.run(
-                Effort.times(2_000),
-                STEPS_MAX,
-                fuzzer -> filter(fuzzer, 2 + fuzzer.below(2)),
-                FilterFuzzTest::accepts);
+                Effort.times(2_000), STEPS_MAX, fuzzer -> filter(fuzzer, 2 + fuzzer.below(2)), FilterFuzzTest::accepts);
     }
 }

@@ -102,7 +102,8 @@ final class EngineGenerator {
         } else if (dice < 4 && leader != null) {
             script.act(new Fault.Isolate(leader.memberId() % Setup.SERVER_COUNT + 1, ABSENCE_MS));
         } else if (dice < 10) {
-            String role = random.of(world.faults().roles(random.below(world.setup().scheduling().plannerCount())));
+            String role = random.of(
+                    world.faults().roles(random.below(world.setup().scheduling().plannerCount())));
             script.act(new Fault.Stall(member, role, 1 + random.skewed(ServerFaults.STALL_MAX_MS)));
         } else {
             world.group().draw(random.of(nemeses), member, random).ifPresent(fault -> script.act((Record) fault));

@@ -21,7 +21,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param work null for the basic workload
  */
-record NodeGenerator(EngineRun run, Script script, SeededRandom random, @Nullable MixedWork work) {
+record NodeGenerator(
+        EngineRun run,
+        Script script,
+        SeededRandom random,
+        @Nullable MixedWork work) {
     private static final List<Integer> SIZES = List.of(2_000, 4_000, 8_000);
     private static final Equipment.Ports FEW_PORTS = new Equipment.Ports(20_000, 20_015, List.of());
     private static final Equipment.Cores CORES = new Equipment.Cores(List.of(0, 1, 2, 3), 500);
