@@ -73,6 +73,7 @@ final class NodeLossTest {
 
     /** Three of ten nodes are away for four seconds out of eight, and five leaders follow each other. */
     @Test
+    @Tag("campaign")
     void writesNothingWhileThreeOfTenFlapForAnHourAndLeadersChange() {
         BeatingFleet fleet = fleet(FREQUENT);
         int entryCount = fleet.entryCount();

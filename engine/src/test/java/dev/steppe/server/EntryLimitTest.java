@@ -29,6 +29,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,6 +45,7 @@ final class EntryLimitTest {
     private Path directory;
 
     @Test
+    @Tag("system")
     void placesInPartsWhatIsTooLongForOneEntry() throws OperatingFault {
         ServerWorld world = ServerWorld.real();
         try (Engine engine = new EmbeddedEngine(

@@ -38,6 +38,7 @@ final class RehearseCommandTest {
         "--fail tokyo@blocked, failed, failed failed failed failed",
         "--kill-leader tokyo@running --kill-leader sao-paulo@unblocking, successful, successful successful successful successful"
     })
+    @Tag("campaign")
     void comesToWhatTheRulesSay(String faults, String outcome, String statuses) throws Exception {
         JsonNode document = rehearse(faults);
         assertEquals("steppe/rehearse/v1", document.get("schema").asText());

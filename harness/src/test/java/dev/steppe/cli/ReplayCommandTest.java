@@ -35,6 +35,7 @@ final class ReplayCommandTest {
     }
 
     @Test
+    @Tag("system")
     void writesMembersInDocumentedOrder() throws IOException {
         assertEquals(0, run("--seed", "4", "--rounds", "2", "--json"));
         JsonNode root = new ObjectMapper().readTree(out.toString());

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +27,7 @@ class SimCommandTest {
     }
 
     @Test
+    @Tag("campaign")
     void writesMembersInDocumentedOrder() throws IOException {
         assertEquals(0, run("sim", "--world", "raft", "--seed", "7", "--seeds", "3", "--seconds", "2", "--json"));
         JsonNode root = new ObjectMapper().readTree(out.toString());

@@ -14,6 +14,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -160,6 +161,7 @@ final class TlsCommandTest {
             global-server-1 | ports { http = 4647 }; server { enabled = true } | is needed twice
             global-server-1 | ports { http = 4648 }; server { enabled = true } | is needed twice
             """)
+    @Tag("system")
     void validateRefusesWhatAStartRefuses(String holder, String settings, String message) throws Exception {
         validate(holder, settings).isRefused(1, message);
     }

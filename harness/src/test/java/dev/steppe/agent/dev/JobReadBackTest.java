@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A job from the API has all of Nomad's fields, and is still the job of its file. */
+@Tag("system")
 final class JobReadBackTest {
     private static final String FILE = """
             job "%s" {

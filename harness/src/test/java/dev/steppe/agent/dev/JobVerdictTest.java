@@ -9,12 +9,14 @@ import dev.steppe.runtime.HaltSwitch;
 import dev.steppe.server.ServerWorld;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Validation, plan and submission give the same errors and warnings. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("system")
 final class JobVerdictTest {
     private static final String VALIDATE = "/v1/validate/job";
     private static final List<String> WRITES = List.of("/v1/job/j/plan", "/v1/jobs");

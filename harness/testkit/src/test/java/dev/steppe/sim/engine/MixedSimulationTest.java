@@ -18,6 +18,7 @@ class MixedSimulationTest {
     private static final long FAULTS_MS = 40_000;
 
     @Test
+    @Tag("campaign")
     void sceneReplaysItsSeed() {
         Seeds.assertReplays(EngineSimulation.MIXED, 8, 5_000);
     }

@@ -27,6 +27,7 @@ class RegionSimulationTest {
 
     @ParameterizedTest
     @MethodSource("worlds")
+    @Tag("campaign")
     void sceneReplaysItsSeed(World<?> world) {
         Seeds.assertReplays(world, 1, 10_000);
     }
