@@ -61,7 +61,7 @@ final class GuardedWatchTest {
         ServerWatch watch = new GuardedWatch(new Faulty());
         JobKey job = JobKey.of("web");
 
-        Warnings.of(() -> {
+        List<String> warnings = Warnings.of(() -> {
             watch.written(1, 2, 3);
             watch.forced(1, 4);
             watch.committed(1, 5);
@@ -73,5 +73,6 @@ final class GuardedWatchTest {
 
         assertEquals(
                 List.of("written 2", "forced 4", "committed 5", "reached", "answered", "repaired", "applied"), calls);
+        assertEquals(4, warnings.size());
     }
 }

@@ -120,6 +120,16 @@ final class NodeWatchesTest {
     }
 
     @Test
+    void repeatsNoChangeThatAWholeListHasNamed() {
+        watch(0);
+        place("db");
+
+        add(watch(0).index());
+
+        assertEquals(2, responses.size());
+    }
+
+    @Test
     void namesEverythingWhenTheNodeIsBack() {
         place("web");
         add(watch(0).index());

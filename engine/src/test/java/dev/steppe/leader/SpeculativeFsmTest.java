@@ -10,6 +10,7 @@ import dev.steppe.base.OperatingFault;
 import dev.steppe.codec.CommandCodec;
 import dev.steppe.command.Command;
 import dev.steppe.fsm.CollectedAllocation;
+import dev.steppe.fsm.EngineFsm;
 import dev.steppe.fsm.HistorySink;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.retention.Cutoffs;
@@ -149,6 +150,14 @@ final class SpeculativeFsmTest {
         commit(2, submit("b"));
         commit(3, submit("c"));
         assertEquals(List.of(3), requestedAtViews);
+    }
+
+    @Test
+    void hashesInTheVersionsOfAPlainStateMachine() {
+        EngineFsm plain = EngineFsm.ofLog(view -> {}, HistorySink.NONE);
+
+        assertEquals(plain.hashVersion(), fsm.hashVersion());
+        assertEquals(plain.formerStateHash(0), fsm.formerStateHash(0));
     }
 
     private static Command submit(String id) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.planner.QueuePosition;
 import dev.steppe.planner.Shortfall;
 import dev.steppe.state.StateSamples;
 import dev.steppe.state.StateStore;
@@ -14,6 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Who holds a job, and for how long. */
 final class BrokerTurnsTest implements BrokerOutput {
@@ -132,6 +135,105 @@ final class BrokerTurnsTest implements BrokerOutput {
         strict.observe(EvalBrokerTest.blocked(2, "a", 2, 2), 0);
 
         assertEquals(List.of(), requests, "the failed one is not cancelled as well");
+    }
+
+    @Test
+    void passesTheJobOnWhenItsEvaluationBlocks() {
+        broker.observe(EvalBrokerTest.pending(1, "a", 50), 0);
+        broker.observe(EvalBrokerTest.pending(2, "a", 50), 0);
+        Lease first = broker.lease(0);
+
+        broker.observe(EvalBrokerTest.blocked(1, "a", 5, 6), 0);
+
+        assertEquals(1, broker.blockedCount());
+        assertEquals(Long.MAX_VALUE, broker.nextDeadlineMs());
+        Lease second = broker.lease(0);
+        assertEquals(2, second.evaluation().id());
+        assertTrue(second.token() > first.token());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"6, 1", "7, 0"})
+    void blocksAWokenEvaluationAgainOnlyForANewerRow(long modifyIndex, int readyCount) {
+        broker.observe(EvalBrokerTest.blocked(1, "a", 5, 6), 0);
+        broker.wake(1);
+
+        broker.observe(EvalBrokerTest.blocked(1, "a", 5, modifyIndex), 0);
+
+        assertEquals(readyCount, broker.readyCount());
+    }
+
+    @Test
+    void wakesAnEvaluationWithTheRowThatBlockedIt() {
+        Evaluation blocked = EvalBrokerTest.blocked(1, "a", 5, 6);
+        broker.observe(EvalBrokerTest.pending(1, "a", 50), 0);
+        broker.observe(blocked, 0);
+
+        broker.wake(1);
+
+        assertEquals(blocked, broker.lease(0).evaluation());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5, CANCELED 1, 2", "4, CANCELED 2, 1"})
+    void ofTwoBlockedEvaluationsKeepsTheLaterUnlessItSawAnOlderView(long snapshotIndex, String request, long keptId) {
+        broker.observe(EvalBrokerTest.blocked(1, "a", 5, 6), 0);
+
+        broker.observe(EvalBrokerTest.blocked(2, "a", snapshotIndex, 7), 0);
+
+        assertEquals(List.of(request), requests);
+        broker.wake(keptId);
+        assertEquals(keptId, broker.lease(0).evaluation().id());
+    }
+
+    @Test
+    void passesTheJobOnWhenAWokenEvaluationIsSuperseded() {
+        broker.observe(EvalBrokerTest.blocked(1, "a", 5, 6), 0);
+        broker.wake(1);
+        broker.observe(EvalBrokerTest.pending(3, "a", 50), 0);
+
+        broker.observe(EvalBrokerTest.blocked(2, "a", 7, 8), 0);
+
+        assertEquals(1, broker.readyCount());
+        assertEquals(3, broker.lease(0).evaluation().id());
+    }
+
+    @Test
+    void cancelsNoEvaluationThatWasCancelledUnderItsLease() {
+        Evaluation row = EvalBrokerTest.blocked(1, "a", 5, 6);
+        broker.observe(row, 0);
+        broker.wake(1);
+        broker.lease(0);
+        broker.observe(EvalBrokerTest.answered(row, Evaluation.Status.CANCELED, 5, 7), 0);
+
+        broker.observe(EvalBrokerTest.blocked(2, "a", 8, 9), 0);
+
+        assertEquals(List.of(), requests);
+        assertTrue(broker.isPlanning(JOB));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"9, 2, CANCELED 3", "3, 3, CANCELED 2"})
+    void ofWaitingEvaluationsRunsTheLastModifiedAndThenTheNewest(long modifyIndex, long nextId, String request) {
+        Evaluation second = EvalBrokerTest.pending(2, "a", 50);
+        broker.observe(EvalBrokerTest.pending(1, "a", 50), 0);
+        broker.observe(EvalBrokerTest.answered(second, Evaluation.Status.PENDING, 0, modifyIndex), 0);
+        broker.observe(EvalBrokerTest.pending(3, "a", 50), 0);
+
+        broker.observe(EvalBrokerTest.answered(broker.lease(0).evaluation(), Evaluation.Status.COMPLETE, 1, 10), 0);
+
+        assertTrue(broker.isPlanning(JOB));
+        assertEquals(nextId, broker.lease(0).evaluation().id());
+        assertEquals(List.of(request), requests);
+    }
+
+    @Test
+    void aLeaseHasThePositionOfItsWaitOrElseOfItsEvaluation() {
+        Evaluation row = EvalBrokerTest.pending(4, "a", 50);
+        QueuePosition waiting = new QueuePosition(50, 2);
+
+        assertEquals(waiting, new Lease(row, 1, 0, 0, waiting, 0).position());
+        assertEquals(new QueuePosition(50, 4), new Lease(row, 1, 0, 0, null, 0).position());
     }
 
     @Override

@@ -105,6 +105,26 @@ final class DependencyWatcherTest {
                         .toList());
     }
 
+    @Test
+    void noticesAPurgeAlthoughTheJobWasCreatedAnewSince() {
+        apply(new Command.PurgeJob(FIRST, 0));
+        apply(new Command.SubmitJob(batch(FIRST.id()), Command.ANY_INDEX, 0));
+
+        assertEquals(SETTLE, at(0));
+    }
+
+    @Test
+    void goesOnWatchingForTheOthersWhenAWaitingJobIsPurged() {
+        await("third");
+        at(0);
+        apply(new Command.PurgeJob(JobKey.of("third"), 0));
+        at(0);
+
+        complete();
+
+        assertEquals(SETTLE, at(0));
+    }
+
     private void complete() {
         world.report(world.live(FIRST).get(0), ClientStatus.COMPLETE, Health.UNKNOWN);
         watcher.published(world.view());

@@ -154,6 +154,24 @@ final class PeriodicDispatcherTest {
         assertEquals(List.of(launchMs + MINUTE_MS), launches(launchMs + MINUTE_MS));
     }
 
+    @Test
+    void dropsTheNextLaunchOfAJobThatIsDisabled() {
+        submit(true, false, 0);
+
+        submit(false, false, 0);
+
+        assertEquals(List.of(), launches(MINUTE_MS));
+    }
+
+    @Test
+    void setsBackOnlyTheJobsThatAreMoreThanAMinuteAhead() {
+        submit(true, false, 2 * MINUTE_MS + 1_000);
+        submit(JobKey.of("far"), new Lineage.Periodic(true, List.of("* * * * *"), false, "UTC"), DAY_MS);
+        launches(MINUTE_MS + 1_000);
+
+        assertEquals(List.of(2 * MINUTE_MS), launches(2 * MINUTE_MS));
+    }
+
     private void submit(boolean enabled, boolean prohibitsOverlap, long submitTimeMs) {
         submit(KEY, new Lineage.Periodic(enabled, List.of("* * * * *"), prohibitsOverlap, "UTC"), submitTimeMs);
     }
