@@ -6,13 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobType;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.planner.QueuePosition;
 import dev.steppe.planner.Shortfall;
 import dev.steppe.state.StateSamples;
 import dev.steppe.state.StateStore;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -225,6 +228,32 @@ final class BrokerTurnsTest implements BrokerOutput {
         assertTrue(broker.isPlanning(JOB));
         assertEquals(nextId, broker.lease(0).evaluation().id());
         assertEquals(List.of(request), requests);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SERVICE, false, 9, 0", "SERVICE, true, 9, 1", "SYSTEM, true, 9, 0", "SYSTEM, true, 3, 1"})
+    void endsAWaitWhenAllIsPlacedOrASystemJobHasNotRenewedIt(
+            JobType type, boolean hasFailures, long concludedIndex, int blockedCount) {
+        Evaluation row = EvalBrokerTest.pending(2, "a", 50).toBuilder().type(type).build();
+        GroupFailure failure = new GroupFailure("web", 1, 0, 0, 0, new TreeMap<>(), new TreeMap<>());
+        broker.observe(row, 0);
+        broker.observe(EvalBrokerTest.blocked(3, "a", 2, 3), 0);
+
+        List<GroupFailure> failures = hasFailures ? List.of(failure) : List.of();
+        broker.observe(row.withStatus(Evaluation.Status.COMPLETE, 2, failures, concludedIndex), 0);
+
+        assertEquals(blockedCount, broker.blockedCount());
+    }
+
+    @Test
+    void dropsTheRetryOfAnEvaluationThatIsWokenEarlier() {
+        Evaluation row = EvalBrokerTest.blocked(1, "a", 1, 1);
+        broker.observe(row.toBuilder().trigger(Evaluation.Trigger.MAX_PLAN_ATTEMPTS).build(), 0);
+        assertEquals(60_000, broker.nextDeadlineMs());
+
+        broker.wake(1);
+
+        assertEquals(Long.MAX_VALUE, broker.nextDeadlineMs());
     }
 
     @Test

@@ -170,6 +170,18 @@ final class DrainProgressTest {
         assertEquals(Collections.nCopies(markCount, move(1)), start(DrainSpec.withoutDeadline()));
     }
 
+    @Test
+    void aSecondDrainWaitsForAllocationsThatWereStoppedBeforeIt() {
+        rows.put(1, web, "n2", NodeRows.stopped(ClientStatus.RUNNING));
+        assertEquals(List.of(FINISH), start(DrainSpec.atOnce()));
+        rows.drain("n2", DrainSpec.atOnce());
+        assertEquals(List.of(), publish(1_000));
+
+        rows.put(1, web, "n2", NodeRows.stopped(ClientStatus.COMPLETE));
+
+        assertEquals(List.of(new Command.FinishDrain(List.of("n2"))), publish(2_000));
+    }
+
     private List<Command> start(DrainSpec spec) {
         rows.drain("n1", spec);
         proposals.clear();

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import dev.steppe.raft.core.RaftCore.Role;
 import dev.steppe.raft.message.RaftMessage.AppendReply;
+import dev.steppe.raft.message.RaftMessage.BootstrapRequest;
 import dev.steppe.raft.message.RaftMessage.InstallSnapshotReply;
 import dev.steppe.raft.message.RaftMessage.Sender;
 import dev.steppe.raft.message.RaftMessage.TimeoutNow;
@@ -152,6 +153,25 @@ class LeaderDutiesTest {
         IntStream.range(0, heartbeatCount).forEach(i -> server.sendsHeartbeat(3));
 
         assertEquals(snapshotIndex, server.core.sendingIndexOf(2));
+    }
+
+    @Test
+    void entersTheTermOfASnapshotReplyButNotOfABootstrapRequest() {
+        OneCore server = sendingSnapshot();
+        Sender later = new Sender(2, 0, 7, 9);
+
+        assertEquals(5, server.receives(new BootstrapRequest(later, 1)).core.term());
+        server.receives(new InstallSnapshotReply(later, OneCore.INCARNATION, 10, 0, false));
+        assertEquals(9, server.core.term());
+    }
+
+    @Test
+    void takesARepeatedNoticeOfAForceForNoProgressOfItsDisk() {
+        OneCore server = new OneCore(3, 0).leadsAndHasCommitted().proposes(1);
+        IntStream.range(0, 9).forEach(i -> server.sendsHeartbeat(2).forces(1));
+        assertEquals(Role.LEADER, server.core.role());
+
+        assertEquals(Role.FOLLOWER, server.waits(100).core.role());
     }
 
     /** Its log is from entry 11 to 13; member 2 has no entries, and is sent the first chunk of snapshot 10. */
