@@ -35,7 +35,7 @@ class CiScriptsTest {
 
     private Run judgeSkipOf(String testClass, String method) throws IOException, InterruptedException {
         Path report = Files.writeString(directory.resolve("report.xml"), """
-                <testsuite><testcase classname="dev.steppe.%s" name="%s"><skipped message="no tool"/></testcase></testsuite>
+                <testsuite><testcase classname="dev.steppe.%s(system)" name="%s"><skipped message="no tool"/></testcase></testsuite>
                 """.formatted(testClass, method));
         return run("../.ci/skips", report.toString());
     }
