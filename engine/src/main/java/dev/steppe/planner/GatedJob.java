@@ -7,6 +7,7 @@ import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Waiting;
 import dev.steppe.reconcile.ReconcileResult;
+import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -24,6 +25,11 @@ public final class GatedJob {
     /** Whether the blocked evaluation waits for a gate, and not for capacity. */
     public static boolean isWaitOf(Evaluation blocked) {
         return blocked.blockage().missing().equals(BLOCKAGE.missing());
+    }
+
+    /** Whether the blocked evaluation waits for a gate that is open in {@code view}. */
+    public static boolean isWaitOver(Evaluation blocked, StateView view) {
+        return isWaitOf(blocked) && !JobGate.of(view, blocked.job()).isClosed();
     }
 
     /** The changes that start and update nothing. */

@@ -64,6 +64,25 @@ final class LatePlansTest {
     }
 
     @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3, 4, 5})
+    void startsTheJobsBehindAReleasedOneWheneverTheLeaderChanges(int cycleCount) {
+        world.submit(batch("first", 1, 1));
+        world.apply(new Command.HoldJob(JobKey.of("first"), true));
+        world.run(batch("second", 1, 1).afterSuccessOf("first"));
+        world.apply(new Command.HoldJob(JobKey.of("first"), false));
+        for (int cycle = 0; cycle < cycleCount; cycle++) {
+            IntStream.of(QueueWorld.LEADER, 1, 2, QueueWorld.COMMIT).forEach(world::step);
+        }
+
+        world.changeLeader();
+        world.settle();
+        world.finish("first");
+
+        assertEquals(Set.of("second"), world.running());
+        assertEquals(List.of(), world.blocked());
+    }
+
+    @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void placesNoMoreThanALimitThatWasLoweredAfterThePlan(int count) {
         plan(licensed("work", count));

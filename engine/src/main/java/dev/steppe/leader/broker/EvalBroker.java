@@ -77,6 +77,21 @@ public final class EvalBroker {
         resetIndex = view.index();
         queue.reset(view);
         view.forEachOpenEvaluation(row -> observe(row, nowMs));
+        view.forEachOpenEvaluation(row -> cancelEndedWait(row, view, nowMs));
+    }
+
+    /**
+     * The last leader may have ended after the evaluation that an opened gate created, and before it cancelled the wait
+     * for that gate. Nothing else wakes such a wait, and its job would never count as ended.
+     */
+    private void cancelEndedWait(Evaluation row, StateView view, long nowMs) {
+        TrackedEvaluation tracked = byId.get(row.id());
+        if (tracked != null
+                && tracked.phase == Phase.BLOCKED
+                && tracked.job.holder == null
+                && GatedJob.isWaitOver(row, view)) {
+            cancelBlocked(tracked.job, row, nowMs);
+        }
     }
 
     /** Forgets everything. */
