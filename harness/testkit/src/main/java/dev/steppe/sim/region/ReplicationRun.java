@@ -124,9 +124,10 @@ final class ReplicationRun implements SimRun {
 
     private void drawOperation() {
         Course course = world.course();
-        int choice = course.roll(1 + ReplicationOperator.Verb.values().length);
+        List<ReplicationOperator.Verb> verbs = List.of(ReplicationOperator.Verb.values());
+        int choice = course.roll(1 + verbs.size());
         if (choice > 0) {
-            ReplicationOperator.Verb verb = ReplicationOperator.Verb.values()[choice - 1];
+            ReplicationOperator.Verb verb = verbs.get(choice - 1);
             String name = "name-" + course.roll(NAME_COUNT);
             SimRegion region = world.regions().get(verb.isOfFollower() ? 1 + course.roll(REGION_COUNT - 1) : 0);
             script.act(new Action.Operate(region.name(), verb, name));

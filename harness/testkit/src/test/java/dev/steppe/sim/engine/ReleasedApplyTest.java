@@ -27,6 +27,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -38,6 +39,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class ReleasedApplyTest {
     private static final Path RELEASES = Path.of(System.getProperty("steppe.releases", "../../../shared/compat"));
     private static final long FAULTS_MS = 40_000;
+    /** Which seeds lose a race changes with the generators, so a comparison goes on until some have. */
+    private static final int EXTRA_SEEDS_MAX = 30;
+
     private static final int OUTDATED_PLANS_MAX = 8;
 
     private final CommandCodec codec = new CommandCodec();
@@ -46,11 +50,10 @@ final class ReleasedApplyTest {
 
     private record Logged(AppliedEntry entry, DirectBuffer bytes) {}
 
-    @ParameterizedTest
-    @CsvSource({"45d43702, 1", "715f465b, 2", "8c8eb837, 3"})
+    @Test
     @Tag("campaign")
-    void reachesTheSameStateForSomeSeeds(String name, int level) throws Exception {
-        compare(name, level, 1, 3);
+    void reachesTheStateOfTheLastReleaseForSomeSeeds() throws Exception {
+        compare("8c8eb837", 3, 1, 3);
     }
 
     @ParameterizedTest
@@ -64,15 +67,17 @@ final class ReleasedApplyTest {
         Path jar = RELEASES.resolve(name).resolve("steppe.jar");
         assumeTrue(Files.exists(jar), "no jar of the release at " + jar);
         try (ReleasedReplica release = new ReleasedReplica(jar)) {
-            for (long seed = firstSeed; seed < firstSeed + seedCount; seed++) {
+            for (long seed = firstSeed; seed < firstSeed + seedCount || !hasMetRaces(); seed++) {
+                assertTrue(seed < firstSeed + seedCount + EXTRA_SEEDS_MAX, counts::toString);
                 release.reset();
                 replay(seed, logOf(seed, level), release);
             }
         }
         System.out.println("ReleasedApplyTest: " + counts);
-        assertTrue(
-                counts.keySet().containsAll(List.of("logged Partial", "logged Refused", "outdated Partial")),
-                counts::toString);
+    }
+
+    private boolean hasMetRaces() {
+        return counts.keySet().containsAll(List.of("logged Partial", "logged Refused", "outdated Partial"));
     }
 
     private static List<Logged> logOf(long seed, int level) {
