@@ -114,7 +114,7 @@
 
     <!-- Filled by JaCoCo in the profile coverage; must exist without it. -->
     <argLine/>
-    <!-- Most tests end before the second compiler pays. Campaigns and extended tests keep it, and so do other JDKs. -->
+    <!-- Most tests end before the second compiler pays. Campaigns and extended tests keep it. -->
     <steppe.test.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</steppe.test.jvm>
     <!-- JVMs that run the tests of a module at once; one in a small module. -->
     <steppe.test.forks>2</steppe.test.forks>
@@ -1239,7 +1239,7 @@
         <groups>portable</groups>
         <surefire.reportNameSuffix>portable</surefire.reportNameSuffix>
         <excludedGroups>extended</excludedGroups>
-        <steppe.test.jvm/>
+        <steppe.test.forks>1</steppe.test.forks>
       </properties>
     </profile>
     <profile>

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +39,7 @@ final class ArchiveKillTest {
     private Path directory;
 
     @Test
+    @Tag("extended")
     void leavesNoLockBehind() throws Exception {
         killAfter("archive", 20);
         try (Archive archive = new Archive(directory, 1, ArchivingProcess.HISTORY)) {

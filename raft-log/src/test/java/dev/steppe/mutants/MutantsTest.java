@@ -35,7 +35,7 @@ final class MutantsTest {
     }
 
     @Test
-    @Tag("campaign")
+    @Tag("extended")
     void someOfEachKindAreKilled() throws Exception {
         List<Mutant> sample = new ArrayList<>(MutantSources.all(MutantSources.FOLDER));
         sample.removeIf(mutant -> !SAMPLE.contains(mutant.id()));
@@ -50,7 +50,7 @@ final class MutantsTest {
     }
 
     @Test
-    @Tag("campaign")
+    @Tag("extended")
     void oneWithoutEffectSurvives() throws Exception {
         List<String> lines = List.of(
                 "what: nothing",

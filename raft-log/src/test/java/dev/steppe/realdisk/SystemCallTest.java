@@ -59,6 +59,7 @@ final class SystemCallTest {
     }
 
     @Test
+    @Tag("extended")
     void losesNothingWhenASampledMsyncFailsOrKills() throws Exception {
         Script script = script("mapped");
         killAt(script, "msync", middle(script, "msync"));

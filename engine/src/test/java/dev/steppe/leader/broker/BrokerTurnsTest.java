@@ -234,7 +234,8 @@ final class BrokerTurnsTest implements BrokerOutput {
     @CsvSource({"SERVICE, false, 9, 0", "SERVICE, true, 9, 1", "SYSTEM, true, 9, 0", "SYSTEM, true, 3, 1"})
     void endsAWaitWhenAllIsPlacedOrASystemJobHasNotRenewedIt(
             JobType type, boolean hasFailures, long concludedIndex, int blockedCount) {
-        Evaluation row = EvalBrokerTest.pending(2, "a", 50).toBuilder().type(type).build();
+        Evaluation row =
+                EvalBrokerTest.pending(2, "a", 50).toBuilder().type(type).build();
         GroupFailure failure = new GroupFailure("web", 1, 0, 0, 0, new TreeMap<>(), new TreeMap<>());
         broker.observe(row, 0);
         broker.observe(EvalBrokerTest.blocked(3, "a", 2, 3), 0);
@@ -248,7 +249,8 @@ final class BrokerTurnsTest implements BrokerOutput {
     @Test
     void dropsTheRetryOfAnEvaluationThatIsWokenEarlier() {
         Evaluation row = EvalBrokerTest.blocked(1, "a", 1, 1);
-        broker.observe(row.toBuilder().trigger(Evaluation.Trigger.MAX_PLAN_ATTEMPTS).build(), 0);
+        broker.observe(
+                row.toBuilder().trigger(Evaluation.Trigger.MAX_PLAN_ATTEMPTS).build(), 0);
         assertEquals(60_000, broker.nextDeadlineMs());
 
         broker.wake(1);

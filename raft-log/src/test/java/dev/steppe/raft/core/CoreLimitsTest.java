@@ -18,8 +18,14 @@ class CoreLimitsTest {
     private static final long MS = 1_000_000;
 
     @ParameterizedTest
-    @CsvSource({"1, 1, 1, true", "127, 1, 1, true", "0, 1, 1, false", "128, 1, 1, false", "1, 0, 1, false",
-        "1, 1, 0, false"})
+    @CsvSource({
+        "1, 1, 1, true",
+        "127, 1, 1, true",
+        "0, 1, 1, false",
+        "128, 1, 1, false",
+        "1, 0, 1, false",
+        "1, 1, 0, false"
+    })
     void aMemberHasAnIdAnIncarnationAndAWindow(int memberId, long incarnation, int windowBytes, boolean isValid) {
         assertValid(isValid, () -> new CoreSettings(memberId, 0, incarnation, OneCore.TIMES, windowBytes, 0));
     }
@@ -43,8 +49,13 @@ class CoreLimitsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"10, 2030000, 1, 21", "10, 2000000, 1, 20", "100, 5000000, 1000, 50", "100, 5000000, 999, 100",
-        "100, 5000001, 1000, 100"})
+    @CsvSource({
+        "10, 2030000, 1, 21",
+        "10, 2000000, 1, 20",
+        "100, 5000000, 1000, 50",
+        "100, 5000000, 999, 100",
+        "100, 5000001, 1000, 100"
+    })
     void choosesWholeMillisecondsAndFallsOnlyByHalfAfter1000Broadcasts(
             long currentMs, long broadcastNs, long count, long chosenMs) {
         ElectionTimeoutRule rule = new ElectionTimeoutRule(10 * MS, 1_000 * MS);
@@ -103,7 +114,8 @@ class CoreLimitsTest {
 
         IntStream.range(0, 100).forEach(id -> output.appendRequest(id, 0));
 
-        IntStream.range(0, 100).forEach(id -> assertEquals(id, output.message(id).toMember()));
+        IntStream.range(0, 100)
+                .forEach(id -> assertEquals(id, output.message(id).toMember()));
     }
 
     /** Members of different releases compare these ids. */

@@ -44,7 +44,8 @@ class ElectionTimerTest {
 
         OneCore candidate = new OneCore(3, 1).startsElection().waits(999);
         long deadlineNs = candidate.core.nextDeadlineNs();
-        assertEquals(deadlineNs, candidate.step(RaftInput.Signal.DEFER_ELECTION).core.nextDeadlineNs());
+        assertEquals(
+                deadlineNs, candidate.step(RaftInput.Signal.DEFER_ELECTION).core.nextDeadlineNs());
     }
 
     @Test
@@ -97,7 +98,8 @@ class ElectionTimerTest {
 
     @Test
     void aLearnerDoesNotHoldUpANewGroup() {
-        OneCore server = member(voters(2).withLearner(OneCore.server(3)), Quarantine.BLANK, 0).waits(0);
+        OneCore server = member(voters(2).withLearner(OneCore.server(3)), Quarantine.BLANK, 0)
+                .waits(0);
 
         server.receives(blank(3, 30, 1, false)).receives(blank(2, 20, 1, true));
         server.receives(blank(2, 20, 2, true));

@@ -75,10 +75,15 @@ class LeaderDutiesTest {
 
         server.allHave(2).sendsHeartbeat(2);
         assertEquals(server.nowNs + 999, server.core.leaseEndNs());
-        assertEquals(1, server.step(new RaftInput.ReadRequested().set(1, true)).output.readCount());
-        assertEquals(0, server.step(new RaftInput.ReadRequested().set(2, false)).output.readCount());
+        assertEquals(
+                1,
+                server.step(new RaftInput.ReadRequested().set(1, true)).output.readCount());
+        assertEquals(
+                0,
+                server.step(new RaftInput.ReadRequested().set(2, false)).output.readCount());
 
-        assertEquals(Long.MIN_VALUE, server.step(RaftInput.Signal.SUSPENDED).core.leaseEndNs());
+        assertEquals(
+                Long.MIN_VALUE, server.step(RaftInput.Signal.SUSPENDED).core.leaseEndNs());
     }
 
     @Test
@@ -113,10 +118,17 @@ class LeaderDutiesTest {
         OneCore server = sendingSnapshot().receives(wants(7, 75_000));
         List<Integer> ids = List.of(2, 3, 9);
 
-        assertEquals(List.of(150_000L, 0L, 0L), ids.stream().map(server.core::sentBytesOf).toList());
-        assertEquals(List.of(false, true, false), ids.stream().map(server.core::isStreamingTo).toList());
-        assertEquals(List.of(true, true, false), ids.stream().map(server.core::counts).toList());
-        assertFalse(server.receives(server.agreed(3, 13, 13).counting(false)).core.counts(3));
+        assertEquals(
+                List.of(150_000L, 0L, 0L),
+                ids.stream().map(server.core::sentBytesOf).toList());
+        assertEquals(
+                List.of(false, true, false),
+                ids.stream().map(server.core::isStreamingTo).toList());
+        assertEquals(
+                List.of(true, true, false),
+                ids.stream().map(server.core::counts).toList());
+        assertFalse(
+                server.receives(server.agreed(3, 13, 13).counting(false)).core.counts(3));
     }
 
     @Test
@@ -177,7 +189,8 @@ class LeaderDutiesTest {
     /** Its log is from entry 11 to 13; member 2 has no entries, and is sent the first chunk of snapshot 10. */
     private static OneCore sendingSnapshot() {
         OneCore server = behindSnapshot(10, 3, 4, 4, 4).leads().allHave(3);
-        return server.receives(new AppendReply().from(2, 0, 7, 5, OneCore.INCARNATION).refusing(12, 1, 0));
+        return server.receives(
+                new AppendReply().from(2, 0, 7, 5, OneCore.INCARNATION).refusing(12, 1, 0));
     }
 
     private static RaftInput newerSnapshot() {

@@ -46,8 +46,8 @@ class SessionRowsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 3, 6, true", "0, 0, 6, true", "0, 3, 6, false", "1, 2, 6, false", "1, 7, 6, false",
-        "0, 0, 5, false"})
+    @CsvSource({"1, 3, 6, true", "0, 0, 6, true", "0, 3, 6, false", "1, 2, 6, false", "1, 7, 6, false", "0, 0, 5, false"
+    })
     void readsOnlyRowsThatALogCanProduce(long sequence, long commandIndex, long usedIndex, boolean isRead) {
         table.put(1, 1, 5, 5);
         table.put(2, sequence, commandIndex, usedIndex);

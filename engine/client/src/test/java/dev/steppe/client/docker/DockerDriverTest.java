@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +34,7 @@ final class DockerDriverTest {
     }
 
     @Test
+    @Tag("extended")
     void podmanKeepsTheContract() throws Exception {
         assumeTrue(RealEngine.isPodman(), "skipped: -Dcontainer.engine= names no Podman");
         assertKeepsTheContract(PodmanDriver::new);
