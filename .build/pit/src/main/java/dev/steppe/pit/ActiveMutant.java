@@ -27,13 +27,10 @@ public final class ActiveMutant implements EnvironmentResetPlugin {
      */
     private static void replaceBy(Mutant next) {
         Mutant former = active;
-        if (former == null) {
-            // Loading JUnit must not count towards a test's time-out, which PIT takes for a kill.
-            next.getDetails().getTestsInOrder().stream().limit(1).forEach(QuickTests::warmUp);
-        } else {
+        if (former != null) {
             define(former, originalBytes(former));
         }
-        active = next.getDetails().getTestsInOrder().isEmpty() ? null : next;
+        active = next;
     }
 
     /**

@@ -6,10 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import org.junit.platform.commons.annotation.Testable;
 import org.junit.platform.commons.support.AnnotationSupport;
 import org.junit.platform.commons.support.HierarchyTraversalMode;
@@ -22,7 +19,6 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary.Failure;
 import org.pitest.classinfo.ClassByteArraySource;
-import org.pitest.coverage.TestInfo;
 import org.pitest.help.PitHelpError;
 import org.pitest.testapi.AbstractTestUnit;
 import org.pitest.testapi.Configuration;
@@ -40,14 +36,6 @@ import org.pitest.testapi.TestUnitFinder;
  * all tests in order to find them, again in each JVM that follows a mutant's endless loop.
  */
 public final class QuickTests implements TestPluginFactory {
-    /** The tests that this JVM has found, by PIT's names. */
-    private static final Map<String, TestMethod> FOUND = new ConcurrentHashMap<>();
-
-    /** Runs a test and ignores its result. */
-    static void warmUp(TestInfo test) {
-        Objects.requireNonNull(FOUND.get(test.getName()), test.getName()).fails();
-    }
-
     @Override
     public Configuration createTestFrameworkConfiguration(
             TestGroupConfig tags,
@@ -77,9 +65,7 @@ public final class QuickTests implements TestPluginFactory {
             List<TestUnit> tests = new ArrayList<>();
             for (Method method :
                     AnnotationSupport.findAnnotatedMethods(type, Testable.class, HierarchyTraversalMode.TOP_DOWN)) {
-                TestMethod test = new TestMethod(this, type, method);
-                FOUND.put(test.getDescription().getQualifiedName(), test);
-                tests.add(test);
+                tests.add(new TestMethod(this, type, method));
             }
             return tests;
         }
@@ -130,7 +116,7 @@ public final class QuickTests implements TestPluginFactory {
             this.method = method;
         }
 
-        boolean fails() {
+        private boolean fails() {
             return finder.failureOf(type, method).isPresent();
         }
 
