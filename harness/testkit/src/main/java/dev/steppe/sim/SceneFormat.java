@@ -75,7 +75,7 @@ public final class SceneFormat<S extends Record> {
      * @throws ParseException if it is none of {@code worlds}; its offset is the number of the line
      */
     public static String worldOf(String text, List<String> worlds) throws ParseException {
-        List<String> lines = text.lines().map(String::strip).toList();
+        List<String> lines = linesOf(text);
         int blankCount = (int) lines.stream().takeWhile(SceneFormat::isBlank).count();
         for (String world : worlds) {
             if (blankCount < lines.size() && lines.get(blankCount).matches("world +" + world)) {
@@ -111,7 +111,7 @@ public final class SceneFormat<S extends Record> {
      */
     public Scene<S> read(String text) throws ParseException {
         worldOf(text, List.of(world));
-        List<String> lines = text.lines().map(String::strip).toList();
+        List<String> lines = linesOf(text);
         Reader reader = new Reader();
         for (int i = 0; i < lines.size(); i++) {
             try {
@@ -156,6 +156,12 @@ public final class SceneFormat<S extends Record> {
         }
         Scene.Reaction reaction = (Scene.Reaction) step;
         return "when " + reaction.point() + ": " + reaction.choice();
+    }
+
+    /** Without a byte order mark, and with spaces for tabs, which no string of JSON may contain. */
+    private static List<String> linesOf(String text) {
+        String plain = text.startsWith("\uFEFF") ? text.substring(1) : text;
+        return plain.replace('\t', ' ').lines().map(String::strip).toList();
     }
 
     private static boolean isBlank(String line) {

@@ -176,4 +176,9 @@ final class SceneTest {
         assertTrue(mistake.getMessage().contains(message), mistake.getMessage());
         assertEquals(line, mistake.getErrorOffset());
     }
+
+    @Test
+    void readsAFileWithAByteOrderMarkAndTabs() throws Exception {
+        assertEquals("raft", SceneFormat.worldOf("\uFEFFworld\traft\r\nend\t10", List.of("engine", "raft")));
+    }
 }
