@@ -136,6 +136,39 @@ class SimCommandTest {
     }
 
     @Test
+    void refusesAnUnwritableSceneFileBeforeItRuns(@TempDir Path folder) {
+        Path absent = folder.resolve("absent");
+        assertEquals(
+                64,
+                run(
+                        "sim",
+                        "--world",
+                        "raft",
+                        "--write-scene",
+                        absent.resolve("a.scene").toString()));
+        assertTrue(err.toString().contains("there is no directory " + absent), err::toString);
+        assertEquals(64, run("sim", "--world", "raft", "--write-scene", folder.toString()));
+        assertTrue(err.toString().contains(folder + " is a directory"), err::toString);
+        assertEquals("", out.toString());
+    }
+
+    @Test
+    void refusesAMutantWhoseCodeTheWorldDoesNotRun(@TempDir Path folder) throws IOException {
+        Path scene = Files.writeString(folder.resolve("calm.scene"), "world raft\nend 0\n");
+        assertEquals(64, run("sim", "--scene", scene.toString(), "--mutant", "EM11"));
+        assertTrue(err.toString().contains("EM11 is a mutant of the world engine"), err::toString);
+        assertEquals(64, run("sim", "--world", "region", "--mutant", "M01e"));
+        assertTrue(err.toString().contains("does not run its code; use --world raft"), err::toString);
+    }
+
+    /** The mutant does not exist, so the test needs no jar of mutants. */
+    @Test
+    void warnsOfAMutantOfAnotherWorld() {
+        run("sim", "--world", "engine", "--mutant", "RM999");
+        assertTrue(err.toString().contains("the world engine may not find it; use --world region"), err::toString);
+    }
+
+    @Test
     void exitsWith64WithoutTheMutant() {
         assertEquals(64, run("sim", "--world", "raft", "--seed", "1", "--mutant", "no-such-mistake"));
         assertTrue(err.toString().contains("no-such-mistake") || err.toString().contains("no jar of mutants"));

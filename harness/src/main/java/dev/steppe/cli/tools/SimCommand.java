@@ -45,18 +45,30 @@ public final class SimCommand implements Callable<Integer> {
     /** What can be simulated. */
     enum World {
         /** The servers of one region, with their disks and networks. */
-        RAFT(Simulation.class, 8),
+        RAFT(Simulation.class, 8, "[MX]"),
         /** Rollouts over several regions. */
-        REGION(RegionSimulation.class, 60),
+        REGION(RegionSimulation.class, 60, "[RSAT]M|C"),
         /** The scheduling of one region, on three servers. */
-        ENGINE(EngineSimulation.class, 40);
+        ENGINE(EngineSimulation.class, 40, "[EQ]M");
 
         private final Class<?> simulation;
         private final double seconds;
+        /** A regular expression for the IDs of the mutants that this world is meant to find. */
+        private final String mutantIds;
 
-        World(Class<?> simulation, double seconds) {
+        World(Class<?> simulation, double seconds, String mutantPrefixes) {
             this.simulation = simulation;
             this.seconds = seconds;
+            mutantIds = "(" + mutantPrefixes + ")\\d+[a-z]?";
+        }
+
+        private String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+
+        /** The engine runs on Raft, and the regions run the engine on a simplified log. */
+        private boolean runsCodeOf(World other) {
+            return this == other || this == ENGINE || (this == REGION && other == ENGINE);
         }
 
         private Map<String, Object> run(
@@ -193,6 +205,42 @@ public final class SimCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "only --world engine has a --workload; omit it for " + name());
         }
+        if (shrunkFile != null) {
+            checkWritable(shrunkFile);
+        }
+        if (sceneFile == null) {
+            checkWorldOfMutant();
+        }
+    }
+
+    /** Changes no file, because a run without a failure writes no scene. */
+    private void checkWritable(Path file) {
+        Path folder = file.toAbsolutePath().getParent();
+        String problem;
+        if (folder == null || Files.isDirectory(file)) {
+            problem = file + " is a directory; name a file";
+        } else if (!Files.isDirectory(folder)) {
+            problem = "there is no directory " + folder + "; create it, or name another file";
+        } else if (!Files.isWritable(Files.exists(file) ? file : folder)) {
+            problem = "cannot write " + file + "; name a writable file";
+        } else {
+            return;
+        }
+        throw new ParameterException(spec.commandLine(), "--write-scene: " + problem);
+    }
+
+    /** A run that passes must not suggest that the checks overlook a mutant of another world. */
+    private void checkWorldOfMutant() {
+        for (World home : World.values()) {
+            if (home != world && mutant != null && mutant.matches(home.mutantIds)) {
+                String origin = mutant + " is a mutant of the world " + home.word() + ", and the world " + name();
+                String remedy = sceneFile == null ? "use --world " + home.word() : "use a scene of that world";
+                if (!world.runsCodeOf(home)) {
+                    throw new ParameterException(spec.commandLine(), origin + " does not run its code; " + remedy);
+                }
+                output.inform(origin + " may not find it; " + remedy);
+            }
+        }
     }
 
     private void explain(Map<?, ?> failure) {
@@ -233,6 +281,7 @@ public final class SimCommand implements Callable<Integer> {
     private Map<?, ?> replay(String scene, @Nullable PrintWriter lines)
             throws IOException, MutantLoader.NoSuchMutant, ParseException {
         world = World.of(scene);
+        checkWorldOfMutant();
         if (mutant == null) {
             return world.replay(scene, lines, output::inform);
         }
@@ -303,7 +352,7 @@ public final class SimCommand implements Callable<Integer> {
     }
 
     private String name() {
-        return world.name().toLowerCase(Locale.ROOT);
+        return world.word();
     }
 
     private void print(PrintWriter out, Map<?, ?> tree) {

@@ -15,7 +15,7 @@ public record Scene<S extends Record>(S setup, long faultsMs, List<Step> steps) 
         steps = List.copyOf(steps);
     }
 
-    /** One thing that happens. A step whose subject does not exist does nothing, so any step can be left out. */
+    /** One thing that happens. A step whose subject is absent at its time does nothing, so any step can be left out. */
     public sealed interface Step {}
 
     /** An action that prepares the world, before any fault. */

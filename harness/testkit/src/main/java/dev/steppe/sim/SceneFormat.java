@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.math.BigInteger;
 import java.text.ParseException;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +37,7 @@ import java.util.regex.Pattern;
 public final class SceneFormat<S extends Record> {
     private static final ObjectMapper PARSER =
             new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
-    private static final Pattern TIMED = Pattern.compile("(\\d{1,9}) +(.+)");
+    private static final Pattern TIMED = Pattern.compile("(\\d+) +(.+)");
     private static final Pattern REACTION = Pattern.compile("(.+ \\d+): *(\\S+)");
 
     private final String world;
@@ -128,8 +129,11 @@ public final class SceneFormat<S extends Record> {
 
     /** Whether the setup allows all steps. */
     boolean isValid(Scene<S> scene) {
-        return scene.steps().stream()
-                .allMatch(step -> objection.apply(scene.setup(), step).isEmpty());
+        return scene.steps().stream().allMatch(step -> allows(scene.setup(), step));
+    }
+
+    boolean allows(S setup, Scene.Step step) {
+        return objection.apply(setup, step).isEmpty();
     }
 
     /** The fields of the setup that differ from their defaults. */
@@ -221,7 +225,7 @@ public final class SceneFormat<S extends Record> {
                     add(new Scene.Reaction(reaction.group(1), reaction.group(2)));
                 }
                 case "end" -> {
-                    require(rest.matches("\\d{1,9}"), "expected \"end MILLISECONDS\"");
+                    require(rest.matches("\\d+"), "expected \"end MILLISECONDS\"");
                     advance(rest);
                     hasEnded = true;
                 }
@@ -230,6 +234,9 @@ public final class SceneFormat<S extends Record> {
         }
 
         private long advance(String time) {
+            require(
+                    new BigInteger(time).compareTo(BigInteger.valueOf(SceneLimits.TIME_MAX_MS)) <= 0,
+                    "a time must be from 0 to " + SceneLimits.TIME_MAX_MS + " ms, which is one hour, not " + time);
             require(Long.parseLong(time) >= nowMs, "the time " + time + " is before that of the last step, " + nowMs);
             nowMs = Long.parseLong(time);
             return nowMs;

@@ -129,6 +129,9 @@ final class SceneJson {
     }
 
     private static Object readScalar(JsonNode json, Class<?> type, String name) {
+        if (json.isInt() || json.isLong()) {
+            SceneLimits.check(name, json.longValue());
+        }
         if (type == int.class || type == Integer.class) {
             require(json.isInt() || (json.isLong() && json.canConvertToInt()), name, "a whole number of 32 bits");
             return json.intValue();

@@ -72,7 +72,10 @@ final class Shrinker<S extends Record> {
 
     private void simplifySetup() {
         for (S smaller : world.smallerSetups(shortest.setup())) {
-            if (adopt(new Scene<>(smaller, shortest.faultsMs(), shortest.steps()))) {
+            List<Scene.Step> allowed = shortest.steps().stream()
+                    .filter(step -> world.format().allows(smaller, step))
+                    .toList();
+            if (adopt(new Scene<>(smaller, shortest.faultsMs(), allowed))) {
                 break;
             }
         }

@@ -35,7 +35,7 @@ public interface World<S extends Record> {
         return play(scene.setup(), Course.of(scene.steps()), scene.faultsMs(), null);
     }
 
-    /** Smaller setups, smallest first, in which the {@link Shrinker} tries the same steps. */
+    /** Smaller setups, smallest first, in which the {@link Shrinker} tries the steps that they allow. */
     default List<S> smallerSetups(S setup) {
         return List.of();
     }

@@ -170,11 +170,34 @@ final class SceneTest {
         2 | each time of its pace | world engine;setup {"pace":{"turnNs":0}}
         2 | needs hasServerFaults | world engine;when leader after planned 1: kill
         2 | this action needs a time | world engine;given collect
+        2 | no region "oslo" among [tokyo] | world region;at 0 in-region {"region":"oslo","event":"submit"}
+        2 | no node "tokyo-3" among [tokyo-1, tokyo-2] | world region;at 0 on-node {"node":"tokyo-3","event":"cut"}
+        2 | among [tokyo, bangalore, amsterdam] | world replication;at 0 disturb {"region":"oslo","outage":"cut-off"}
+        2 | there is no region "oslo" | world replication;at 0 operate {"region":"oslo","verb":"resume"}
+        2 | a time must be from 0 to 3600000 ms | world raft;end 3600001
+        2 | a time must be from 0 to 3600000 ms | world raft;at 99999999999999999999 flip-frames
+        3 | is before that of the last step, 3600000 | world raft;at 3600000 flip-frames;end 0
+        2 | count must be from 0 to 10000, not 2000000000 | world engine;at 0 scale-group {"count":2000000000}
+        2 | count must be from 0 to 10000 | world engine;at 0 submit {"job":{"groups":[{"count":10001}]}}
+        2 | counts must be from 0 to 10, not -1 | world region;setup {"counts":[-1]}
+        2 | voterCount must be from 0 to 9 | world raft;setup {"swarm":{"voterCount":10}}
+        2 | afterMs must be from 0 to 3600000 | world raft;at 0 kill {"restart":{"afterMs":3600001}}
         """)
     void namesTheLineOfAMistake(int line, String message, String scene) {
         ParseException mistake = assertThrows(ParseException.class, () -> replay(scene.replace(';', '\n')));
         assertTrue(mistake.getMessage().contains(message), mistake.getMessage());
         assertEquals(line, mistake.getErrorOffset());
+    }
+
+    @Test
+    void replaysTheLargestCountOfARegion() throws ParseException {
+        replay("""
+            world region
+            setup {"counts":[10],"canaryCount":10}
+            at 0 in-region {"region":"tokyo","event":"submit"}
+            end 0
+            """);
+        assertEquals(List.of(), told);
     }
 
     @Test

@@ -84,7 +84,7 @@ final class EvictionChecker {
                         || isWhole
                         || shareQuota(winner.slot().job(), job, before))
                 && priorityOf(winner, before) > priorityOf(row, before);
-        findings.check(isJustified, "PL11", "evicted for " + winner, row);
+        findings.check(isJustified, "PL11", "evicted for " + Descriptions.describe(winner), row);
         for (Allocation member : isWhole ? entry.after().allocationsOfJob(job) : List.<Allocation>of()) {
             findings.check(member.isTerminal(), "PL22", "stays although its gang is evicted", member);
         }

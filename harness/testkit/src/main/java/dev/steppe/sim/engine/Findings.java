@@ -34,7 +34,7 @@ final class Findings {
     /** Records a violation of {@code rule} unless it {@code holds}. */
     void check(boolean holds, String rule, String problem, @Nullable Object subject) {
         if (!holds) {
-            violate(rule, problem + ": " + subject);
+            violate(rule, problem + ": " + Descriptions.describe(subject));
         }
     }
 

@@ -106,7 +106,7 @@ final class JobDemand {
     /** What a planner would have to change; empty if nothing. */
     String problem() {
         if (job == null || job.stopped() || job.spec().lineage().isParent()) {
-            return live.isEmpty() ? "" : "it is stopped or periodic, and has " + live.get(0);
+            return live.isEmpty() ? "" : "it is stopped or periodic, and has " + Descriptions.describe(live.get(0));
         }
         if (job.spec().type().isOnEveryNode()) {
             return "";
@@ -114,7 +114,7 @@ final class JobDemand {
         for (Allocation row : live) {
             NodeRow node = view.node(row.nodeId());
             if (node == null || node.status() == NodeStatus.DOWN) {
-                return "the node is down of " + row;
+                return "the node is down of " + Descriptions.describe(row);
             }
         }
         if (hasUnfinishedDeployment(view, job) || JobGate.of(view, job.key()).isClosed()) {
@@ -122,7 +122,7 @@ final class JobDemand {
         }
         if (staysDown(job)) {
             boolean runs = live.stream().anyMatch(row -> row.status().client() != ClientStatus.UNKNOWN);
-            return runs ? "a gang that has lost a member for good has " + live : "";
+            return runs ? "a gang that has lost a member for good has " + Descriptions.describe(live) : "";
         }
         for (TaskGroup group : job.spec().groups()) {
             String problem = problem(job, group);
@@ -149,10 +149,10 @@ final class JobDemand {
                 continue;
             }
             if (!names.add(row.slot().ordinal())) {
-                return "a name runs twice: " + row;
+                return "a name runs twice: " + Descriptions.describe(row);
             }
             if (!current.equals(versionOf(row, view))) {
-                return "outdated: " + row;
+                return "outdated: " + Descriptions.describe(row);
             }
         }
         if (names.size() > group.count()) {

@@ -164,9 +164,12 @@ final class PlacementChecker {
                 ? null
                 : version.spec().group(row.slot().group()).orElse(null);
         if (node == null || !NodeUsage.acceptsWork(node)) {
-            findings.violate("PL7", "placed on a node that accepts no work: " + row + ", " + node);
+            findings.violate(
+                    "PL7",
+                    "placed on a node that accepts no work: " + Descriptions.describe(row) + ", "
+                            + Descriptions.describe(node));
         } else if (current == null || current.stopped() || version == null || group == null) {
-            findings.violate("PL6", "placed for a job or version that is not desired: " + row);
+            findings.violate("PL6", "placed for a job or version that is not desired: " + Descriptions.describe(row));
         } else {
             boolean mayBeOlder = JobDemand.hasUnfinishedDeployment(view, current);
             findings.check(version.equals(current) || mayBeOlder, "PL6", "placed for an old version", row);

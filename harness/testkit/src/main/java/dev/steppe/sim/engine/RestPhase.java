@@ -178,7 +178,7 @@ final class RestPhase {
                 return new Unrest("LD3", client.nodeId() + " stays " + status, true);
             }
             if (node != null && node.eligibility() == NodeRow.Eligibility.DRAINING) {
-                return new Unrest("PL5", "the drain does not end of " + node, true);
+                return new Unrest("PL5", "the drain does not end of " + Descriptions.describe(node), true);
             }
         }
         return null;
@@ -187,10 +187,11 @@ final class RestPhase {
     private static @Nullable Unrest unrestOfEvaluations(StateView view) {
         for (Evaluation row : openEvaluations(view)) {
             if (row.status() == Evaluation.Status.PENDING) {
-                return new Unrest("PL5", "nobody plans " + row, row.waitUntilMs() > view.logTimeMs());
+                return new Unrest(
+                        "PL5", "nobody plans " + Descriptions.describe(row), row.waitUntilMs() > view.logTimeMs());
             }
             if (row.failures().isEmpty()) {
-                return new Unrest("PL5", "blocked without a reason: " + row);
+                return new Unrest("PL5", "blocked without a reason: " + Descriptions.describe(row));
             }
         }
         return null;
@@ -208,17 +209,19 @@ final class RestPhase {
             JobDemand demand = new JobDemand(view, job.key());
             Deployment deployment = view.activeDeployment(job);
             if (deployment != null && demand.blocked().isEmpty()) {
-                return new Unrest("PL5", "the deployment does not end: " + deployment);
+                return new Unrest("PL5", "the deployment does not end: " + Descriptions.describe(deployment));
             }
             if (job.spec().lineage().isParent() && !job.stopped()) {
                 return new Unrest("PL5", "the periodic job is not stopped: " + job.key());
             }
             if (job.spec().type().runsToCompletion() && !demand.live().isEmpty()) {
                 return new Unrest(
-                        "PL5", "the batch job does not end: " + demand.live().get(0));
+                        "PL5",
+                        "the batch job does not end: "
+                                + Descriptions.describe(demand.live().get(0)));
             }
             if (demand.blocked().size() > 1) {
-                return new Unrest("PL14", "several are blocked: " + demand.blocked());
+                return new Unrest("PL14", "several are blocked: " + Descriptions.describe(demand.blocked()));
             }
             QueueChecker.Unused unused = queue.unused(view, job.key(), leader.nowMs(), status);
             if (unused != null) {
@@ -267,10 +270,10 @@ final class RestPhase {
             }
             for (Allocation row : live) {
                 if (row.status().client() != ClientStatus.RUNNING) {
-                    return new Unrest("PL5", "does not run: " + row);
+                    return new Unrest("PL5", "does not run: " + Descriptions.describe(row));
                 }
                 if (!client.hasStoredStates(row.id())) {
-                    return new Unrest("PL5", "the servers lack the task states of " + row);
+                    return new Unrest("PL5", "the servers lack the task states of " + Descriptions.describe(row));
                 }
             }
         }

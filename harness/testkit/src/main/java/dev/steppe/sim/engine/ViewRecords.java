@@ -86,7 +86,12 @@ record ViewRecords(
             Object left = i < expected.size() ? expected.get(i) : "nothing";
             Object right = i < actual.size() ? actual.get(i) : "nothing";
             if (!left.equals(right)) {
-                return "expected " + left + ", found " + right;
+                String wanted = Descriptions.describe(left);
+                String found = Descriptions.describe(right);
+                // Only the full text shows a difference in another field.
+                return wanted.equals(found)
+                        ? "expected " + left + ", found " + right
+                        : "expected " + wanted + ", found " + found;
             }
         }
         return "";

@@ -19,9 +19,13 @@ final class RandomFleet implements SimFleet {
     /** By region and release. */
     private final Map<String, SimTask.Fate> releases = new HashMap<>(); // look-up only, never iterated
 
+    static List<String> nodeIds(String region) {
+        return List.of(region + "-1", region + "-2");
+    }
+
     @Override
     public List<Node> nodes(String region) {
-        return List.of(Node.of(region + "-1", "dc1", CAPACITY), Node.of(region + "-2", "dc1", CAPACITY));
+        return nodeIds(region).stream().map(id -> Node.of(id, "dc1", CAPACITY)).toList();
     }
 
     @Override

@@ -38,8 +38,28 @@ public final class RegionSimulation {
         return Simulation.replay(WORLDS, scene, lines, narrator);
     }
 
-    private static String objection(Record setup, Scene.Step step) {
-        return step instanceof Scene.Given ? "this world has no given steps" : "";
+    /** The setup fixes the regions and their nodes, so any other name is a mistake. */
+    private static String objection(List<String> regions, Scene.Step step) {
+        if (!(step instanceof Scene.Timed timed)) {
+            return step instanceof Scene.Given ? "this world has no given steps" : "";
+        }
+        if (timed.action() instanceof RegionRun.Action.InRegion action) {
+            return objection("region", action.region(), regions);
+        } else if (timed.action() instanceof ReplicationRun.Action.Operate action) {
+            return objection("region", action.region(), regions);
+        } else if (timed.action() instanceof ReplicationRun.Action.Disturb action) {
+            return objection("region", action.region(), regions);
+        } else if (timed.action() instanceof RegionRun.Action.OnNode action) {
+            List<String> nodes = regions.stream()
+                    .flatMap(region -> RandomFleet.nodeIds(region).stream())
+                    .toList();
+            return objection("node", action.node(), nodes);
+        }
+        return "";
+    }
+
+    private static String objection(String kind, String name, List<String> known) {
+        return known.contains(name) ? "" : "there is no " + kind + " \"" + name + "\" among " + known;
     }
 
     private static final class Rollouts implements World<Setting> {
@@ -48,7 +68,7 @@ public final class RegionSimulation {
                 Setting.class,
                 List.of(RegionRun.Action.class),
                 List.of(Setting.calm(1)),
-                RegionSimulation::objection);
+                (setting, step) -> objection(setting.regions(), step));
 
         @Override
         public SceneFormat<Setting> format() {
@@ -79,7 +99,7 @@ public final class RegionSimulation {
                 ReplicationRun.Setup.class,
                 List.of(ReplicationRun.Action.class),
                 List.of(),
-                RegionSimulation::objection);
+                (setup, step) -> objection(ReplicationRun.SETTING.regions(), step));
 
         @Override
         public SceneFormat<ReplicationRun.Setup> format() {

@@ -25,6 +25,8 @@ final class ReplicationRun implements SimRun {
 
     private static final long REST_MS = 120_000;
 
+    static final Setting SETTING = Setting.calm(REGION_COUNT);
+
     private final Trace trace;
     private final RegionWorld world;
     private final SimRegion source;
@@ -87,8 +89,7 @@ final class ReplicationRun implements SimRun {
     ReplicationRun(Course course, long faultsMs, @Nullable PrintWriter lines) {
         trace = new Trace(lines);
         this.faultsMs = faultsMs;
-        world = new RegionWorld(
-                course, Rates.of(course), Setting.calm(REGION_COUNT), trace, SimPlugin.OWN, new NoNodes());
+        world = new RegionWorld(course, Rates.of(course), SETTING, trace, SimPlugin.OWN, new NoNodes());
         source = world.regions().get(0);
         checker = new ReplicationChecker(world);
         operator = new ReplicationOperator(world, checker);

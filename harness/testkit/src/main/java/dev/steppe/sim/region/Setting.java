@@ -36,6 +36,7 @@ record Setting(
             List.of(OnFailure.DEFAULT, OnFailure.FAIL_ALL, OnFailure.FAIL_LOCAL);
     private static final List<RolloutStrategy.Waiting> WAITING =
             List.of(RolloutStrategy.Waiting.DEFAULT, RolloutStrategy.Waiting.HOLD, RolloutStrategy.Waiting.FAIL);
+    private static final int REGIONS_MAX = 16;
     private static final int COUNT_MAX = 3;
     /** All regions together then take longer than the stall time. */
     private static final long BAKE_MS = 5_000;
@@ -46,6 +47,9 @@ record Setting(
     Setting {
         if (regions.isEmpty() || regions.stream().distinct().count() != regions.size()) {
             throw new IllegalArgumentException("regions must have one name or more, and none twice");
+        }
+        if (regions.size() > REGIONS_MAX) {
+            throw new IllegalArgumentException("regions must have at most " + REGIONS_MAX + " names");
         }
         if (counts.size() != regions.size()) {
             throw new IllegalArgumentException("counts must have a number for each region");
