@@ -88,7 +88,6 @@ final class GroupReconciler extends GroupStep {
         members.classify();
         compareVersions();
         int comparedCount = members.untainted.cardinality();
-        removeTriedCanaries(members.untainted);
         int missingCanaries = missingCanaries();
         int[] canaryNames = canaryNames(missingCanaries);
         boolean isReady = update.isRolling();
