@@ -193,6 +193,19 @@ final class GarbageCollectionRulesTest {
         assertEquals(false, rules().isCollectable(successful));
     }
 
+    @Test
+    void keepsFinishedBatchWorkUnlessAnEarlierIncarnationDidIt() {
+        Job batch = job(false).withType(JobType.BATCH);
+        put(batch, false);
+        Allocation done = StateSamples.allocation(FIRST, batch, 0, "a", 3).toBuilder()
+                .status(new Allocation.Status(DesiredStatus.RUN, ClientStatus.COMPLETE, Allocation.Health.UNKNOWN, ""))
+                .build();
+        assertEquals(false, isCollectable(done, true));
+
+        store.tx().putJob(new JobVersion(batch, 0, 0, 7, false, false, 0, new JobVersion.Indexes(5, 5, 5, 0)));
+        assertEquals(true, isCollectable(done, true));
+    }
+
     private Deployment putDeployment(long id, @Nullable String rolloutId, DeploymentStatus status) {
         RolloutMembership membership = rolloutId == null
                 ? null

@@ -11,9 +11,12 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Evaluation.Trigger;
+import dev.steppe.state.StateSamples;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class NodeCommandsTest {
     private static final Job WEB = job("web", 2, 1000);
@@ -83,5 +86,20 @@ final class NodeCommandsTest {
         world.nodes(node("n1", 4000));
         assertEquals(NodeStatus.READY, world.state().node("n1").status());
         assertEquals(1, world.state().node("n1").specIndex());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"DISCONNECTED, 1", "DOWN, 0"})
+    void awaitsAShutdownUntilItsNodeIsDown(NodeStatus status, int awaitedCount) {
+        world.nodes(node("n1", 4000));
+        world.runAll(WEB, "n1");
+        world.reportAllHealthy(WEB.key());
+        world.state()
+                .putAllocation(StateSamples.stopped(
+                        world.state().allocationsOfJob(WEB.key()).get(0), 4));
+
+        world.apply(new Command.SetNodeStatus(List.of("n1"), status), CommandOutcome.Done.class);
+
+        assertEquals(awaitedCount, world.state().shuttingDownOn(0).size());
     }
 }

@@ -3,6 +3,7 @@ package dev.steppe.fsm;
 import static dev.steppe.state.StateSamples.job;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.command.Command;
@@ -120,6 +121,20 @@ final class RolloutVerbsTest {
                 world.apply(complete, CommandOutcome.RolloutMoved.class).outcome());
         assertEquals(DeploymentStatus.BLOCKED, part().status());
         assertEquals(world.logTimeMs(), part().membership().statusSinceMs());
+    }
+
+    @Test
+    void aGlobalStopDropsTheStagedVersionAndLeavesALocalJobRunning() {
+        world.submit(PLAIN);
+        world.stage(WEB, 1, "r");
+        Command stop = new Command.StopGlobally(new Command.DeregisterJob(KEY, false, 0, false), 1, 9, "west");
+
+        assertEquals(
+                VerbOutcome.APPLIED,
+                world.apply(stop, CommandOutcome.RolloutMoved.class).outcome());
+
+        assertNull(world.state().staged(KEY));
+        assertFalse(world.state().job(KEY).stopped());
     }
 
     private Deployment part() {

@@ -12,12 +12,15 @@ import dev.steppe.fsm.CollectedAllocation;
 import dev.steppe.fsm.HistorySink;
 import dev.steppe.fsm.ReplayAudit;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Opaque;
 import dev.steppe.raft.api.machine.EntryPosition;
 import dev.steppe.raft.api.machine.SnapshotImage;
 import dev.steppe.raft.api.machine.SnapshotSource;
 import dev.steppe.raft.api.machine.SpeculativeStateMachine;
 import dev.steppe.server.ServerFixture;
 import dev.steppe.state.ImageBytes;
+import dev.steppe.state.StateImage;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.ExpandableArrayBuffer;
@@ -79,6 +82,25 @@ final class AgentWiringTest implements HistorySink {
         assertTrue(second.follows(first));
         assertFalse(second.follows(reloaded));
         assertFalse(second.follows(second));
+    }
+
+    @Test
+    void plansInATermAboveThatOfARestoredSnapshot() throws OperatingFault {
+        ManualLog saved = ManualLog.withNode();
+        saved.term = 5;
+        saved.register("n2");
+        ManualLog restored = new ManualLog();
+        ManualServer server = new ManualServer(restored);
+        restored.write(new Command.StageSnapshot(1, 0, Opaque.of(ImageBytes.of(new StateImage(saved.view())))));
+        restored.write(new Command.RestoreSnapshot(1, 1, 0));
+        restored.write(new Command.BeginEpoch(ManualServer.ORIGIN_MS, 5));
+        server.lead();
+
+        restored.submit(ServerFixture.job(JobKey.of("web"), 1));
+        server.settle();
+
+        assertTrue(restored.view().shift().term() > 0);
+        assertEquals(1, restored.view().allocationCountOf(JobKey.of("web")));
     }
 
     private static void apply(SpeculativeStateMachine<CommandOutcome> machine, long index) {

@@ -209,6 +209,18 @@ final class EvaluationDispatcherTest {
         assertEquals(2, server.leader.doWork());
     }
 
+    @Test
+    void sweepsTwoSecondsAfterItsElectionHoweverLongItHasFollowed() {
+        log.place(job("web", 1, 100));
+        server.follow(2).pass(60_000);
+
+        server.lead().pass(1_999);
+        assertEquals(0, server.meter.sweptRowCount());
+        server.pass(1);
+
+        assertTrue(server.meter.sweptRowCount() > 0);
+    }
+
     private static Job job(String id, int groupCount, int cpuMhz) {
         return Job.batch(
                 id,

@@ -256,6 +256,36 @@ final class LeaderTasksTest {
         assertEquals(isCollected, log.takeCommitted().stream().anyMatch(Command.Collect.class::isInstance));
     }
 
+    @Test
+    void awaitsHeartbeatsOfANodeThatRegisteredInAMissedView() {
+        server.lead();
+        miss(() -> log.register("n2"));
+
+        pass(2_000);
+
+        assertEquals(NodeStatus.DOWN, status("n2"));
+    }
+
+    @Test
+    void collectsOnRequestWhatHasEndedInAMissedView() {
+        server.lead();
+        miss(() -> log.write(new Command.SetNodeStatus(List.of("n1"), NodeStatus.DOWN)));
+
+        server.ask(new Collect(7));
+        IntStream.range(0, 10).forEach(i -> server.settle());
+
+        assertEquals(0, log.view().nodeCount());
+    }
+
+    /** The leader gets only the view after that of the change. */
+    private void miss(Runnable change) {
+        log.onView = view -> {};
+        change.run();
+        log.onView = server.wiring::publish;
+        log.skip(1);
+        server.work();
+    }
+
     /** Elects the server, before or after the change; commits nothing that follows from either. */
     private void around(boolean isEarlier, Runnable change) {
         if (!isEarlier) {

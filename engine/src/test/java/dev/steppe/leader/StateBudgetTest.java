@@ -76,6 +76,13 @@ final class StateBudgetTest {
         assertEquals(0, check(situation.equals("old") ? new ManualLog(0) : log, 0));
     }
 
+    @Test
+    void sendsItsBudgetToALeaderWithTheLowestId() {
+        log.leaderId = 0;
+
+        assertEquals(1, check(log, 0));
+    }
+
     private int check(ManualLog state, long nowMs) {
         return budget.doWork(state.view(), nowMs, (request, receiver) -> {
             requests.add(request);

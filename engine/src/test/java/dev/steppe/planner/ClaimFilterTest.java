@@ -291,4 +291,18 @@ final class ClaimFilterTest {
         assertTrue(Claims.none(7).isEmpty());
         assertFalse(onQuota("q", Usage.NONE).isEmpty());
     }
+
+    @Test
+    void explainsThatItPassedOverTheGrantOfAJobBehind() {
+        region.nodes(2, 3);
+        Job job = batch("job", 50, 1, 1);
+        Evaluation evaluation = region.world.submit(job);
+
+        Explanation explanation = region.planner.explain(
+                evaluation, region.view(), region.version(job), claims(granted(grant(BEHIND, 2))), OWN);
+
+        assertEquals(
+                List.of(ClaimFilter.GRANTED),
+                explanation.nodes().get("g").get(0).reasons());
+    }
 }

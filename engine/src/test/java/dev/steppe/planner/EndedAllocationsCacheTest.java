@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
+import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.History;
 import dev.steppe.reconcile.AllocationColumns;
 import dev.steppe.reconcile.EndedAllocations;
@@ -61,5 +63,23 @@ final class EndedAllocationsCacheTest {
         before = known(job, 1);
         region.world.submit(job.withPriority(60));
         assertNotSame(before, known(job, 1));
+    }
+
+    @Test
+    void aDryRunKnowsNothingOfTheOneBefore() {
+        Job job = place(JobType.BATCH, 64);
+        region.live(job).forEach(row -> region.report(row, ClientStatus.COMPLETE));
+        Evaluation evaluation = region.world.requestEvaluation(job.key());
+        dryRun(region.planner, evaluation, service("work", 1, 1).withType(JobType.BATCH));
+
+        assertEquals(dryRun(region.planner.renewed(), evaluation, job), dryRun(region.planner, evaluation, job));
+    }
+
+    private Explanation dryRun(Planner planner, Evaluation evaluation, Job job) {
+        JobVersion.Indexes stored = region.version(job).indexes();
+        long index = region.view().index() + 1;
+        JobVersion.Indexes indexes = new JobVersion.Indexes(stored.createIndex(), index, index, 0);
+        JobVersion next = new JobVersion(job, 1, 1, job.hashCode(), false, false, 0, indexes);
+        return planner.explain(evaluation, region.view(), next, Claims.NONE, QueuePosition.LAST);
     }
 }

@@ -6,11 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.steppe.command.Command;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Plan;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +61,22 @@ final class ReplacementTest {
         assertEquals(List.of(), run(job(count, 800)));
         long visitedCount = planner.visitedNodeCount() - visitedBefore;
         assertTrue(visitedCount <= 4 * count, () -> visitedCount + " visits");
+    }
+
+    @Test
+    void keepsAllocationsOfAnEarlierIncarnationWhoseVersionIsStoredAndEqual() {
+        PlannerFixture fixture = new PlannerFixture();
+        Job job = PlannerFixture.service("again", 1, 1);
+        fixture.nodes(4);
+        fixture.run(job);
+        Evaluation evaluation = fixture.world.requestEvaluation(job.key());
+        long index = fixture.view().index() + 1;
+        JobVersion.Indexes anew = new JobVersion.Indexes(index, index, index, 0);
+        JobVersion again = new JobVersion(job, 0, 0, fixture.version(job).specHash(), false, false, 0, anew);
+
+        PlanAttempt attempt = fixture.planner.attempt(evaluation, fixture.viewWith(tx -> tx.putJob(again)));
+
+        assertEquals(List.of(), PlannerFixture.nodesOf(attempt));
     }
 
     /** Submits the job, commits its plan, and returns the nodes of its placements. */

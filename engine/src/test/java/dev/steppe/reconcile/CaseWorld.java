@@ -41,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * job 10 mp=4 canary=2 release=b   a new version; a change of release is destructive, one of priority is not
  *     batch stopped purged stable multiregion manual life=2 api=5 api-at-once renamed
+ *     unstored                     it was only staged, so the state has no row of it
  *     run=1                        the version that began the run of a batch job; by default not recorded
  *     retry=never|2/10m/5s|unlimited/30s/1h lost-after=5m stop-after=1m keep-running keep=keep_original
  * deployment v1 running total=10 healthy=4 canaries=2 promoted api staged
@@ -61,6 +62,7 @@ final class CaseWorld {
     private final TreeMap<Long, Deployment> deployments = new TreeMap<>();
     private final TreeMap<AllocationId, Allocation> allocations = new TreeMap<>();
     private final TreeMap<String, NodeRow> nodes = new TreeMap<>();
+    private final List<Long> unstored = new ArrayList<>();
     private boolean isPurged;
     private long firstOfRun = -1;
     private long waitUntilMs;
@@ -126,7 +128,9 @@ final class CaseWorld {
     private final class Kept implements ReconcileInput.Versions {
         @Override
         public @Nullable JobVersion version(long version) {
-            return earlier(current().indexes().createIndex(), version);
+            return unstored.contains(version)
+                    ? null
+                    : earlier(current().indexes().createIndex(), version);
         }
 
         @Override
@@ -186,6 +190,9 @@ final class CaseWorld {
                 .filter(jobVersion -> jobVersion.indexes().createIndex() == life)
                 .count();
         long index = life + version;
+        if (line.has("unstored")) {
+            unstored.add(version);
+        }
         isPurged = line.has("purged");
         firstOfRun = line.number("run", -1);
         versions.add(new JobVersion(

@@ -112,6 +112,17 @@ final class OccupancyCheckTest {
         scene.accepts(stopping(id, holding(0, solver).toBuilder().previous(id).build()));
     }
 
+    @Test
+    void anAllocationThatShutsDownKeepsAllItsPorts() {
+        askForThreePorts();
+        Held all = ports(PORT, PORT + 1, PORT + 2);
+        AllocationId id = scene.running(1, "n1", all);
+
+        scene.state().putAllocation(StateSamples.stopped(scene.state().allocation(id), 4));
+
+        scene.refuses(scene.placing(holding(0, all)), "is not free");
+    }
+
     private void askForThreePorts() {
         NetworkAsk network = new NetworkAsk(
                 "",

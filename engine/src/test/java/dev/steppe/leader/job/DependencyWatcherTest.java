@@ -125,6 +125,21 @@ final class DependencyWatcherTest {
         assertEquals(SETTLE, at(0));
     }
 
+    @Test
+    void countsTheTimeOfARepetitionAnewAfterMissedViews() {
+        await("third");
+        complete();
+        at(0);
+        world.apply(SETTLE.get(0));
+        List<Command> third = List.of(new Command.SettleDependencies(List.of(JobKey.of("third"))));
+
+        watcher.start(world.view());
+
+        assertEquals(third, at(1_500));
+        assertEquals(List.of(), at(3_499));
+        assertEquals(third, at(3_500));
+    }
+
     private void complete() {
         world.report(world.live(FIRST).get(0), ClientStatus.COMPLETE, Health.UNKNOWN);
         watcher.published(world.view());

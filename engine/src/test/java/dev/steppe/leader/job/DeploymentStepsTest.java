@@ -255,6 +255,16 @@ final class DeploymentStepsTest {
         assertEquals(List.of(), publish(30));
     }
 
+    @Test
+    void evaluatesNoPendingDeploymentOfASystemJobWhenANodeChanges() {
+        store.tx().putJob(StateSamples.version(JOB.withType(JobType.SYSTEM), 0, 1));
+        publish(with(DeploymentStatus.PENDING, running(group(0, 0))), 10);
+
+        store.tx().putNode(StateSamples.node("n1", 1_000), NodeStatus.DOWN, index + 1);
+
+        assertEquals(List.of(), publish(20));
+    }
+
     private void allocation(int sequence, Health health) {
         var status = new Allocation.Status(DesiredStatus.RUN, ClientStatus.RUNNING, health, "");
         store.tx()

@@ -164,6 +164,20 @@ final class CollectionPassTest {
         assertEquals(List.of(0, 0, 0), rowCounts("purged"));
     }
 
+    @Test
+    void restsAfterAnEarlyPassUntilMoreRowsAreOldEnough() {
+        budgetBytes = 1;
+        long startMs = world.nowMs();
+        collector.start(world.view(), startMs);
+        collector.onCycle(startMs);
+        runPass();
+
+        collector.onCycle(startMs + 1_999);
+        assertEquals(300_000, collector.nextDeadlineMs());
+        collector.onCycle(startMs + 2_000);
+        assertEquals(startMs + 2_000, collector.nextDeadlineMs());
+    }
+
     /** Allocations, evaluations and deployments. */
     private List<Integer> rowCounts(String id) {
         JobKey job = JobKey.of(id);

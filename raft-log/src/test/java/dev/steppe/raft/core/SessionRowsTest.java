@@ -56,4 +56,12 @@ class SessionRowsTest {
 
         assertEquals(isRead, SessionTableCodec.decode(buffer, 0, length) != null);
     }
+
+    /** Members of different releases compare their hashes. */
+    @Test
+    void hashesARowAsEveryReleaseDoes() {
+        table.put(1, 2, 3, 3);
+
+        assertEquals(0x719F908810EA2AC2L, table.stateHash());
+    }
 }
