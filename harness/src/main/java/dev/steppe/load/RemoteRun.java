@@ -92,9 +92,7 @@ final class RemoteRun {
             listener.onEnd();
             return new RemoteReport(options, replicas, outcome(0), null, null);
         }
-        List<Node> plain = mixed == null
-                ? new FleetGenerator(options.seed(), FleetGenerator.DENSE).nodes(options.nodes())
-                : mixed.workload().nodes(options.nodes());
+        List<Node> plain = mixed == null ? denseNodes() : mixed.workload().nodes(options.nodes());
         RemoteFleet nodes = new RemoteFleet(region, mark, plain, world, options.kind());
         fleet = nodes;
         nodes.awaitRegistered();
@@ -136,13 +134,17 @@ final class RemoteRun {
                 mixed == null ? null : mixed.outcome());
     }
 
+    private List<Node> denseNodes() {
+        return new FleetGenerator(options.seed(), FleetGenerator.DENSE).nodes(options.nodes());
+    }
+
     /** Makes the next submission with a number of allocations; submits the parent of dispatches now. */
     private IntFunction<Submission> submissions() throws OperatingFault, InterruptedException {
         MixedLoad load = mixed;
         if (load != null) {
             return count -> load.next();
         }
-        BatchJobGenerator generator = new BatchJobGenerator("job", options.seed() + 1);
+        BatchJobGenerator generator = new BatchJobGenerator("job", options.seed() + 1, denseNodes());
         IntFunction<Job> next = count -> mark.apply(generator.next(count), namespace, options.nodes() > 0);
         if (options.kind() != LoadProfile.DISPATCH) {
             return count -> new Submission.OfJob(next.apply(count));

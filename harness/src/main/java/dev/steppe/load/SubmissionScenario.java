@@ -14,17 +14,19 @@ final class SubmissionScenario implements Scenario {
     private static final JobKey PARENT = JobKey.of(PREFIX + "-parent");
 
     private final LoadOptions options;
+    private final List<Node> nodes;
     private final BatchJobGenerator jobs;
     private int childCount;
 
     SubmissionScenario(LoadOptions options) {
         this.options = options;
-        jobs = new BatchJobGenerator(PREFIX, options.seed() + 1);
+        nodes = new FleetGenerator(options.seed(), FleetGenerator.DENSE).nodes(options.nodes());
+        jobs = new BatchJobGenerator(PREFIX, options.seed() + 1, nodes);
     }
 
     @Override
     public List<Node> nodes() {
-        return new FleetGenerator(options.seed(), FleetGenerator.DENSE).nodes(options.nodes());
+        return nodes;
     }
 
     @Override
@@ -39,13 +41,13 @@ final class SubmissionScenario implements Scenario {
     private void prefill(LoadRegion region) throws OperatingFault {
         long wantedMhz =
                 nodes().stream().mapToLong(node -> node.capacity().cpuMhz()).sum() * options.prefillPct() / 100;
-        BatchJobGenerator counted = new BatchJobGenerator("before", options.seed());
+        BatchJobGenerator counted = new BatchJobGenerator("before", options.seed(), nodes);
         int jobCount = 0;
         for (long heldMhz = 0; heldMhz < wantedMhz; jobCount++) {
             Job job = counted.next(options.count());
             heldMhz += (long) job.groups().get(0).resources().cpuMhz() * options.count();
         }
-        BatchJobGenerator before = new BatchJobGenerator("before", options.seed());
+        BatchJobGenerator before = new BatchJobGenerator("before", options.seed(), nodes);
         region.place(
                 count -> new Submission.OfJob(before.next(count)), jobCount, options.count(), new Pace.AsAccepted());
     }

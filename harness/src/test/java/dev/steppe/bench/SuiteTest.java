@@ -56,7 +56,7 @@ final class SuiteTest {
         PartPlan broken = new PartPlan(Part.C1M, "", List.of(new Fork(true, List.of("--nodes", "<b>"), List.of(RATE))));
         Fork tiny = new Fork(
                 true,
-                List.of("--nodes 10 --jobs 2 --count 3 --replicas 1 --warm-up 0".split(" ", -1)),
+                List.of("--nodes 10 --jobs 2 --count 3 --replicas 1 --warm-up 0 --seed 7".split(" ", -1)),
                 List.of(Metric.main("placed", "placed", "/placed")));
         List<String> progress = new ArrayList<>();
         Suite suite = new Suite(

@@ -28,6 +28,12 @@ final class LoadProfilesTest {
         return CommandRun.of(common, directory, options.split(" ", -1));
     }
 
+    @Test
+    void jobsRequireNoPlatformThatASmallFleetLacks() {
+        CommandRun run = load("--nodes 1 --jobs 20 --count 1");
+        assertEquals(0, run.exitCode(), run.err() + run.out());
+    }
+
     /** Runs a profile; its text and its page both name {@code operation}. */
     private JsonNode measure(String options, String operation) throws IOException {
         CommandRun run = load(options);

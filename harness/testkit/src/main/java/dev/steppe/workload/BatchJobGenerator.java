@@ -8,8 +8,10 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.GroupPolicies;
 import dev.steppe.model.job.policy.Reschedule;
 import dev.steppe.model.job.policy.Update;
+import dev.steppe.model.node.Node;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 
 /**
  * Generates batch jobs with one group of small allocations in {@link #REQUEST_CLASS_COUNT} sizes. Every second job
@@ -25,18 +27,32 @@ public final class BatchJobGenerator {
 
     private final String prefix;
     private final SplittableRandom random;
+    private final List<String> platforms;
     private int madeCount;
 
     /** Jobs depend on {@code seed} alone; their ids begin with {@code prefix}. */
     public BatchJobGenerator(String prefix, long seed) {
+        this(prefix, seed, List.of());
+    }
+
+    /** The same, but jobs require only platforms of {@code fleet}, unless it is empty. A small fleet may lack some. */
+    public BatchJobGenerator(String prefix, long seed, List<Node> fleet) {
         this.prefix = prefix;
         random = new SplittableRandom(seed);
+        platforms = IntStream.range(0, FleetGenerator.PLATFORM_COUNT)
+                .mapToObj(FleetGenerator::platform)
+                .filter(platform -> fleet.isEmpty() || fleet.stream().anyMatch(node -> isOf(node, platform)))
+                .toList();
+    }
+
+    private static boolean isOf(Node node, String platform) {
+        return platform.equals(node.attributes().get(FleetGenerator.PLATFORM));
     }
 
     /** The next job, with {@code count} allocations. */
     public Job next(int count) {
         int requestClass = random.nextInt(REQUEST_CLASS_COUNT);
-        String platform = FleetGenerator.platform(random.nextInt(FleetGenerator.PLATFORM_COUNT));
+        String platform = platforms.get(random.nextInt(platforms.size()));
         List<Constraint> constraints = madeCount % 2 == 0
                 ? List.of()
                 : List.of(
