@@ -302,4 +302,44 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!--
+        For .ci/run: compiles the programs of all modules at once, against their installed jars. Module by module, the JVM
+        would load and optimize Error Prone twelve times. This module is the one that has every library.
+      -->
+      <id>all-sources</id>
+      <dependencies>
+        <dependency>
+          <groupId>io.vertx</groupId>
+          <artifactId>vertx-codegen-api</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>io.vertx</groupId>
+          <artifactId>vertx-codegen-json</artifactId>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-compile</id>
+                <configuration>
+                  <proc>none</proc>
+                  <compileSourceRoots>${steppe.sources}</compileSourceRoots>
+                  <compilerArgs combine.children="append">
+                    <arg>-Xdoclint:all/protected,-missing</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>
