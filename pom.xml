@@ -115,7 +115,7 @@
     <!-- Filled by JaCoCo in the profile coverage; must exist without it. -->
     <argLine/>
     <!-- Most tests end before the second compiler pays. Campaigns and extended tests keep it. -->
-    <steppe.test.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</steppe.test.jvm>
+    <steppe.test.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+UseTransparentHugePages</steppe.test.jvm>
     <!-- JVMs that run the tests of a module at once; one in a small module. -->
     <steppe.test.forks>2</steppe.test.forks>
     <!-- A test without a @Timeout of its own fails after this time, with a dump of all threads. -->
@@ -1197,7 +1197,7 @@
         <steppe.test.timeout>1h</steppe.test.timeout>
         <steppe.test.fork.seconds>3600</steppe.test.fork.seconds>
         <steppe.test.forks>1</steppe.test.forks>
-        <steppe.test.jvm>-XX:+UseSerialGC -XX:MaxInlineLevel=6 -XX:InlineSmallCode=800 -XX:FreqInlineSize=100</steppe.test.jvm>
+        <steppe.test.jvm>-XX:+UseSerialGC -XX:+UseTransparentHugePages -XX:MaxInlineLevel=6 -XX:InlineSmallCode=800 -XX:FreqInlineSize=100</steppe.test.jvm>
       </properties>
     </profile>
     <profile>
