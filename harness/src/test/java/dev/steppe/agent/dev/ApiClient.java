@@ -21,6 +21,10 @@ import java.util.function.Predicate;
 public final class ApiClient {
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
+    static {
+        PreparedRsaKeys.install(); // For the agents in this JVM, all of whose tests come here first.
+    }
+
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final String address;

@@ -9,6 +9,7 @@ import dev.steppe.processes.StartsProcesses;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Refusals have the statuses and words that Nomad 1.11.3 answered, and messages have ids that can be looked up. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @StartsProcesses
+@Tag("extended")
 final class NomadRefusalsTest {
     private static final int ID_LENGTH = 36;
     private static final String UNKNOWN_ID = "11111111-2222-3333-4444-555555555555";
