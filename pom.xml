@@ -1194,8 +1194,8 @@
         <surefire.reportNameSuffix>campaigns</surefire.reportNameSuffix>
         <!-- CI runs them beside the system tests, and at a low priority. -->
         <tempDir>surefire-campaigns</tempDir>
-        <steppe.test.timeout>1h</steppe.test.timeout>
-        <steppe.test.fork.seconds>3600</steppe.test.fork.seconds>
+        <steppe.test.timeout>80m</steppe.test.timeout>
+        <steppe.test.fork.seconds>5000</steppe.test.fork.seconds>
         <steppe.test.forks>1</steppe.test.forks>
         <steppe.test.jvm>-XX:+UseSerialGC -XX:+UseTransparentHugePages -XX:MaxInlineLevel=6 -XX:InlineSmallCode=800 -XX:FreqInlineSize=100</steppe.test.jvm>
       </properties>
