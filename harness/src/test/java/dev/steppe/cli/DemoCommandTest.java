@@ -62,7 +62,6 @@ final class DemoCommandTest {
     }
 
     @Test
-    @Tag("smoke")
     void rollsOutInOrderWithDocumentedJson() throws Exception {
         CommandRun run = demo();
         JsonNode document = run.document();

@@ -60,7 +60,6 @@ final class RegionFailoverTest {
     @EnumSource(
             value = ThreadLayout.class,
             names = {"DEDICATED", "SHARED"})
-    @Tag("smoke")
     void answersEveryAskOnceAndKeepsWhatItAccepted(ThreadLayout layout) throws Exception {
         ServerWorld world = new ServerWorld(
                 SystemClocks.nano(), SystemClocks.epoch(), SeededEntropy::fromSystem, halts, null, view -> {});

@@ -69,7 +69,7 @@ class LeaseExplorationTest {
     }
 
     @Test
-    @Tag("campaign")
+    @Tag("extended")
     void answersNoStaleReadWhileClocksStayWithinTheirDrift() {
         assertTrue(leases(9).isComplete());
         assertTrue(changes(6).isComplete());

@@ -160,7 +160,7 @@ class ReplicationExplorationTest {
     }
 
     @Test
-    @Tag("campaign")
+    @Tag("extended")
     void agreesOnEveryEntryFromTheStart() {
         assertTrue(fromTheStart(14).isComplete());
     }

@@ -54,7 +54,7 @@ class QueueMutantTest {
         "QM9, PL20, gpus",
         "QM10, PL21, by-priority by-age by-share by-quota"
     })
-    @Tag("campaign")
+    @Tag("extended")
     void findsTheMistakeBesideEachExemption(String mutant, String rule, String scenes) throws Exception {
         assertEquals(each(scenes, scene -> "clean"), violatedRule(scenes));
         assertEquals(each(scenes, scene -> rule), Mutants.violatedRule(mutant, QueueMutantTest.class, scenes));
