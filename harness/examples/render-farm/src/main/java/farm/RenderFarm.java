@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 /** Renders 100 shots of 1,000 frames, encodes each, and cuts the film. It plays the workers, and audits them, too. */
 public final class RenderFarm {
     private static final int SHOTS = 100;
-    private static final int FRAMES = 1_000;
+    private static final int FRAMES = Integer.getInteger("frames", 1_000);
     private static final int LICENCES = 900;
     private static final int WORKER_MBIT = 1_000;
     private static final JobKey FILM = JobKey.of("film");
@@ -33,14 +33,14 @@ public final class RenderFarm {
         engine = Engine.open(config);
         try {
             setUp();
-            workUntil(20_000);
+            workUntil(20 * FRAMES);
             String dead = busiestWorker();
             workers.remove(dead).values().forEach(group -> licencesInUse -= group.limits().get("renderer"));
             must(engine.removeNode(dead)); // Its frames run elsewhere, and its licences are free.
-            workUntil(40_000);
+            workUntil(40 * FRAMES);
             String drained = busiestWorker();
             must(engine.drain(drained, Duration.ofHours(1))); // It ends its frames, and gets no others.
-            workUntil(60_000);
+            workUntil(60 * FRAMES);
             audit(workers.get(drained).isEmpty(), "a drained worker has work");
             engine.close(); // The workers go on meanwhile.
             engine = Engine.open(config);

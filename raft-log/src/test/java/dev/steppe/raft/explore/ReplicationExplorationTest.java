@@ -166,7 +166,7 @@ class ReplicationExplorationTest {
     }
 
     @Test
-    @Tag("campaign")
+    @Tag("extended")
     void truncatesConflictingEntriesOnly() {
         assertTrue(conflicts(12).isComplete());
         assertTrue(heartbeats(12).isComplete());
