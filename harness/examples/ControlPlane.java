@@ -142,9 +142,6 @@ public final class ControlPlane {
     }
 
     private static EngineAnswer.Accepted must(CompletableFuture<EngineAnswer> answer) {
-        if (answer.join() instanceof EngineAnswer.Accepted accepted) {
-            return accepted;
-        }
-        throw new IllegalStateException("" + answer.join());
+        return answer.join().orElseThrow();
     }
 }

@@ -5,10 +5,13 @@ import dev.steppe.model.job.Resources;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.QueueStatus;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -22,9 +25,21 @@ import org.jspecify.annotations.Nullable;
  * @param groups one for each group, in the order of the job, then for each removed group whose allocations would stop;
  *     empty if refused, and for a periodic or parameterized job, which does not run itself
  * @param queuePlace where the job would wait for the allocations that found no node; null if it would not wait
+ * @param refusalCode the code of {@code refusal}; null if the job would be accepted
  */
 public record DryRun(
-        String refusal, long index, long version, List<GroupPlan> groups, QueueStatus.@Nullable Place queuePlace) {
+        String refusal,
+        long index,
+        long version,
+        List<GroupPlan> groups,
+        QueueStatus.@Nullable Place queuePlace,
+        @Nullable RefusalCode refusalCode) {
+    /** Of a job that would be accepted, or of whose refusal only the message is known. */
+    public DryRun(
+            String refusal, long index, long version, List<GroupPlan> groups, QueueStatus.@Nullable Place queuePlace) {
+        this(refusal, index, version, groups, queuePlace, null);
+    }
+
     /** Of a job that would not wait. */
     public DryRun(String refusal, long index, long version, List<GroupPlan> groups) {
         this(refusal, index, version, groups, null);
@@ -34,11 +49,33 @@ public record DryRun(
     public DryRun {
         Required.value("DryRun.refusal", refusal);
         groups = Required.list("DryRun.groups", groups);
+        refusalCode = refusalCode == null && !refusal.isEmpty() ? RefusalCode.UNSPECIFIED : refusalCode;
     }
 
     /** The job would be refused for this reason. */
     public static DryRun refused(String message) {
         return new DryRun(message, 0, -1, List.of());
+    }
+
+    /** The same with a code. */
+    public static DryRun refused(Refusal refusal) {
+        return new DryRun(refusal.message(), 0, -1, List.of(), null, refusal.code());
+    }
+
+    /** Ignores the code, so that it does not matter which constructor was used. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof DryRun that
+                && refusal.equals(that.refusal)
+                && index == that.index
+                && version == that.version
+                && groups.equals(that.groups)
+                && Objects.equals(queuePlace, that.queuePlace);
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(refusal, index, version, groups, queuePlace);
     }
 
     /** Whether the job would be accepted and each of its allocations has a node. */

@@ -16,6 +16,8 @@ import dev.steppe.model.placement.JobState;
 import dev.steppe.model.placement.QueueStatus;
 import dev.steppe.model.quota.QuotaLimit;
 import dev.steppe.model.quota.QuotaStatus;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.volume.Volume;
 import dev.steppe.raft.api.Member;
 import java.time.Duration;
@@ -71,7 +73,7 @@ public interface Engine extends WorkControl, AutoCloseable {
     }
 
     private static CompletableFuture<EngineAnswer> notSupported() {
-        return CompletableFuture.completedFuture(new EngineAnswer.Refused(NOT_SUPPORTED));
+        return CompletableFuture.completedFuture(EngineAnswer.Refused.of(Refusal.of(RefusalCode.NOT_SUPPORTED)));
     }
 
     /** The policies, roles and tokens of the region. */
@@ -160,7 +162,7 @@ public interface Engine extends WorkControl, AutoCloseable {
      * once the state is recovered; costs a visit to every node for each group.
      */
     default CompletableFuture<DryRun> explain(Job job) {
-        return CompletableFuture.completedFuture(DryRun.refused(NOT_SUPPORTED));
+        return CompletableFuture.completedFuture(DryRun.refused(Refusal.of(RefusalCode.NOT_SUPPORTED)));
     }
 
     /** Stops the job and all of its allocations. */
@@ -175,7 +177,7 @@ public interface Engine extends WorkControl, AutoCloseable {
      * stopped.
      */
     default CompletableFuture<EngineAnswer> stopEverywhere(JobKey job, boolean purge) {
-        return CompletableFuture.completedFuture(new EngineAnswer.Refused(NOT_SUPPORTED));
+        return notSupported();
     }
 
     /** The stops of {@link #stopEverywhere} in this region that other regions have not confirmed yet. */
@@ -458,7 +460,8 @@ public interface Engine extends WorkControl, AutoCloseable {
 
     /** Drains the node as {@code spec} says; a drain that is under way goes on with the new options. */
     default CompletableFuture<EngineAnswer> drain(String nodeId, DrainSpec spec) {
-        return CompletableFuture.completedFuture(new EngineAnswer.Refused("this engine cannot drain nodes"));
+        return CompletableFuture.completedFuture(
+                new EngineAnswer.Refused("this engine cannot drain nodes", RefusalCode.NOT_SUPPORTED));
     }
 
     /**

@@ -14,13 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class SubmissionPreview {
     private SubmissionPreview() {}
 
-    /** Why the job would be refused although it breaks no rule itself; empty if it would be stored. */
-    public static String refusal(StateView state, Job job) {
-        Refusal refusal = check(state, job);
-        return refusal == null ? "" : refusal.message();
-    }
-
-    /** The same as a refusal; null if the job would be stored. */
+    /** Why the job would be refused although it breaks no rule itself; null if it would be stored. */
     public static @Nullable Refusal check(StateView state, Job job) {
         Refusal refusal = JobCommands.violation(state, job, new ValidJobs());
         refusal = refusal != null ? refusal : JobCommands.kindChange(state.job(job.key()), job);

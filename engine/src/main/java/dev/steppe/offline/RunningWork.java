@@ -15,6 +15,8 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Assignment;
 import dev.steppe.model.placement.Held;
 import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.model.refusal.RefusedArgument;
 import dev.steppe.planner.FeasibleNodeReader;
 import dev.steppe.rank.score.GroupRequest;
 import dev.steppe.rank.score.GroupRequestCache;
@@ -57,7 +59,8 @@ public final class RunningWork {
             Adopted adopted = jobs.computeIfAbsent(
                     each.job().key(), unused -> new Adopted(checked(each.job(), valid), new ArrayList<>()));
             if (!Objects.equals(adopted.job(), each.job())) {
-                throw new IllegalArgumentException(
+                throw RefusedArgument.of(
+                        RefusalCode.NOT_ADOPTABLE,
                         "job " + each.job().key() + " runs with two specifications; give all its assignments the same");
             }
             adopted.allocations()
@@ -66,7 +69,7 @@ public final class RunningWork {
         List<Adopted> all = List.copyOf(jobs.values());
         Refusal refusal = Adoption.check(view, all);
         if (refusal != null) {
-            throw new IllegalArgumentException(refusal.message());
+            throw new RefusedArgument(refusal);
         }
         return all;
     }
@@ -93,7 +96,7 @@ public final class RunningWork {
     static Job checked(Job job, ValidJobs valid) {
         String violation = SubmissionRules.refusal(job, null, valid);
         if (!violation.isEmpty()) {
-            throw new IllegalArgumentException("job " + job.key() + ": " + violation);
+            throw RefusedArgument.of(RefusalCode.JOB_INVALID, "job " + job.key() + ": " + violation);
         }
         return job;
     }
@@ -112,7 +115,8 @@ public final class RunningWork {
         NodeOffer offer =
                 request.on(node.node(), occupancyOf(node), running.slot().name().hashCode());
         if (offer instanceof NodeOffer.Missing missing) {
-            throw new IllegalArgumentException(
+            throw RefusedArgument.of(
+                    RefusalCode.NOT_ADOPTABLE,
                     running.slot().name() + " " + Adoption.misfit(running.nodeId(), missing.what()));
         }
         Held held = ((NodeOffer.Given) offer).held();

@@ -20,6 +20,7 @@ import dev.steppe.model.placement.MoveStatus;
 import dev.steppe.model.placement.RebalanceGoal;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.model.refusal.RefusedArgument;
 import dev.steppe.planner.PlacementTrial;
 import dev.steppe.rank.Scorer;
 import dev.steppe.state.AllocationCursor;
@@ -117,9 +118,7 @@ public record Rebalancer(List<Scorer> scorers, PluginChecks checks) {
      */
     public static Command queue(StateView view, List<Move> moves) {
         if (moves.size() > StoredMove.MOVES_MAX) {
-            throw new IllegalArgumentException(
-                    Refusal.of(RefusalCode.TOO_MANY_ROWS, moves.size(), "moves", StoredMove.MOVES_MAX)
-                            .message());
+            throw RefusedArgument.of(RefusalCode.TOO_MANY_ROWS, moves.size(), "moves", StoredMove.MOVES_MAX);
         }
         List<ChangeMoves.Change> changes = new ArrayList<>();
         for (Move move : moves) {
@@ -148,8 +147,7 @@ public record Rebalancer(List<Scorer> scorers, PluginChecks checks) {
     }
 
     private static IllegalArgumentException notMovable(Allocation.Slot slot, String reason) {
-        return new IllegalArgumentException(
-                Refusal.of(RefusalCode.NOT_MOVABLE, slot.name(), reason).message());
+        return RefusedArgument.of(RefusalCode.NOT_MOVABLE, slot.name(), reason);
     }
 
     /** The sum of the parts, each at most 1, that the allocation has of these amounts. */

@@ -21,6 +21,8 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Waiting;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.planner.Claims;
 import dev.steppe.planner.Explanation;
 import dev.steppe.planner.NodeVerdict;
@@ -70,8 +72,7 @@ final class DryRunPlanner {
 
     static DryRun plan(Job job, Basis basis) {
         if (job.multiregion() != null) {
-            return DryRun.refused("Multiregion names other regions, which are not asked: leave it out to see what this"
-                    + " region would do");
+            return DryRun.refused(Refusal.of(RefusalCode.DRY_RUN_OF_SEVERAL_REGIONS));
         }
         return planHere(job, basis, false);
     }
@@ -90,16 +91,18 @@ final class DryRunPlanner {
                 return planHere(Interpolation.copyFor(job, spec), basis, true);
             }
         }
-        return DryRun.refused("region " + region + " is not among those of the job, "
-                + String.join(", ", multiregion.regionNames()) + ": ask one of them");
+        return DryRun.refused(
+                Refusal.of(RefusalCode.REGION_NOT_IN_JOB, region, String.join(", ", multiregion.regionNames())));
     }
 
     private static DryRun planHere(Job job, Basis basis, boolean plansChild) {
         StateView view = basis.view();
         JobVersion stored = view.job(job.key());
-        String refusal = SubmissionRules.refusal(job, stored == null ? null : stored.spec());
-        refusal = refusal.isEmpty() ? SubmissionPreview.refusal(view, job) : refusal;
-        if (!refusal.isEmpty()) {
+        String violation = SubmissionRules.refusal(job, stored == null ? null : stored.spec());
+        Refusal refusal = violation.isEmpty()
+                ? SubmissionPreview.check(view, job)
+                : Refusal.of(RefusalCode.JOB_INVALID, violation);
+        if (refusal != null) {
             return DryRun.refused(refusal);
         }
         JobVersion row = SubmissionPreview.version(view, job);
@@ -120,7 +123,8 @@ final class DryRunPlanner {
                             QueueReport.positionOf(job, view));
             return new DryRunPlanner(view, explanation).of(row);
         } catch (RuntimeException e) {
-            return DryRun.refused("the job cannot be planned: " + e); // A scorer of the embedder threw.
+            // A scorer of the embedder threw.
+            return DryRun.refused(Refusal.of(RefusalCode.PLANNING_FAILED, "the job cannot be planned: " + e));
         }
     }
 

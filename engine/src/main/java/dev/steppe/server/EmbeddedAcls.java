@@ -12,6 +12,7 @@ import dev.steppe.model.acl.AclRole;
 import dev.steppe.model.acl.AclToken;
 import dev.steppe.model.acl.Rights;
 import dev.steppe.model.acl.Secrets;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.replication.Authority;
 import dev.steppe.state.StateView;
 import java.time.Duration;
@@ -68,7 +69,7 @@ record EmbeddedAcls(EngineSender sender, EpochClock wallClock, Authority authori
         return sender.onceCurrentIf(Rights::isManagement, view -> {
             KeyValueTable.Row<String, AclToken> row = AclTables.TOKENS.get(view, accessorId);
             return row == null
-                    ? refused("cannot find token " + accessorId)
+                    ? EngineSender.refused(RefusalCode.TOKEN_NOT_FOUND, accessorId)
                     : writeUnless(
                             AclTables.missingRole(view, spec),
                             view,
@@ -113,7 +114,7 @@ record EmbeddedAcls(EngineSender sender, EpochClock wallClock, Authority authori
     }
 
     private CompletableFuture<EngineAnswer> writeUnless(String violation, StateView view, Write write) {
-        return violation.isEmpty() ? write(view, write) : refused(violation);
+        return violation.isEmpty() ? write(view, write) : EngineSender.refused(RefusalCode.ACL_INVALID, violation);
     }
 
     private CompletableFuture<EngineAnswer> write(Write write) {
@@ -124,9 +125,5 @@ record EmbeddedAcls(EngineSender sender, EpochClock wallClock, Authority authori
 
     private CompletableFuture<EngineAnswer> write(StateView view, Write write) {
         return sender.propose(new Command.WriteKeyValues(authority.aclChange(view, write, wallClock.time())));
-    }
-
-    private static CompletableFuture<EngineAnswer> refused(String violation) {
-        return CompletableFuture.completedFuture(new EngineAnswer.Refused(violation));
     }
 }

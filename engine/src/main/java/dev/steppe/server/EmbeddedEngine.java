@@ -62,6 +62,7 @@ import dev.steppe.model.placement.RebalanceGoal;
 import dev.steppe.model.quota.QuotaLimit;
 import dev.steppe.model.quota.QuotaStatus;
 import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.model.refusal.RefusedArgument;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.RolloutVerb;
 import dev.steppe.model.volume.Volume;
@@ -205,7 +206,7 @@ final class EmbeddedEngine implements Engine {
         List<String> nodeIds = List.of(Required.value("nodeId", nodeId));
         LongFunction<Ask> beat = requestId -> new GatewayMessage.Beat(requestId, nodeIds);
         if (!sender.allows(beat)) {
-            return new EngineAnswer.Refused(EngineSender.DENIED);
+            return EngineAnswer.Refused.of(EngineSender.DENIAL);
         }
         if (!leader.isTaken(beat)) {
             return leader.busyOrEnded();
@@ -214,8 +215,7 @@ final class EmbeddedEngine implements Engine {
         boolean isRegistering = !leader.isRecovered() || pendingRegistrations.has(nodeId);
         return isRegistering || server.view().node(nodeId) != null
                 ? new EngineAnswer.Accepted(0, -1)
-                : new EngineAnswer.Refused(
-                        CommandRules.notRegistered(List.of(nodeId)).message());
+                : EngineAnswer.Refused.of(CommandRules.notRegistered(nodeIds));
     }
 
     @Override
@@ -252,13 +252,11 @@ final class EmbeddedEngine implements Engine {
         Required.value("job", job);
         Function<StateView, DryRun> planning = view -> {
             if (!sender.rights(view).allows(Capability.PLAN_JOB, job.key().namespace())) {
-                return DryRun.refused(EngineSender.DENIED);
+                return DryRun.refused(EngineSender.DENIAL);
             }
-            return server.isRunning()
-                    ? DryRunPlanner.plan(job, server.dryRunBasis(view))
-                    : DryRun.refused(leader.endReason());
+            return server.isRunning() ? DryRunPlanner.plan(job, server.dryRunBasis(view)) : leader.notPlanned();
         };
-        return planned(planning).exceptionally(fault -> DryRun.refused(leader.busyReason()));
+        return planned(planning).exceptionally(fault -> leader.notPlanned());
     }
 
     @Override
@@ -868,7 +866,9 @@ final class EmbeddedEngine implements Engine {
             Throwable cause = Objects.requireNonNullElse(fault.getCause(), fault);
             return cause instanceof CancellationException
                     ? leader.busyOrEnded()
-                    : new EngineAnswer.Refused(Objects.requireNonNullElse(cause.getMessage(), cause.toString()));
+                    : new EngineAnswer.Refused(
+                            Objects.requireNonNullElse(cause.getMessage(), cause.toString()),
+                            cause instanceof RefusedArgument refused ? refused.code() : RefusalCode.PLANNING_FAILED);
         });
     }
 

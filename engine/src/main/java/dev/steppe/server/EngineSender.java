@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * the {@link Authorizer} allows. The token is resolved anew for each request. Thread-safe.
  */
 final class EngineSender {
-    static final String DENIED = Refusal.of(RefusalCode.PERMISSION_DENIED).message();
+    static final Refusal DENIAL = Refusal.of(RefusalCode.PERMISSION_DENIED);
+    static final String DENIED = DENIAL.message();
 
     private final RegionServer server;
     private final LeaderClient leader;
@@ -100,7 +101,7 @@ final class EngineSender {
         Refusal refusal = refusal(request, view);
         return refusal == null
                 ? leader.send(withToken(request, view))
-                : CompletableFuture.completedFuture(new EngineAnswer.Refused(refusal.message()));
+                : CompletableFuture.completedFuture(EngineAnswer.Refused.of(refusal));
     }
 
     /** Other regions check the token as well. */
@@ -131,11 +132,10 @@ final class EngineSender {
     }
 
     static CompletableFuture<EngineAnswer> denied() {
-        return CompletableFuture.completedFuture(new EngineAnswer.Refused(DENIED));
+        return CompletableFuture.completedFuture(EngineAnswer.Refused.of(DENIAL));
     }
 
     static CompletableFuture<EngineAnswer> refused(RefusalCode code, Object... arguments) {
-        return CompletableFuture.completedFuture(
-                new EngineAnswer.Refused(Refusal.of(code, arguments).message()));
+        return CompletableFuture.completedFuture(EngineAnswer.Refused.of(Refusal.of(code, arguments)));
     }
 }

@@ -1,11 +1,14 @@
 package dev.steppe.server;
 
+import dev.steppe.api.DryRun;
 import dev.steppe.api.EngineAnswer;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.leader.LeaderMessage;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.raft.api.RaftStatus;
 import dev.steppe.runtime.Delays;
 import dev.steppe.runtime.GuardedFuture;
@@ -199,6 +202,12 @@ final class LeaderClient {
         return server.isRunning() ? new EngineAnswer.Busy() : new EngineAnswer.Unknown(endReason());
     }
 
+    /** The same for a dry run, which has no other way to fail. */
+    DryRun notPlanned() {
+        return DryRun.refused(
+                Refusal.of(server.isRunning() ? RefusalCode.ENGINE_BUSY : RefusalCode.ENGINE_ENDED, busyReason()));
+    }
+
     /** Why a request was not taken. */
     String busyReason() {
         if (!server.isRunning()) {
@@ -230,10 +239,10 @@ final class LeaderClient {
             return new EngineAnswer.Accepted(accepted.index(), accepted.version());
         }
         if (response instanceof GatewayMessage.Refused refused) {
-            return new EngineAnswer.Refused(refused.sentence());
+            return EngineAnswer.Refused.of(refused.refusal());
         }
         if (response instanceof GatewayMessage.ConditionFailed failed) {
-            return new EngineAnswer.Refused(failed.sentence());
+            return EngineAnswer.Refused.of(Refusal.of(RefusalCode.CHANGED_MEANWHILE, failed.sentence()));
         }
         if (response instanceof GatewayMessage.Busy) {
             return new EngineAnswer.Busy();

@@ -20,6 +20,7 @@ import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.Lineage;
 import dev.steppe.model.job.OnFailure;
 import dev.steppe.model.job.Opaque;
+import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.RolloutMembership;
 import dev.steppe.model.volume.Volume;
@@ -96,8 +97,8 @@ final class AdmissionTest {
     private void assertRefusedEverywhere(RefusalCode code) {
         requests().forEach(request -> world.refuses(request, code));
         world.refuses(new Command.LaunchPeriodic(CRON.key(), 3_600_000), code);
-        String preview = SubmissionPreview.refusal(world.view(), WEB);
-        assertEquals(world.apply(submission(WEB), CommandOutcome.Refused.class).sentence(), preview);
+        Refusal preview = SubmissionPreview.check(world.view(), WEB);
+        assertEquals(world.apply(submission(WEB), CommandOutcome.Refused.class).refusal(), preview);
     }
 
     private void assertAcceptedEverywhere() {

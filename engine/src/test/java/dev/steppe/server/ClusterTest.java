@@ -18,6 +18,7 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.raft.api.Member;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -202,6 +203,10 @@ final class ClusterTest {
         must(engine.configure(SchedulerConfig.DEFAULT));
         assertEquals(0, must(engine.submit(job, 0)).version());
         assertEquals(3, engine.settled(key).join().running().size());
+        EngineAnswer again = engine.submit(job, 0).join();
+        assertEquals(
+                RefusalCode.JOB_INDEX_CONFLICT,
+                assertInstanceOf(EngineAnswer.Refused.class, again).code());
         assertEquals("", engine.explain(job).join().refusal());
         Allocation first = engine.view().allocations(key).get(0);
         must(engine.report(

@@ -42,11 +42,12 @@ final class EmbeddingTest {
         try (Engine engine = Engine.open(EngineConfig.in(directory))) {
             for (String id : List.of("n1", "n2", "n3")) {
                 engine.register(Node.of(id, "dc1", new Resources(4_000, 8_192, 100_000)))
-                        .join();
+                        .join()
+                        .orElseThrow();
             }
             Task server = Task.of("server", "docker", 500, 256);
             Job hello = Job.of("hello", TaskGroup.of("web", 5, server));
-            engine.submit(hello).join();
+            engine.submit(hello).join().orElseThrow();
             for (Allocation allocation : engine.settled(hello.key()).join().running()) {
                 seen.add(allocation.slot().name() + " runs on " + allocation.nodeId());
             }

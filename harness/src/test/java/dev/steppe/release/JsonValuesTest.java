@@ -6,7 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.steppe.api.ClusterMember;
+import dev.steppe.api.DryRun;
+import dev.steppe.api.EngineAnswer;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.server.ServerConfig;
 import java.io.IOException;
 import java.io.InputStream;
@@ -107,6 +110,23 @@ final class JsonValuesTest {
         assertEquals(
                 ApplyRule.NEWEST_LEVEL,
                 ((ServerConfig) all.get(ServerConfig.class.getName()).read()).maxLevel());
+    }
+
+    @Test
+    void aCodeThatJsonLacksOrThatIsOfALaterReleaseIsUnspecified() throws Exception {
+        Map<String, Released> all = released();
+        Object old = all.get(EngineAnswer.Refused.class.getName()).read();
+        assertEquals(RefusalCode.UNSPECIFIED, ((EngineAnswer.Refused) old).code());
+        assertEquals(
+                RefusalCode.UNSPECIFIED,
+                ((DryRun) all.get(DryRun.class.getName()).read()).refusalCode());
+        String json = SampleValues.STRICT.writeValueAsString(new EngineAnswer.Refused("no", RefusalCode.JOB_INVALID));
+        assertEquals(RefusalCode.JOB_INVALID, codeIn(json));
+        assertEquals(RefusalCode.UNSPECIFIED, codeIn(json.replace("JOB_INVALID", "OF_A_LATER_RELEASE")));
+    }
+
+    private static RefusalCode codeIn(String json) throws IOException {
+        return SampleValues.STRICT.readValue(json, EngineAnswer.Refused.class).code();
     }
 
     /** Whether both are equal, apart from further fields of {@code whole}. */

@@ -1,7 +1,9 @@
 package dev.steppe.model.refusal;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The reasons for a {@link Refusal}, each with its message. The names of codes and of their parameters are part of the
@@ -43,6 +45,23 @@ public enum RefusalCode {
     COMMAND_UNREADABLE(Category.INVALID_REQUEST, "the command cannot be read: {reason}"),
     TERM_OVER(Category.STALE_TERM, "{action} in term {term}, written in term {current}"),
     ENTRY_TOO_LARGE(Category.WRONG_STATE, "{count} {rows} in one entry, at most {limit}; {remedy}"),
+    NOT_SUPPORTED(4, Category.INVALID_REQUEST, "this engine does not support the method: use a newer build of it"),
+    /** Another request has changed what this one was based on. It may be sent again. */
+    CHANGED_MEANWHILE(4, Category.INDEX_CONFLICT, "{reason}"),
+
+    // Planning on request
+    /** A scorer or a check of the embedder has thrown an exception. */
+    PLANNING_FAILED(4, Category.WRONG_STATE, "{reason}"),
+    /** Of a dry run, where another request is answered {@code Busy}. */
+    ENGINE_BUSY(4, Category.WRONG_STATE, "{reason}"),
+    /** Of a dry run: the engine was closed, or a fault has ended it. */
+    ENGINE_ENDED(4, Category.WRONG_STATE, "{reason}"),
+    DRY_RUN_OF_SEVERAL_REGIONS(
+            4,
+            Category.INVALID_REQUEST,
+            "Multiregion names other regions, which are not asked: leave it out to see what this region would do"),
+    REGION_NOT_IN_JOB(
+            4, Category.INVALID_REQUEST, "region {region} is not among those of the job, {regions}: ask one of them"),
 
     // Snapshots
     SNAPSHOT_UPLOAD_REPLACED(Category.WRONG_STATE, "another restore has begun meanwhile; this one has changed nothing"),
@@ -292,6 +311,7 @@ public enum RefusalCode {
     GLOBAL_TOKEN_REQUIRED(Category.FORBIDDEN, "Permission denied: a job of several regions needs a global token"),
     DENIED_BY_REGION(Category.FORBIDDEN, "Permission denied in region {region}: {reason}"),
     ACL_INVALID(Category.INVALID_REQUEST, "{violation}"),
+    TOKEN_NOT_FOUND(4, Category.NOT_FOUND, "cannot find token {accessor}"),
     REGION_NOT_AUTHORITATIVE(
             Category.INVALID_REQUEST,
             "{kind} \"{name}\" is written in the authoritative region: send the request to {region}"),
@@ -372,6 +392,15 @@ public enum RefusalCode {
         this.sinceLevel = sinceLevel;
         this.category = category;
         this.template = template;
+    }
+
+    /** The JSON of a later release may have a code that this one lacks. */
+    @JsonCreator
+    static RefusalCode named(String name) {
+        return Stream.of(values())
+                .filter(code -> code.name().equals(name))
+                .findFirst()
+                .orElse(UNSPECIFIED);
     }
 
     /** Whether builds of this apply level can read the code. */
