@@ -1,5 +1,6 @@
 package dev.steppe.api;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.steppe.base.Required;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
@@ -16,23 +17,43 @@ import org.jspecify.annotations.Nullable;
  *     {@code client} is {@code COMPLETE} or {@code FAILED}
  * @param message for people, such as the cause of a failure; empty keeps the one before. Of a longer one, the first
  *     {@link #MESSAGE_MAX_CHARS} are kept, ending in three dots, so that the outcome is not lost with it
+ * @param ending {@code TIMED_OUT}, {@code STOPPED} or {@code LOST}; null if {@code client} says everything. An outcome
+ *     that is passed here decides {@code client}. Below apply level 4, these three are stored as failures
  */
 public record AllocationReport(
-        AllocationId id, Allocation.ClientStatus client, Allocation.Health health, String message) {
+        AllocationId id,
+        Allocation.ClientStatus client,
+        Allocation.Health health,
+        String message,
+        @JsonInclude(JsonInclude.Include.NON_NULL) Allocation.@Nullable Outcome ending) {
     /** The longest message. */
     public static final int MESSAGE_MAX_CHARS = 4_096;
 
-    /** Refuses null, except as the message, which the JSON of earlier releases lacks. */
+    /** Refuses null, except as message and ending, which the JSON of earlier releases lacks. */
     public AllocationReport(
-            AllocationId id, Allocation.ClientStatus client, Allocation.Health health, @Nullable String message) {
+            AllocationId id,
+            Allocation.ClientStatus client,
+            Allocation.Health health,
+            @Nullable String message,
+            Allocation.@Nullable Outcome ending) {
         Required.value("AllocationReport.id", id);
         Required.value("AllocationReport.client", client);
         Required.value("AllocationReport.health", health);
         String whole = Objects.requireNonNullElse(message, "");
         this.id = id;
-        this.client = client;
+        boolean hasSucceeded = ending == Allocation.Outcome.SUCCEEDED;
+        this.client = ending == null
+                ? client
+                : hasSucceeded ? Allocation.ClientStatus.COMPLETE : Allocation.ClientStatus.FAILED;
+        this.ending = hasSucceeded || ending == Allocation.Outcome.FAILED ? null : ending;
         this.health = health;
         this.message = whole.length() > MESSAGE_MAX_CHARS ? whole.substring(0, MESSAGE_MAX_CHARS - 3) + "..." : whole;
+    }
+
+    /** Without an ending. */
+    public AllocationReport(
+            AllocationId id, Allocation.ClientStatus client, Allocation.Health health, @Nullable String message) {
+        this(id, client, health, message, null);
     }
 
     /** Without a message. */
@@ -45,7 +66,7 @@ public record AllocationReport(
         return new AllocationReport(id, Allocation.ClientStatus.RUNNING, Allocation.Health.HEALTHY);
     }
 
-    /** It has done its work, or has ended because it was stopped. */
+    /** It has done its work, or has ended because the region stopped it. */
     public static AllocationReport complete(AllocationId id) {
         return new AllocationReport(id, Allocation.ClientStatus.COMPLETE, Allocation.Health.UNKNOWN);
     }
@@ -55,8 +76,22 @@ public record AllocationReport(
         return new AllocationReport(id, Allocation.ClientStatus.FAILED, Allocation.Health.UNKNOWN, message);
     }
 
+    /** The worker has ended it at its time limit. That counts as a failed attempt. */
+    public static AllocationReport timedOut(AllocationId id) {
+        return ended(id, Allocation.Outcome.TIMED_OUT);
+    }
+
+    /**
+     * It has ended with this outcome. {@code STOPPED} means that the worker has ended it early, and counts as a failed
+     * attempt. {@code LOST} means that the worker no longer has it; it is replaced like the work of a lost node.
+     */
+    public static AllocationReport ended(AllocationId id, Allocation.Outcome outcome) {
+        Required.value("outcome", outcome);
+        return new AllocationReport(id, Allocation.ClientStatus.FAILED, Allocation.Health.UNKNOWN, "", outcome);
+    }
+
     /** The same with a message. */
     public AllocationReport withMessage(String newMessage) {
-        return new AllocationReport(id, client, health, newMessage);
+        return new AllocationReport(id, client, health, newMessage, ending);
     }
 }

@@ -1,5 +1,6 @@
 package dev.steppe.command;
 
+import org.jspecify.annotations.Nullable;
 import dev.steppe.base.Internal;
 import dev.steppe.base.Required;
 import dev.steppe.model.config.NodePool;
@@ -200,9 +201,19 @@ public sealed interface Command {
             reports = Required.list("ReportAllocations.reports", reports);
         }
 
-        /** Client status and health of one allocation; a client cannot report LOST. */
+        /**
+         * Client status and health of one allocation; the statuses LOST and UNKNOWN are ignored.
+         *
+         * <p>An {@link #ending()} is spelled as a negative {@code tasks.runningSinceMs}, which an allocation that has
+         * ended does not need. So servers of every release decode the report, and act on its client status alone if
+         * they know no outcomes.
+         */
         public record Report(
                 AllocationId id, Allocation.ClientStatus client, Allocation.Health health, History.Tasks tasks) {
+            /** Spelled -1, -2 and -3; may only grow at the end. */
+            private static final List<Allocation.Outcome> ENDINGS =
+                    List.of(Allocation.Outcome.TIMED_OUT, Allocation.Outcome.STOPPED, Allocation.Outcome.LOST);
+
             /** Refuses null. */
             public Report {
                 Required.value("Report.id", id);
@@ -214,6 +225,30 @@ public sealed interface Command {
             /** Without the state of tasks. */
             public Report(AllocationId id, Allocation.ClientStatus client, Allocation.Health health) {
                 this(id, client, health, History.Tasks.UNHEARD);
+            }
+
+            /** The allocation has ended with this outcome. */
+            public static Report ended(AllocationId id, Allocation.Outcome outcome) {
+                Allocation.ClientStatus client = outcome == Allocation.Outcome.SUCCEEDED
+                        ? Allocation.ClientStatus.COMPLETE
+                        : Allocation.ClientStatus.FAILED;
+                return new Report(id, client, Allocation.Health.UNKNOWN).withEnding(outcome);
+            }
+
+            /** This report of an end, with {@code outcome} if that is an {@link #ending()}. */
+            public Report withEnding(Allocation.@Nullable Outcome outcome) {
+                int position = outcome == null ? -1 : ENDINGS.indexOf(outcome);
+                return position < 0
+                        ? this
+                        : new Report(id, client, health, new History.Tasks(tasks.finishedAtMs(), false, -1L - position));
+            }
+
+            /** TIMED_OUT, STOPPED or LOST; null if the client status says everything. */
+            public Allocation.@Nullable Outcome ending() {
+                long position = -1 - tasks.runningSinceMs();
+                return client.isTerminal() && position >= 0 && position < ENDINGS.size()
+                        ? ENDINGS.get((int) position)
+                        : null;
             }
         }
     }

@@ -1,5 +1,6 @@
 package dev.steppe.fsm;
 
+import dev.steppe.model.placement.StopCause;
 import dev.steppe.base.Invariant;
 import dev.steppe.keyvalue.StoredMove;
 import dev.steppe.model.config.ApplyRule;
@@ -10,7 +11,6 @@ import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.DesiredStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.History;
-import dev.steppe.model.placement.Migration;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.state.AllocationEdit;
 import dev.steppe.state.table.AllocationDraft;
@@ -48,10 +48,7 @@ final class AllocationRows {
         Allocation.Status before = row.status();
         // Its node is down, so that its client cannot report how it ended.
         boolean isLostNow = stop.lost() && !before.client().isTerminal();
-        String reason = stop.reason() == Plan.StopReason.MIGRATING
-                        && entry.state().follows(ApplyRule.MIGRATIONS_NAME_THEIR_CAUSE)
-                ? migrationOf(entry, row).text()
-                : stop.reason().text();
+        StopCause cause = causeOf(entry, row, stop.reason());
         AllocationDraft draft = row.draft(entry.index());
         if (isLostNow || followUpEvalId != 0) {
             History history = row.history();
@@ -63,37 +60,64 @@ final class AllocationRows {
         if (!before.client().isTerminal()) {
             draft.modifyTimeMs(entry.nowMs());
         }
-        // An allocation that was already stopped and is now lost keeps its first reason: it is not replaced.
+        // An allocation that was already stopped and is now lost keeps its first cause: it is not replaced.
         draft.status(Allocation.Status.of(
                 row.isServerTerminal() ? before.desired() : DesiredStatus.STOP,
                 isLostNow ? ClientStatus.LOST : before.client(),
                 before.health(),
-                row.isServerTerminal() ? before.description() : reason));
+                row.isServerTerminal() ? before.description() : cause.spelling()));
+        write(entry, row);
+    }
+
+    /** The stop of an allocation that has ended does not change its outcome. */
+    private static StopCause causeOf(EntryTx entry, AllocationEdit row, Plan.StopReason reason) {
+        if (row.isTerminal() && entry.state().follows(ApplyRule.ALLOCATIONS_HAVE_OUTCOMES)) {
+            if (row.status().cause() != StopCause.NONE) {
+                return row.status().cause();
+            } else if (row.hasSucceeded()) {
+                return StopCause.AFTER_SUCCESS;
+            }
+        }
+        return reason == Plan.StopReason.MIGRATING && entry.state().follows(ApplyRule.MIGRATIONS_NAME_THEIR_CAUSE)
+                ? migrationOf(entry, row)
+                : reason.cause();
+    }
+
+    /** Stops a live allocation as lost, although its node is not down. */
+    static void abandon(EntryTx entry, AllocationEdit row) {
+        History history = row.history();
+        row.draft(entry.index())
+                .history(history.withStates(
+                        withServerState(entry, history, ClientStatus.LOST), history.followUpEvalId()))
+                .modifyTimeMs(entry.nowMs())
+                .status(Allocation.Status.of(
+                        DesiredStatus.STOP, ClientStatus.LOST, row.status().health(), StopCause.ABANDONED));
         write(entry, row);
     }
 
     /** A drain that reaches its deadline may end before the plans that stop its last allocations. */
-    private static Migration migrationOf(EntryTx entry, AllocationEdit row) {
+    private static StopCause migrationOf(EntryTx entry, AllocationEdit row) {
         NodeRow node = entry.state().node(row.nodeId());
         Drains drains = node == null ? Drains.NONE : node.drains();
         if (node != null && node.eligibility() == NodeRow.Eligibility.DRAINING) {
-            return Migration.DRAIN;
+            return StopCause.DRAINED;
         } else if (StoredMove.of(entry.state(), row.id()) != null) {
-            return Migration.MOVE;
+            return StopCause.MOVED;
         }
         Drains.Ended last = drains.last();
         boolean wasDrained = last != null && last.endTimeMs() >= row.history().createTimeMs();
-        return wasDrained ? Migration.DRAIN : Migration.REQUEST;
+        return wasDrained ? StopCause.DRAINED : StopCause.REQUESTED;
     }
 
     /** Evicts a live allocation for the placement {@code by}; null if its node has shrunk. */
-    static void evict(EntryTx entry, AllocationEdit row, @Nullable AllocationId by, String description) {
+    static void evict(EntryTx entry, AllocationEdit row, @Nullable AllocationId by) {
+        StopCause cause = by == null ? StopCause.NODE_SHRUNK : StopCause.PREEMPTED;
         History history = row.history();
         row.draft(entry.index())
                 .history(history.withSuccessor(history.next(), by))
                 .modifyTimeMs(entry.nowMs())
                 .status(Allocation.Status.of(
-                        DesiredStatus.EVICT, row.status().client(), row.status().health(), description));
+                        DesiredStatus.EVICT, row.status().client(), row.status().health(), cause));
         write(entry, row);
     }
 

@@ -35,7 +35,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes the verified parts of one plan ({@code engine/docs/reference/evaluations.md#lost-races}). Used once. */
 final class PlanEffect {
-    private static final String EVICTED = "makes room for a more important one";
 
     private final EntryTx entry;
     private final Plan plan;
@@ -273,7 +272,7 @@ final class PlanEffect {
         AllocationEdit row = AllocationRows.named(entry, victim);
         if (!row.isTerminal()) { // Otherwise it has ended in the meantime.
             deltas.health(row, Health.UNKNOWN);
-            AllocationRows.evict(entry, row, by, EVICTED);
+            AllocationRows.evict(entry, row, by);
             preemptedJobs.add(row.job());
         }
     }

@@ -1,5 +1,7 @@
 package dev.steppe.fsm;
 
+import dev.steppe.model.placement.Allocation.Outcome;
+import dev.steppe.model.placement.StopCause;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.feasible.PlacementConstraints;
@@ -34,6 +36,9 @@ import java.util.TreeMap;
  * unhealthy unless it completed and its job runs to completion. For a stopped allocation the status is stored and the
  * health ignored. A job gets one evaluation if a desired allocation ended or one reconnected
  * ({@code engine/docs/reference/allocations.md#client-reports}).
+ *
+ * <p>A time-out is stored as a failure with its cause, and so is the interruption of work that runs to completion. Both
+ * use the reschedule policy. An allocation that its worker no longer has is stopped as lost.
  *
  * <p>Only the region sets lost and unknown. Health stays until the next report. If the node of a stopped allocation was
  * removed and has registered again, only its end is recorded. The end of an outdated allocation also evaluates the job.
@@ -140,20 +145,31 @@ final class ReportCommands {
     private void apply(AllocationEdit row, Command.ReportAllocations.Report report, NodeStatus nodeStatus) {
         Allocation.Status before = row.status();
         boolean wasLive = !row.isTerminal();
-        ClientStatus client = client(before.client(), report.client());
+        Outcome ending = entry.state().follows(ApplyRule.ALLOCATIONS_HAVE_OUTCOMES) ? report.ending() : null;
+        if (wasLive && ending == Outcome.LOST) {
+            abandon(row);
+            return;
+        }
+        StopCause cause = !wasLive || ending == null
+                ? null
+                : ending == Outcome.TIMED_OUT ? StopCause.TIME_LIMIT : StopCause.INTERRUPTED;
+        boolean isFailedAttempt = cause == StopCause.TIME_LIMIT || (cause != null && !isService(row));
+        ClientStatus client = client(before.client(), isFailedAttempt ? ClientStatus.FAILED : report.client());
         Health health = health(row, client, report.health());
+        History.Tasks tasks =
+                ending == null ? report.tasks() : new History.Tasks(report.tasks().finishedAtMs(), false, 0);
         boolean hasTasks = !before.client().isTerminal() && !report.tasks().equals(History.Tasks.UNHEARD);
         boolean isSame = client == before.client() && health == before.health();
-        if (isSame && (!hasTasks || report.tasks().equals(row.tasks()))) {
+        if (isSame && (!hasTasks || tasks.equals(row.tasks()))) {
             return;
         }
         if (before.desired() == DesiredStatus.RUN) {
             deltas.health(row, health);
         }
         AllocationDraft draft = row.draft(entry.index())
-                .status(Allocation.Status.of(before.desired(), client, health, before.description()));
+                .status(Allocation.Status.of(before.desired(), client, health, cause == null ? before.description() : cause.spelling()));
         if (hasTasks) {
-            draft.tasks(report.tasks());
+            draft.tasks(tasks);
         }
         if (client != before.client()) {
             draft.modifyTimeMs(entry.nowMs());
@@ -171,6 +187,21 @@ final class ReportCommands {
                 && isStartAwaited(row, nodeStatus)) {
             triggers.putIfAbsent(row.job(), Trigger.NODE_UPDATE);
         }
+    }
+
+    private void abandon(AllocationEdit row) {
+        if (row.status().client() == ClientStatus.UNKNOWN) {
+            cancelFollowUp(row);
+        }
+        deltas.health(row, Health.UNKNOWN);
+        AllocationRows.abandon(entry, row);
+        triggers.putIfAbsent(row.job(), Trigger.NODE_UPDATE);
+    }
+
+    /** Whether the job does not run to completion, so that a complete allocation is not taken for finished work. */
+    private boolean isService(AllocationCursor row) {
+        JobVersion job = entry.state().job(row.job());
+        return job != null && !job.spec().type().runsToCompletion();
     }
 
     /**
@@ -206,8 +237,7 @@ final class ReportCommands {
         return job != null
                 && (!affectsOthers(row, job) || !entry.state().follows(ApplyRule.LEADERS_SWEEP_JOBS))
                 && (job.spec().type().isOnEveryNode()
-                        || (row.status().client() == ClientStatus.COMPLETE
-                                && job.spec().type().runsToCompletion()));
+                        || (row.hasSucceeded() && job.spec().type().runsToCompletion()));
     }
 
     /** Whether its end changes an update that is held up, or lets a system job run where it could not. */

@@ -18,7 +18,6 @@ import java.util.Objects;
  * ({@code engine/docs/operate/nodes.md#a-node-that-shrinks}).
  */
 final class ShrunkNode {
-    private static final String DESCRIPTION = "its node no longer has room for it";
 
     private ShrunkNode() {}
 
@@ -35,7 +34,7 @@ final class ShrunkNode {
             if (!loss.keeps(allocation)) {
                 AllocationEdit victim = AllocationRows.named(entry, allocation.id());
                 deltas.health(victim, Allocation.Health.UNKNOWN);
-                AllocationRows.evict(entry, victim, null, DESCRIPTION);
+                AllocationRows.evict(entry, victim, null);
             }
         }
         deltas.flush(entry);

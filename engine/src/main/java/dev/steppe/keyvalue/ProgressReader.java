@@ -91,11 +91,11 @@ public final class ProgressReader {
         }
     }
 
-    /** A worker also reports an allocation as complete that it was told to stop. */
+    /** A success that was stopped afterwards runs again. */
     private boolean hasSucceeded(AllocationCursor row) {
         return job.spec().type().runsToCompletion()
+                && row.hasSucceeded()
                 && !row.isServerTerminal()
-                && row.status().client() == ClientStatus.COMPLETE
                 && row.origin().jobCreateIndex() == job.indexes().createIndex()
                 && row.origin().jobVersion() >= firstOfRun;
     }

@@ -1,5 +1,6 @@
 package dev.steppe.planner;
 
+import dev.steppe.model.placement.StopCause;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.MemberLoss;
@@ -115,13 +116,13 @@ final class GangReconciler {
         boolean isDrained = row.isServerTerminal()
                 && row.origin().isOf(job)
                 && row.history().transition().migrateDisablePlacement()
-                && !row.status().description().equals(StopReason.LOST.text());
+                && !row.status().endedAs(Allocation.Outcome.LOST);
         return row.history().next() == null
                 && (wasStoppedForRestart(row) || isDrained || (isDown && isOutdated && hasFailed(row)));
     }
 
     private static boolean wasStoppedForRestart(Allocation row) {
-        return row.status().description().equals(StopReason.MEMBER_LOST.text());
+        return row.status().cause() == StopCause.MEMBER_LOST;
     }
 
     private static boolean hasFailed(Allocation row) {
@@ -130,7 +131,7 @@ final class GangReconciler {
 
     private static Allocation asLost(Allocation row) {
         Allocation.Status lost = Allocation.Status.of(
-                DesiredStatus.STOP, ClientStatus.LOST, row.status().health(), StopReason.LOST.text());
+                DesiredStatus.STOP, ClientStatus.LOST, row.status().health(), StopCause.NODE_LOST);
         return row.toBuilder().status(lost).history(History.NONE).build();
     }
 

@@ -8,7 +8,6 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
-import dev.steppe.model.placement.Migration;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Plan.StopReason;
 import dev.steppe.model.rollout.Deployment;
@@ -331,10 +330,9 @@ final class GroupReconciler extends GroupStep {
 
     /** Whether an earlier plan stopped it as lost or migrating. A node that is lost afterwards changes nothing. */
     private static boolean isLeftUnreplaced(Allocation allocation) {
-        String reason = allocation.status().description();
-        boolean isLost = reason.equals(StopReason.LOST.text())
-                || (reason.isEmpty() && allocation.status().client() == ClientStatus.LOST);
-        return allocation.isServerTerminal() && (isLost || Migration.isDescribedBy(reason));
+        Allocation.Status status = allocation.status();
+        return allocation.isServerTerminal()
+                && (status.endedAs(Allocation.Outcome.LOST) || status.cause().movesWork());
     }
 
     /**

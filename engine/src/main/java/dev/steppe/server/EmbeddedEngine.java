@@ -392,7 +392,7 @@ final class EmbeddedEngine implements Engine {
                 Required.value("nodeId", nodeId),
                 all.stream()
                         .map(report ->
-                                new Command.ReportAllocations.Report(report.id(), report.client(), report.health()))
+                                new Command.ReportAllocations.Report(report.id(), report.client(), report.health()).withEnding(report.ending()))
                         .toList());
         Command command = all.stream().allMatch(report -> report.message().isEmpty())
                 ? plain

@@ -1,12 +1,12 @@
 package dev.steppe.state;
 
+import java.util.Optional;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.History;
-import dev.steppe.model.placement.Plan.StopReason;
 import dev.steppe.model.placement.Usage;
 import java.util.ArrayList;
 import java.util.List;
@@ -116,6 +116,16 @@ public interface AllocationCursor {
         return status().desired() != Allocation.DesiredStatus.RUN;
     }
 
+    /** See {@link Allocation#outcome()}. */
+    default Optional<Allocation.Outcome> outcome() {
+        return status().outcome();
+    }
+
+    /** See {@link Allocation#hasSucceeded()}. */
+    default boolean hasSucceeded() {
+        return status().endedAs(Allocation.Outcome.SUCCEEDED);
+    }
+
     /** See {@link History#transition()}. Allocates, unless the history is plain. */
     default History.Transition transition() {
         return hasPlainHistory() ? History.Transition.NONE : history().transition();
@@ -126,7 +136,7 @@ public interface AllocationCursor {
         return isServerTerminal()
                 && transition().migrateDisablePlacement()
                 && !transition().reschedule()
-                && !status().description().equals(StopReason.LOST.text())
+                && !status().endedAs(Allocation.Outcome.LOST)
                 && history().next() == null;
     }
 

@@ -1,5 +1,6 @@
 package dev.steppe.verify;
 
+import dev.steppe.model.placement.StopCause;
 import dev.steppe.base.Invariant;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Allocation.ClientStatus;
@@ -116,7 +117,7 @@ final class JobAllocations {
                 || row.transition().reschedule()
                 || row.transition().forceReschedule()
                 || stopReason() == StopReason.MEMBER_LOST
-                || row.status().description().equals(StopReason.MEMBER_LOST.text())
+                || row.status().cause() == StopCause.MEMBER_LOST
                 || isDisconnected();
     }
 }

@@ -193,7 +193,7 @@ public final class PlaceDocument {
                     .put("name", ids.nameOf(id, ""))
                     .put("clientStatus", words(stopped.row().status().client()))
                     .put("code", reason == Plan.StopReason.RECONNECTED ? "reconnect" : words(reason))
-                    .put("description", stopped.row().status().description())
+                    .put("description", stopped.row().status().causeText())
                     .put("followUp", ref(stopped.followUp()));
         }
     }

@@ -89,7 +89,7 @@ public final class PlaceScreen {
             rows.add(List.of(
                     world.ids().nameOf(stopped.row().id(), ""),
                     world.ids().text(stopped.row().id()),
-                    stopped.row().status().description()));
+                    stopped.row().status().causeText()));
         }
         table(List.of("STOPPED", "ALLOCATION", "BECAUSE"), rows);
     }

@@ -332,6 +332,11 @@ public enum ApplyRule {
      */
     MIGRATIONS_NAME_THEIR_CAUSE(4),
     /**
+     * A worker may report that an allocation has timed out, was interrupted or is lost, and a later stop does not
+     * change an outcome. Before, such a report has only the effect of its client status.
+     */
+    ALLOCATIONS_HAVE_OUTCOMES(4),
+    /**
      * A node whose size a client detects evicts only for a loss that was configured or confirmed, and an update in
      * place there does not ask again for the drivers, devices and networks that the allocation uses, nor for the
      * attributes of Consul and drivers that it was placed by. Before, whatever a probe missed was lost.

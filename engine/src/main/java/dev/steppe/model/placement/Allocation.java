@@ -1,5 +1,7 @@
 package dev.steppe.model.placement;
 
+import java.util.Optional;
+import java.util.Locale;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Resources;
@@ -98,7 +100,7 @@ public record Allocation(
     /**
      * Desired and actual status.
      *
-     * @param description why it was stopped, for display; empty while it is desired
+     * @param description the spelling of its {@link #cause()}; empty unless it was stopped
      */
     public record Status(DesiredStatus desired, ClientStatus client, Health health, String description) {
         /** Desired, not yet reported by its client. */
@@ -119,6 +121,51 @@ public record Allocation(
                     : new Status(desired, client, health, description);
         }
 
+        /** The same with a cause. */
+        public static Status of(DesiredStatus desired, ClientStatus client, Health health, StopCause cause) {
+            return of(desired, client, health, cause.spelling());
+        }
+
+        /** Why it was stopped, by the region or by its worker. */
+        public StopCause cause() {
+            return StopCause.ofSpelling(description);
+        }
+
+        /** The cause, for people. */
+        public String causeText() {
+            return cause() == StopCause.OTHER ? description : cause().text();
+        }
+
+        /** See {@link Allocation#outcome()}. Allocates nothing. */
+        public Optional<Outcome> outcome() {
+            return desired == DesiredStatus.RUN && !client.isTerminal() ? Optional.empty() : ofEnded().present;
+        }
+
+        /** Whether its {@link #outcome()} is this one. */
+        public boolean endedAs(Outcome outcome) {
+            return outcome().orElse(null) == outcome;
+        }
+
+        private Outcome ofEnded() {
+            StopCause cause = cause();
+            return switch (cause) {
+                case TIME_LIMIT -> Outcome.TIMED_OUT;
+                case INTERRUPTED -> Outcome.STOPPED;
+                case NODE_LOST, ABANDONED -> Outcome.LOST;
+                case AFTER_SUCCESS -> Outcome.SUCCEEDED;
+                default -> {
+                    boolean isDesired = desired == DesiredStatus.RUN;
+                    // A failure makes an allocation unhealthy only if it comes before the stop.
+                    if (client == ClientStatus.FAILED && (isDesired || health == Health.UNHEALTHY)) {
+                        yield Outcome.FAILED;
+                    } else if (client == ClientStatus.LOST && cause == StopCause.NONE) {
+                        yield Outcome.LOST;
+                    }
+                    yield isDesired && client == ClientStatus.COMPLETE ? Outcome.SUCCEEDED : Outcome.STOPPED;
+                }
+            };
+        }
+
         private static List<Status> wordless() {
             List<Status> all = new ArrayList<>();
             for (DesiredStatus desired : DesiredStatus.values()) {
@@ -130,6 +177,27 @@ public record Allocation(
                 }
             }
             return List.copyOf(all);
+        }
+    }
+
+    /** How an allocation has ended ({@code engine/docs/reference/allocations.md#outcome}). */
+    public enum Outcome {
+        /** It has done its work. No other outcome is a success. */
+        SUCCEEDED,
+        FAILED,
+        /** It was ended at its time limit. */
+        TIMED_OUT,
+        /** The region or its worker has ended it before its work was done. */
+        STOPPED,
+        /** Its node is gone, or its worker no longer has it. */
+        LOST;
+
+        @SuppressWarnings("ImmutableEnumChecker") // It holds this constant.
+        private final Optional<Outcome> present = Optional.of(this);
+
+        /** In words: {@code timed out}. */
+        public String text() {
+            return name().toLowerCase(Locale.ROOT).replace('_', ' ');
         }
     }
 
@@ -163,6 +231,19 @@ public record Allocation(
         UNKNOWN,
         HEALTHY,
         UNHEALTHY
+    }
+
+    /**
+     * How it has ended; empty while it is live. The first end decides: an allocation that was stopped is no success,
+     * whatever its worker reports afterwards. It may still be {@linkplain #isShuttingDown() shutting down}.
+     */
+    public Optional<Outcome> outcome() {
+        return status.outcome();
+    }
+
+    /** Whether it has done its work. */
+    public boolean hasSucceeded() {
+        return status.endedAs(Outcome.SUCCEEDED);
     }
 
     /** Whether the server no longer wants it to run. */

@@ -308,25 +308,30 @@ public record Plan(
 
     /** Why an allocation is stopped ({@code engine/docs/measure/place.md#stops}). */
     public enum StopReason {
-        NOT_NEEDED("not needed"),
-        LOST("its node is down"),
-        UPDATED("replaced by another version"),
-        MIGRATING("its node is drained"),
-        RESCHEDULED("replaced because it failed"),
-        CANARY("a canary of a version that is given up"),
-        RECONNECTED("another one of its name goes on"),
-        PURGED("the job is gone"),
-        MEMBER_LOST("its job has lost an allocation, and restarts all at once");
+        NOT_NEEDED(StopCause.NOT_NEEDED),
+        LOST(StopCause.NODE_LOST),
+        UPDATED(StopCause.UPDATED),
+        MIGRATING(StopCause.DRAINED),
+        RESCHEDULED(StopCause.RESCHEDULED),
+        CANARY(StopCause.CANARY),
+        RECONNECTED(StopCause.RECONNECTED),
+        PURGED(StopCause.PURGED),
+        MEMBER_LOST(StopCause.MEMBER_LOST);
 
-        private final String text;
+        private final StopCause cause;
 
-        StopReason(String text) {
-            this.text = text;
+        StopReason(StopCause cause) {
+            this.cause = cause;
         }
 
-        /** The description stored with the allocation. */
+        /** The cause that the allocation gets, unless apply knows a more exact one. */
+        public StopCause cause() {
+            return cause;
+        }
+
+        /** For people. */
         public String text() {
-            return text;
+            return cause.text();
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.steppe.agent.api;
 
+import dev.steppe.model.placement.StopCause;
 import dev.steppe.agent.api.JobCondition.Kind;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
@@ -9,7 +10,6 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
-import dev.steppe.model.placement.Plan.StopReason;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.StatusReason;
 import dev.steppe.state.AllocationCursor;
@@ -211,7 +211,7 @@ final class AllocationCensus {
             AllocationCursor row = lost == null ? null : view.cursorAt(lost.allocation());
             if (row != null) {
                 sentences.add("Group " + group + " is down. Its last allocation was stopped: "
-                        + row.status().description() + ".");
+                        + row.status().causeText() + ".");
                 latest = new Finding(Fault.ABANDONED, row).or(latest);
             } else if (workingCount > 0) {
                 sentences.add("Group " + group + " is down.");
@@ -226,7 +226,7 @@ final class AllocationCensus {
         hasRun |= ran;
         if (ran
                 && row.isServerTerminal()
-                && !row.status().description().equals(StopReason.NOT_NEEDED.text())
+                && row.status().cause() != StopCause.NOT_NEEDED
                 && row.history().next() == null) {
             losses.put(row.group(), new Finding(Fault.ABANDONED, row).or(losses.get(row.group())));
         }

@@ -142,7 +142,7 @@ public final class AllocationWriter {
                 row.slot().job().id(),
                 row.slot().group(),
                 words(row.status().desired()),
-                row.status().description().isEmpty() ? ofClient : row.status().description(),
+                row.isServerTerminal() || ofClient.isEmpty() ? row.status().causeText() : ofClient,
                 ApiAllocation.Transition.of(history.transition()),
                 words(status),
                 status == ClientStatus.COMPLETE && !ofClient.isEmpty() ? ofClient : clientDescription(status),
@@ -220,7 +220,7 @@ public final class AllocationWriter {
                 client == ClientStatus.FAILED,
                 /* restarts= */ 0,
                 /* lastRestart= */ null,
-                startedMs == 0 ? null : Instant.ofEpochMilli(startedMs).toString(),
+                startedMs <= 0 ? null : Instant.ofEpochMilli(startedMs).toString(),
                 moment(reported.finishedAtMs()),
                 List.of());
         Map<String, JsonNode> states = new LinkedHashMap<>();

@@ -1,5 +1,6 @@
 package dev.steppe.sim.engine;
 
+import dev.steppe.model.placement.StopCause;
 import dev.steppe.command.Command;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
@@ -13,7 +14,6 @@ import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
-import dev.steppe.model.placement.Plan;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.state.StateView;
@@ -80,7 +80,7 @@ final class DeploymentChecker {
             if (old == null || old.isTerminal()) {
                 continue;
             }
-            if (row.status().description().equals(Plan.StopReason.UPDATED.text())) {
+            if (row.status().cause() == StopCause.UPDATED) {
                 findings.met(EngineMark.UPDATED_DESTRUCTIVELY);
                 replaced.merge(group, 1, Integer::sum);
             } else if (isMarked(row) && !isMarked(old) && isOfDrain(entry.command())) {

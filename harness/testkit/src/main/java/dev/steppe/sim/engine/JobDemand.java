@@ -14,7 +14,6 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.History;
-import dev.steppe.model.placement.Plan;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.state.StateView;
@@ -189,7 +188,7 @@ final class JobDemand {
                 && row.origin().jobVersion() >= firstOfRun;
         boolean isDrained = history.transition().migrateDisablePlacement()
                 && !history.transition().reschedule()
-                && !row.status().description().equals(Plan.StopReason.LOST.text()) // No drain has stopped lost work.
+                && !row.status().endedAs(Allocation.Outcome.LOST) // No drain has stopped lost work.
                 && history.next() == null
                 && !(row.isServerTerminal() && MemberLoss.of(job.spec()) == MemberLoss.RESTART);
         // Earlier releases took drained work for done if it was reported complete, and an upgrade starts nothing.
@@ -327,7 +326,7 @@ final class JobDemand {
         return !current.spec().allAtOnce()
                 && group.update().canary() == 0
                 && lastByName.values().stream()
-                        .anyMatch(row -> row.status().description().equals(Plan.StopReason.LOST.text())
+                        .anyMatch(row -> row.status().endedAs(Allocation.Outcome.LOST)
                                 && row.origin().isOf(current)
                                 && row.history().next() == null
                                 && !mayStillRun(row, nowMs));
