@@ -50,7 +50,7 @@ public final class GarbageCollectionRules {
     private final Cutoffs cutoffs;
     private final long nowMs;
     private final Map<JobKey, JobSummary> summaries = new HashMap<>(); // look-up only, never iterated
-    private final Map<JobKey, Long> firstOfRuns = new HashMap<>(); // look-up only, never iterated
+    private final Map<JobKey, BatchRun> runs = new HashMap<>(); // look-up only, never iterated
     /** Allocations that have claimed a host volume; null until first needed. Look-up only, never iterated. */
     private @Nullable Set<AllocationId> claiming;
 
@@ -87,7 +87,11 @@ public final class GarbageCollectionRules {
         }
         TaskGroup group = job.spec().group(row.slot().group()).orElse(null);
         if (group == null) {
-            return row.isServerTerminal() || isOfEarlierRun(row, job); // Otherwise a planner still has to stop it.
+            // A run outlasts the removal of a group. Outside a recorded run, a planner still has to stop the row.
+            return row.isServerTerminal()
+                    || isOfEarlierRun(row, job)
+                    || (state.follows(ApplyRule.ONLY_CHANGED_WORK_REPEATS)
+                            && runOf(job).isRecorded());
         }
         boolean isDone =
                 runsToCompletion ? isObsolete(row, job) : isNeverRescheduled(row, group) && !isCountedCanary(row, job);
@@ -148,8 +152,11 @@ public final class GarbageCollectionRules {
     }
 
     private boolean isOfEarlierRun(Allocation row, JobVersion job) {
-        return row.origin().jobVersion()
-                < firstOfRuns.computeIfAbsent(job.key(), unused -> BatchRun.firstVersion(state, job));
+        return row.origin().jobVersion() < runOf(job).firstVersionOf(row.slot().group());
+    }
+
+    private BatchRun runOf(JobVersion job) {
+        return runs.computeIfAbsent(job.key(), unused -> BatchRun.of(state, job));
     }
 
     /** Whether a service will not reschedule it: it did not fail, was already replaced, or has no attempts left. */

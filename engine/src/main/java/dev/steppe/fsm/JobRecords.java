@@ -180,12 +180,12 @@ final class JobRecords {
                 put(entry, ScalingIndexes.TABLE.storedKey(row.key()), value);
             }
         }
-        long firstOfRun = BatchRun.firstVersionWith(state, row);
-        if (firstOfRun != BatchRun.UNRECORDED) {
+        BatchRun run = BatchRun.with(state, row);
+        if (run.isRecorded()) {
             put(
                     entry,
                     BatchRun.TABLE.storedKey(row.key()),
-                    BatchRun.TABLE.values().encode(new BatchRun(firstOfRun)));
+                    BatchRun.TABLE.values().encode(run));
         }
         GateCommands.put(entry, row.key(), JobGate.after(state, row));
         state.putJob(row);

@@ -3,6 +3,7 @@ package dev.steppe.fsm;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.fsm.EntryTx.EvaluationRequest;
+import dev.steppe.keyvalue.BatchRun;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -209,7 +210,7 @@ final class NodeCommands {
             if (job != null
                     && !job.stopped()
                     && !job.spec().lineage().isParent()
-                    && !entry.state().isRunOver(job)) {
+                    && !BatchRun.isOver(entry.state(), job)) {
                 String pool = job.spec().nodePool();
                 if (pool.equals(Job.ALL_POOL) || pools.contains(pool)) {
                     jobs.add(key);

@@ -3,12 +3,21 @@ package dev.steppe.keyvalue;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.Opaque;
+import dev.steppe.model.job.OrderedCopy;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.GroupPolicies;
 import dev.steppe.model.keyvalue.KeyValue;
+import dev.steppe.reconcile.GroupWork;
+import dev.steppe.reconcile.RunVersions;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateReads;
+import java.util.Collections;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,60 +25,170 @@ import org.jspecify.annotations.Nullable;
  * ({@code engine/docs/jobs/jobs.md#running-a-batch-job-again}). It is stored because the versions that would tell are
  * soon dropped, and because a version that an earlier release accepted must not begin to run.
  *
+ * <p>A change of the work of any group begins a run, which inherits the finished work of the other groups. If version 3
+ * changes group {@code b} of a job with the groups {@code a} and {@code b}, the run is {@code (3, {a: 0})}.
+ *
  * @param firstVersion the version that began the run
+ * @param inherited the groups whose work is older than the run, each with the version that began that work
  */
-public record BatchRun(long firstVersion) {
+public record BatchRun(long firstVersion, SortedMap<String, Long> inherited) implements RunVersions {
     /** In place of the first version of a job without a row: all its versions are one run. */
     public static final long UNRECORDED = -1;
+
+    /** Of a job without a row. */
+    public static final BatchRun NONE = new BatchRun(UNRECORDED);
 
     /** By the job, which owns the row. A job gets it with its second specification. */
     public static final KeyValueTable<JobKey, BatchRun> TABLE = new KeyValueTable<>(
             "batch-run/",
             ScalingHistory.TABLE.keys(),
-            RowCodec.json(
-                    1,
-                    run -> new JsonFields().put("FirstVersion", run.firstVersion()),
-                    fields -> new BatchRun(fields.number("FirstVersion"))),
+            RowCodec.json(1, BatchRun::toFields, BatchRun::ofFields),
             (state, job, row) -> !ScalingHistory.isOwned(state, job, row));
 
-    /** The first version of the run of {@code current}; {@link #UNRECORDED} if it has no readable row. */
-    public static long firstVersion(StateReads state, JobVersion current) {
+    /** Takes an ordered copy. */
+    public BatchRun {
+        inherited = OrderedCopy.of(inherited);
+    }
+
+    /** A run that does the work of all groups. */
+    public BatchRun(long firstVersion) {
+        this(firstVersion, Collections.emptySortedMap());
+    }
+
+    @Override
+    public long firstVersionOf(String group) {
+        return inherited.isEmpty() ? firstVersion : inherited.getOrDefault(group, firstVersion);
+    }
+
+    public boolean isRecorded() {
+        return firstVersion != UNRECORDED;
+    }
+
+    /** Whether the work of the allocation counts for this run of {@code job}, if it succeeds. */
+    public boolean includes(JobVersion job, AllocationCursor row) {
+        return row.origin().jobCreateIndex() == job.indexes().createIndex()
+                && row.origin().jobVersion() >= firstVersionOf(row.group());
+    }
+
+    /** The run of {@code current}; {@link #NONE} if it has no readable row. */
+    public static BatchRun of(StateReads state, JobVersion current) {
         KeyValue row = hasRuns(state, current) ? TABLE.stored(state, current.key()) : null;
         try {
-            return row == null || !ScalingHistory.isOwned(state, current.key(), row)
-                    ? UNRECORDED
-                    : TABLE.decode(row).firstVersion();
+            return row == null || !ScalingHistory.isOwned(state, current.key(), row) ? NONE : TABLE.decode(row);
         } catch (UnreadableRow unreadable) {
-            return UNRECORDED;
+            return NONE;
         }
     }
 
     /** The same once {@code next} has replaced the current version of {@code state}. */
-    public static long firstVersionWith(StateReads state, JobVersion next) {
+    public static BatchRun with(StateReads state, JobVersion next) {
         JobVersion before = hasRuns(state, next) ? state.job(next.key()) : null;
         if (before == null) {
-            return UNRECORDED;
+            return NONE;
         }
-        if (before.equals(next)) {
-            return firstVersion(state, before);
-        }
-        return continues(before, next.spec()) ? Math.max(0, firstVersion(state, before)) : next.version();
+        BatchRun run = of(state, before);
+        return before.equals(next) ? run : run.followedBy(state, before, next);
     }
 
     /** The run of {@code current} as far as the stored versions tell; null if they are all one run. */
     public static @Nullable BatchRun implied(StateReads state, JobVersion current) {
-        List<JobVersion> versions = hasRuns(state, current) ? state.jobVersions(current.key()) : List.of();
-        for (int i = 1; i < versions.size(); i++) {
-            if (!continues(versions.get(i), versions.get(i - 1).spec())) {
-                return new BatchRun(versions.get(i - 1).version());
-            }
+        List<JobVersion> newestFirst = hasRuns(state, current) ? state.jobVersions(current.key()) : List.of();
+        BatchRun run = NONE;
+        for (int i = newestFirst.size() - 1; i > 0; i--) {
+            run = run.followedBy(state, newestFirst.get(i), newestFirst.get(i - 1));
         }
-        return null;
+        return run.firstVersion > 0 ? run : null;
     }
 
     /** Whether a version with the specification {@code next} would continue the run of {@code before}. */
-    public static boolean continues(JobVersion before, Job next) {
-        return !before.stopped() && work(before.spec()).equals(work(next));
+    public static boolean continues(StateReads state, JobVersion before, Job next) {
+        if (!state.follows(ApplyRule.ONLY_CHANGED_WORK_REPEATS)) {
+            return !before.stopped() && work(before.spec()).equals(work(next));
+        }
+        return unchangedGroups(before, next).size() == next.groups().size();
+    }
+
+    /**
+     * Whether a sysbatch job has finished, so that nodes which join later do not run it. Unlike
+     * {@link StateReads#isRunOver}, also if its version has placed nothing because all its work had succeeded before.
+     */
+    public static boolean isOver(StateReads state, JobVersion job) {
+        if (state.isRunOver(job)) {
+            return true;
+        }
+        boolean mayBeDone = job.spec().type() == JobType.SYSBATCH
+                && !job.stopped()
+                && state.follows(ApplyRule.ONLY_CHANGED_WORK_REPEATS)
+                && !state.isUnderWay(job.key());
+        BatchRun run = mayBeDone ? of(state, job) : NONE;
+        return run.isRecorded() && run.hasSucceededEverywhere(job, state.cursorOfJob(job.key()));
+    }
+
+    private boolean hasSucceededEverywhere(JobVersion job, AllocationCursor row) {
+        long newestWork = job.spec().groups().stream()
+                .mapToLong(group -> firstVersionOf(group.name()))
+                .max()
+                .orElse(firstVersion);
+        boolean hasBegun = false;
+        while (row.next()) {
+            if (includes(job, row) && job.spec().group(row.group()).isPresent()) {
+                if (!row.hasSucceeded() && row.history().next() == null) {
+                    return false;
+                }
+                hasBegun |= row.origin().jobVersion() >= newestWork;
+            }
+        }
+        return hasBegun;
+    }
+
+    /** The run once {@code next} has replaced {@code before}, whose run this is. */
+    private BatchRun followedBy(StateReads state, JobVersion before, JobVersion next) {
+        if (continues(state, before, next.spec())) {
+            return isRecorded() ? this : new BatchRun(0);
+        }
+        SortedMap<String, Long> kept = new TreeMap<>();
+        // The groups of a gang work together, so none could repeat its work alone.
+        if (state.follows(ApplyRule.ONLY_CHANGED_WORK_REPEATS) && !next.spec().isGang()) {
+            unchangedGroups(before, next.spec()).forEach(name -> kept.put(name, Math.max(0, firstVersionOf(name))));
+        }
+        return new BatchRun(next.version(), kept);
+    }
+
+    /** The groups of {@code next} that would do the work of {@code before}; none after a stop, which ends a run. */
+    private static List<String> unchangedGroups(JobVersion before, Job next) {
+        Job spec = before.spec();
+        if (before.stopped() || !(spec.opaque().equals(next.opaque()) || payload(spec).equals(payload(next)))) {
+            return List.of();
+        }
+        return next.groups().stream()
+                .map(TaskGroup::name)
+                .filter(name -> GroupWork.isSame(spec, next, name))
+                .toList();
+    }
+
+    /** The other uninterpreted fields of a job are for people. An embedder may store any bytes, which all count. */
+    private static Opaque payload(Job job) {
+        try {
+            return job.opaque().lengthBytes() == 0
+                    ? Opaque.NONE
+                    : Opaque.of(JsonFields.parse(job.opaque().text()).text("Payload"));
+        } catch (IllegalArgumentException noJson) {
+            return job.opaque();
+        }
+    }
+
+    private JsonFields toFields() {
+        JsonFields fields = new JsonFields().put("FirstVersion", firstVersion);
+        JsonFields groups = new JsonFields();
+        inherited.forEach((group, version) -> groups.put(group, version.longValue()));
+        return groups.isEmpty() ? fields : fields.put("Inherited", groups);
+    }
+
+    private static BatchRun ofFields(JsonFields fields) {
+        JsonFields groups = fields.object("Inherited");
+        SortedMap<String, Long> inherited = new TreeMap<>();
+        groups.names().forEach(group -> inherited.put(group, groups.number(group)));
+        return new BatchRun(fields.number("FirstVersion"), inherited);
     }
 
     private static boolean hasRuns(StateReads state, JobVersion job) {
@@ -78,7 +197,7 @@ public record BatchRun(long firstVersion) {
                 && state.follows(ApplyRule.BATCH_WORK_RUNS_AGAIN);
     }
 
-    /** The job without priority and counts. What its regions add besides counts is already part of this copy. */
+    /** What level 3 compares: the job without priority and counts. What its regions add is part of this copy. */
     private static Job work(Job job) {
         return job.toBuilder()
                 .priority(0)

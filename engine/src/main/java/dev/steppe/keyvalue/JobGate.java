@@ -77,10 +77,13 @@ public record JobGate(boolean isHeld, List<String> successes, List<String> ends,
         }
     }
 
-    /** Whether {@code next} would await its dependencies anew: it begins a run. */
+    /** Whether {@code next} would await its dependencies anew: it begins a run, or has other dependencies. */
     public static boolean isRenewedBy(StateReads state, Job next) {
         JobVersion current = state.job(next.key());
-        return current == null || !BatchRun.continues(current, next);
+        return current == null
+                || !BatchRun.continues(state, current, next)
+                || !Dependency.SUCCESS.of(current.spec()).equals(Dependency.SUCCESS.of(next))
+                || !Dependency.END.of(current.spec()).equals(Dependency.END.of(next));
     }
 
     /** The gate once {@code next} has become the current version of its job. */

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class ProgressReader {
     private final StateReads state;
     private final JobVersion job;
-    private final long firstOfRun;
+    private final BatchRun run;
     /** By group, and by node if the job runs on every node. */
     private final SortedMap<String, Names> byGroup = new TreeMap<>();
 
@@ -51,7 +51,7 @@ public final class ProgressReader {
     private ProgressReader(StateReads state, JobVersion job) {
         this.state = state;
         this.job = job;
-        firstOfRun = BatchRun.firstVersion(state, job);
+        run = BatchRun.of(state, job);
     }
 
     /** Reads every allocation of the job, whose current version is {@code job}. */
@@ -78,7 +78,7 @@ public final class ProgressReader {
         Names names = byGroup.computeIfAbsent(
                 key, unused -> new Names(job.spec().group(row.group()).orElse(null)));
         // In an unrecorded run, any name may stand in for a lower one.
-        if (names.group == null || (firstOfRun >= 0 && row.ordinal() >= names.group.count())) {
+        if (names.group == null || (run.isRecorded() && row.ordinal() >= names.group.count())) {
             return;
         }
         names.vacant.remove(row.ordinal());
@@ -96,8 +96,7 @@ public final class ProgressReader {
         return job.spec().type().runsToCompletion()
                 && row.hasSucceeded()
                 && !row.isServerTerminal()
-                && row.origin().jobCreateIndex() == job.indexes().createIndex()
-                && row.origin().jobVersion() >= firstOfRun;
+                && run.includes(job, row);
     }
 
     private Progress progress() {
@@ -158,7 +157,7 @@ public final class ProgressReader {
         JobType type = job.spec().type();
         // A gang that has given up leaves the names of its other members vacant.
         boolean isDecided = type.isOnEveryNode()
-                ? state.isRunOver(job)
+                ? BatchRun.isOver(state, job)
                 : !isAnyWaiting
                         || ((isAnyFailed || isAnyDrained) && job.spec().isGang() && !state.isUnderWay(job.key()));
         boolean isOver = !isAnyLive

@@ -1,5 +1,6 @@
 package dev.steppe.planner;
 
+import dev.steppe.keyvalue.BatchRun;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.reconcile.EndedAllocations;
@@ -22,24 +23,24 @@ final class EndedAllocationsCache {
     /** The least recently used first. */
     private final Map<JobKey, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
 
-    private record Entry(long jobModifyIndex, long firstOfRun, AllocationWatch watch, EndedAllocations ended) {}
+    private record Entry(long jobModifyIndex, BatchRun run, AllocationWatch watch, EndedAllocations ended) {}
 
     /** What is known of {@code job}, which is the current version in {@code view}; null if it was purged. */
-    EndedAllocations of(@Nullable JobVersion job, long firstOfRun, StateView view) {
+    EndedAllocations of(@Nullable JobVersion job, BatchRun run, StateView view) {
         if (job == null
                 || job.stopped()
                 || !job.spec().type().runsToCompletion()
                 || view.allocationCountOf(job.key()) < ALLOCATIONS_MIN) {
-            return new EndedAllocations(job, firstOfRun);
+            return new EndedAllocations(job, run);
         }
         long jobModifyIndex = job.indexes().jobModifyIndex();
         Entry entry = entries.get(job.key());
         if (entry == null
                 || entry.jobModifyIndex() != jobModifyIndex
-                || entry.firstOfRun() != firstOfRun
+                || !entry.run().equals(run)
                 || !entry.watch().advance(view, entry.ended()::contains)) {
             entry = new Entry(
-                    jobModifyIndex, firstOfRun, new AllocationWatch(job.key()), new EndedAllocations(job, firstOfRun));
+                    jobModifyIndex, run, new AllocationWatch(job.key()), new EndedAllocations(job, run));
             entry.watch().advance(view, position -> false);
             entries.put(job.key(), entry);
         }

@@ -2,6 +2,7 @@ package dev.steppe.planner;
 
 import dev.steppe.base.InvariantBroken;
 import dev.steppe.feasible.PluginChecks;
+import dev.steppe.keyvalue.BatchRun;
 import dev.steppe.keyvalue.JobGate;
 import dev.steppe.keyvalue.Tables;
 import dev.steppe.model.config.ApplyRule;
@@ -175,7 +176,7 @@ public final class JobInspection {
 
     /** A parent has no allocations, and only an operator takes a finished sysbatch run to the nodes that it missed. */
     private boolean isNeverEvaluated() {
-        return (job.spec().lineage().isParent() && !job.stopped()) || view.isRunOver(job);
+        return (job.spec().lineage().isParent() && !job.stopped()) || BatchRun.isOver(view, job);
     }
 
     /**

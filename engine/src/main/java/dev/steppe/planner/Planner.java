@@ -503,12 +503,11 @@ public final class Planner {
 
         private ReconcileInput reconcileInput(@Nullable JobVersion job, AllocationCursor allocations) {
             JobKey key = evaluation.job();
-            long firstOfRun = job == null ? BatchRun.UNRECORDED : BatchRun.firstVersionWith(view, job);
+            BatchRun run = job == null ? BatchRun.NONE : BatchRun.with(view, job);
             boolean isStored = submitted == null
                     && changed == null
                     && (job == null || MemberLoss.of(job.spec()) == MemberLoss.REPLACE);
-            EndedAllocations ended =
-                    isStored ? endedCache.of(job, firstOfRun, view) : new EndedAllocations(job, firstOfRun);
+            EndedAllocations ended = isStored ? endedCache.of(job, run, view) : new EndedAllocations(job, run);
             return new ReconcileInput(
                     key,
                     job,

@@ -64,7 +64,7 @@ final class RoomSearch {
 
     private List<Work> missingOf(TaskGroup group) {
         BitSet served = new BitSet();
-        long firstOfRun = BatchRun.firstVersionWith(draft.view, job);
+        long firstOfRun = BatchRun.with(draft.view, job).firstVersionOf(group.name());
         for (AllocationCursor row = draft.view.cursorOfJob(job.key()); row.next(); ) {
             boolean isDone = job.spec().type().runsToCompletion()
                     && !row.isServerTerminal()

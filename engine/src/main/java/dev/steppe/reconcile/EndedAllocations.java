@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * other jobs. It may be used again while the job and these allocations are unchanged and keep their positions, which
  * spares reading them. Used by one thread.
  *
- * <p>A batch job runs each name below its count once in each run. Apply stores the version that began the run
+ * <p>A batch job runs each name below its count once in each run. Apply stores the versions of the run
  * ({@code BatchRun}). An ended allocation keeps its name if it:
  *
  * <ul>
@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 public final class EndedAllocations {
-    final long firstOfRun;
+    final RunVersions run;
 
     private final @Nullable JobVersion job;
     private final BitSet positions = new BitSet();
@@ -58,13 +58,10 @@ public final class EndedAllocations {
         int allocationCount;
     }
 
-    /**
-     * @param job null if it was purged
-     * @param firstOfRun the version that began the job's run; negative if that is not recorded
-     */
-    public EndedAllocations(@Nullable JobVersion job, long firstOfRun) {
+    /** @param job null if it was purged */
+    public EndedAllocations(@Nullable JobVersion job, RunVersions run) {
         this.job = job != null && !job.stopped() && job.spec().type() == JobType.BATCH ? job : null;
-        this.firstOfRun = firstOfRun;
+        this.run = run;
     }
 
     /** Whether a drain has stopped this allocation of {@code job}, and its work is left undone. */
@@ -83,7 +80,7 @@ public final class EndedAllocations {
 
     /** Whether the group has no use for this name. In an unrecorded run, any name may stand in for a lower one. */
     boolean isBeyondCount(TaskGroup group, int ordinal) {
-        return job != null && firstOfRun >= 0 && ordinal >= group.count();
+        return job != null && ordinal >= group.count() && run.firstVersionOf(group.name()) >= 0;
     }
 
     /** Adds the allocations that have ended meanwhile; returns the positions of the remaining ones. */
@@ -111,6 +108,7 @@ public final class EndedAllocations {
     /** Notes the name that the allocation keeps, if any; false if the reconciler has to see the allocation. */
     private boolean add(JobVersion current, AllocationCursor row, boolean isSuccessor) {
         TaskGroup group = current.spec().group(row.group()).orElse(null);
+        long firstOfRun = run.firstVersionOf(row.group());
         if (group == null || isBeyondCount(group, row.ordinal())) {
             return row.isServerTerminal() || firstOfRun >= 0;
         }

@@ -92,7 +92,7 @@ public final class SpecDifference extends GroupStep {
         if (hasEnded
                 && job.spec().type() == JobType.SYSBATCH
                 && origin.jobCreateIndex() == job.indexes().createIndex()) {
-            long firstOfRun = input.allocations().ended.firstOfRun;
+            long firstOfRun = input.allocations().ended.run.firstVersionOf(group.name());
             JobVersion beforeRun = input.versions().version(firstOfRun - 1);
             // After a stop the versions may be equal; a version that is gone can be judged only by its run.
             if ((beforeRun != null && beforeRun.stopped()) || input.versionOf(origin) == null) {

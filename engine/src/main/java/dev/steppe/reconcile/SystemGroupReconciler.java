@@ -1,5 +1,6 @@
 package dev.steppe.reconcile;
 
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
@@ -183,12 +184,33 @@ final class SystemGroupReconciler extends GroupStep {
         if (last == null ? !context.isHalted() : !runsToCompletion() && isReplaced(last, node)) {
             target(node, ordinal, last, check, missing);
         } else if (last != null) {
-            if (runsToCompletion() ? difference.of(last) == SpecDifference.Verdict.DESTRUCTIVE : !isCurrent(last)) {
+            if (runsToCompletion() ? runsAgain(last, difference) : !isCurrent(last)) {
                 target(node, ordinal, last, check, destructive);
             } else if (!draft.isStopped(last.id())) {
                 kept.add(last);
             }
         }
+    }
+
+    /** Whether the current version of a sysbatch job repeats the work of an ended allocation, or retries it. */
+    private boolean runsAgain(Allocation last, SpecDifference difference) {
+        Allocation.Origin origin = last.origin();
+        long firstOfRun = allocations.ended.run.firstVersionOf(group.name());
+        if (firstOfRun < 0
+                || origin.jobCreateIndex() != job.indexes().createIndex()
+                || !input.rules().test(ApplyRule.ONLY_CHANGED_WORK_REPEATS)) {
+            return difference.of(last) == SpecDifference.Verdict.DESTRUCTIVE;
+        }
+        if (last.isServerTerminal() || !last.hasSucceeded()) {
+            return !isCurrent(last);
+        }
+        // Level 3 began runs that repeated nothing, as for another constraint, and an upgrade starts no work.
+        JobVersion own = input.versionOf(origin);
+        JobVersion beforeRun = input.versions().version(firstOfRun - 1);
+        return origin.jobVersion() < firstOfRun
+                && (own == null
+                        || (beforeRun != null && beforeRun.stopped())
+                        || !GroupWork.isSame(own.spec(), job.spec(), group.name()));
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.steppe.planner;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -12,6 +13,7 @@ import dev.steppe.command.Command.ReportAllocations.Report;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.fsm.SubmissionPreview;
 import dev.steppe.keyvalue.BatchRun;
+import dev.steppe.keyvalue.ProgressReader;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
@@ -19,6 +21,14 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.Lineage;
 import dev.steppe.model.job.Opaque;
+import dev.steppe.model.job.Task;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.need.GroupNeeds;
+import dev.steppe.model.job.need.NetworkAsk;
+import dev.steppe.model.job.need.TaskLife;
+import dev.steppe.model.job.need.TaskNeeds;
+import dev.steppe.model.job.need.VolumeAsk;
+import dev.steppe.model.job.policy.GroupPolicies;
 import dev.steppe.model.job.policy.Update;
 import dev.steppe.model.node.DrainSpec;
 import dev.steppe.model.placement.Allocation;
@@ -27,12 +37,18 @@ import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.Plan;
+import dev.steppe.model.placement.Progress;
 import dev.steppe.model.retention.Cutoffs;
 import dev.steppe.reconcile.EndedAllocations;
 import dev.steppe.reconcile.JobFixture;
 import dev.steppe.server.SteppedRegion;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -136,7 +152,7 @@ final class BatchRunTest {
         assertEquals(all, finish(), "stopped and run again");
         submit(job(type, 1, "monday")
                 .withConstraints(List.of(new Constraint("${node.datacenter}", Constraint.Operator.EQUAL, "dc1"))));
-        assertEquals(type == JobType.BATCH ? all : List.of(), finish(), "another constraint");
+        assertEquals(List.of(), finish(), "another constraint");
 
         collect();
         assertEquals(all.size(), region.view().allocationCountOf(key), "earlier runs are collected");
@@ -190,6 +206,219 @@ final class BatchRunTest {
         report(rows.subList(2, 3), ClientStatus.COMPLETE); // It was killed.
         scale(4);
         assertEquals(List.of(0, 1, 2), liveNames());
+    }
+
+    private static UnaryOperator<Job> inGroup(UnaryOperator<TaskGroup.Builder> change) {
+        return job -> job.withGroups(List.of(change.apply(job.groups().get(0).toBuilder()).build()));
+    }
+
+    private static UnaryOperator<Job> inTask(UnaryOperator<Task.Builder> change) {
+        return job -> {
+            Task task = job.groups().get(0).tasks().get(0);
+            return inGroup(group -> group.tasks(List.of(change.apply(task.toBuilder()).build()))).apply(job);
+        };
+    }
+
+    private static SortedMap<String, String> meta(String key, String value) {
+        return new TreeMap<>(Map.of(key, value));
+    }
+
+    /** Submits the changes one on top of the other, and collects what may go; each must run {@code wanted}. */
+    private void assertEachRuns(List<Integer> wanted, Job first, List<UnaryOperator<Job>> changes) {
+        Job job = first;
+        for (int i = 0; i < changes.size(); i++) {
+            job = changes.get(i).apply(job);
+            submit(job);
+            assertEquals(i + 1, region.view().job(key).version());
+            assertEquals(wanted, finish(), "change " + i);
+            collect();
+            assertEquals(Progress.Outcome.SUCCEEDED, progress().outcome(), "change " + i);
+        }
+    }
+
+    private Progress progress() {
+        return ProgressReader.of(region.view(), region.view().job(key));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"BATCH", "SYSBATCH"})
+    void whereWhenAndWithHowMuchRepeatsNothingOverMoreVersionsThanAreKept(JobType type) {
+        Job job = job(type, 1, "monday");
+        submit(job);
+        int count = finish().size();
+        Constraint inDc1 = new Constraint("${node.datacenter}", Constraint.Operator.EQUAL, "dc1");
+        GroupPolicies policies = job.groups().get(0).policies();
+        assertEachRuns(
+                List.of(),
+                job,
+                List.of(
+                        each -> each.withConstraints(List.of(inDc1)),
+                        each -> each.toBuilder().name("Report").build(),
+                        each -> each.toBuilder().datacenters(List.of("dc1")).build(),
+                        each -> each.withNodePool(Job.ALL_POOL),
+                        each -> each.toBuilder().opaque(Opaque.of("{\"UI\":{\"Description\":\"x\"}}")).build(),
+                        inGroup(group -> group.policies(new GroupPolicies(
+                                policies.reschedule(), policies.migrate(), policies.disconnect(), 60_000, null))),
+                        inGroup(group -> group.diskMb(200).meta(meta("steppe_score_disk", "true"))),
+                        inGroup(group -> group.loose(Opaque.of("{\"Services\":[{\"Name\":\"x\"}]}"))),
+                        inTask(task -> task.cpuMhz(600).memoryMb(512)),
+                        inTask(task -> task.needs(new TaskNeeds(0, 1_024, 0, List.of()))),
+                        inTask(task -> task.meta(meta("steppe_amount_slots", "0"))),
+                        inTask(task -> task.life(new TaskLife(TaskLife.Phase.MAIN, false, false, 9_000)))));
+        assertNull(region.view().jobVersion(key, 0));
+        assertEquals(count, progress().succeededCount());
+
+        write(new Command.RegisterNodes(List.of(EngineWorld.node("late", 2_000))));
+        assertEquals(List.of(), liveNames(), "the run stays over");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"BATCH", "SYSBATCH"})
+    void whatATaskDoesRepeatsItsWork(JobType type) {
+        Job job = job(type, 1, "monday");
+        submit(job);
+        assertEachRuns(
+                finish(),
+                job,
+                List.of(
+                        inTask(task -> task.opaque(Opaque.of("{\"User\":\"ann\"}"))),
+                        inTask(task -> task.name("renamed")),
+                        inTask(task -> task.life(new TaskLife(TaskLife.Phase.MAIN, false, true, 5_000))),
+                        inGroup(group -> group.opaque(Opaque.of("{\"Consul\":{\"Cluster\":\"x\"}}"))),
+                        each -> each.toBuilder().meta(meta("day", "1")).build(),
+                        inGroup(group -> group.meta(meta("day", "2"))),
+                        inTask(task -> task.meta(meta("day", "3")))));
+    }
+
+    @Test
+    void driverVolumesAndPayloadAreWorkAndHiddenMetaIsNot() {
+        Job job = inTask(task -> task.meta(meta("day", "1"))).apply(batch(1, "monday"));
+        Predicate<UnaryOperator<Job>> continues =
+                change -> BatchRun.continues(region.view(), JobFixture.row(job, 0), change.apply(job));
+        VolumeAsk volume = new VolumeAsk("data", VolumeAsk.Kind.HOST, "data", false, "", "", false, false);
+        assertFalse(continues.test(inTask(task -> task.driver("docker"))));
+        assertFalse(continues.test(
+                inGroup(group -> group.needs(new GroupNeeds(NetworkAsk.NONE, List.of(volume), false, false)))));
+        assertFalse(continues.test(each -> each.toBuilder().opaque(Opaque.of("{\"Payload\":\"eA==\"}")).build()));
+        assertFalse(continues.test(each -> each.toBuilder().opaque(Opaque.of("no JSON")).build()));
+        assertTrue(continues.test(each -> each.toBuilder().meta(meta("day", "2")).build()));
+        assertTrue(continues.test(each -> each.afterSuccessOf("other")));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"BATCH", "SYSBATCH"})
+    void moreResourcesRunOnlyWhatHasFailed(JobType type) {
+        Job job = job(type, type == JobType.BATCH ? 2 : 1, "monday");
+        submit(job);
+        report(live().subList(0, 1), ClientStatus.COMPLETE);
+        for (int attempt = 0; attempt < 2; attempt++) {
+            report(live(), ClientStatus.FAILED);
+            region.advance(6_000);
+        }
+        assertEquals(Progress.Outcome.FAILED, progress().outcome());
+
+        submit(inTask(task -> task.memoryMb(512)).apply(job));
+        assertEquals(1, live().size());
+        assertEquals(List.of(), live().get(0).history().tracker().attempts());
+        finish();
+        assertEquals(Progress.Outcome.SUCCEEDED, progress().outcome());
+        assertEquals(2, progress().succeededCount());
+    }
+
+    @Test
+    void failedSysbatchWorkThatFindsNoNodeIsNoSuccess() {
+        Job job = job(JobType.SYSBATCH, 1, "monday");
+        submit(job);
+        report(live(), ClientStatus.FAILED);
+        submit(job.toBuilder().datacenters(List.of("elsewhere")).build());
+        assertEquals(Progress.Outcome.UNFINISHED, progress().outcome());
+    }
+
+    private static Job film(JobType type, String audio, String video) {
+        return JobFixture.job(
+                        "report",
+                        JobFixture.group("audio", 1, Update.NONE, audio),
+                        JobFixture.group("video", 1, Update.NONE, video))
+                .withType(type);
+    }
+
+    /** Submits the job, completes what it runs, and collects what may go; returns the groups that ran. */
+    private List<String> groupsRunBy(Job job) {
+        submit(job);
+        List<String> groups = live().stream().map(row -> row.slot().group()).distinct().sorted().toList();
+        finish();
+        collect();
+        write(new Command.EvaluateJob(key, false));
+        assertEquals(List.of(), live());
+        assertEquals(Progress.Outcome.SUCCEEDED, progress().outcome());
+        return groups;
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"BATCH", "SYSBATCH"})
+    void changeOfOneGroupKeepsTheWorkOfTheOther(JobType type) {
+        assertEquals(List.of("audio", "video"), groupsRunBy(film(type, "a", "0")));
+        int count = region.view().allocationCountOf(key);
+        for (int cut = 1; cut <= 8; cut++) {
+            assertEquals(List.of("video"), groupsRunBy(film(type, "a", "" + cut)));
+            assertEquals(count, progress().succeededCount());
+            assertEquals(count, region.view().allocationCountOf(key), "only replaced work is collected");
+        }
+        assertEquals(List.of("audio"), groupsRunBy(film(type, "b", "8")));
+
+        Job silent = film(type, "b", "8");
+        assertEquals(List.of(), groupsRunBy(silent.withGroups(silent.groups().subList(1, 2))));
+        assertEquals(count / 2, region.view().allocationCountOf(key), "a removed group is collected");
+        assertEquals(List.of("audio"), groupsRunBy(silent));
+    }
+
+    @Test
+    void gangRepeatsAllItsGroups() {
+        groupsRunBy(film(JobType.BATCH, "a", "0").toBuilder().allAtOnce(true).build());
+        assertEquals(
+                List.of("audio", "video"),
+                groupsRunBy(film(JobType.BATCH, "a", "1").toBuilder().allAtOnce(true).build()));
+    }
+
+    @Test
+    void newDependencyOfTheSameWorkIsAwaited() {
+        submit(batch(1, "monday").named(JobKey.of("other"), "other"));
+        submit(batch(1, "monday"));
+        finish();
+        submit(batch(2, "monday").afterSuccessOf("other"));
+        assertEquals(List.of(), live());
+
+        report(region.view().allocationsOfJob(JobKey.of("other")), ClientStatus.COMPLETE);
+        region.advance(1_000);
+        assertEquals(List.of(1), liveNames());
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"BATCH", "SYSBATCH"})
+    void moreMemoryRepeatsWorkAtLevel3AndNotAfterTheRaise(JobType type) {
+        EngineWorld world = EngineWorld.atLevel0();
+        world.apply(new Command.RaiseLevel(3));
+        world.nodes(EngineWorld.node("a", 2_000));
+        Planner planner = new Planner(PlannerConfig.DEFAULT);
+        ToIntFunction<Job> run = job -> {
+            Plan plan = planner.attempt(world.submit(job), world.view()).plan();
+            if (plan != null) {
+                world.commit(plan);
+                world.live(key).forEach(row -> world.report(row, ClientStatus.COMPLETE, Health.UNKNOWN));
+            }
+            return plan == null ? 0 : plan.places().size();
+        };
+        Job job = job(type, 1, "monday");
+        Job larger = inTask(task -> task.memoryMb(512)).apply(job);
+        Job named = larger.toBuilder().name("Report").build();
+        assertEquals(1, run.applyAsInt(job));
+        assertEquals(1, run.applyAsInt(larger));
+        assertEquals(type == JobType.BATCH ? 1 : 0, run.applyAsInt(named));
+
+        assertInstanceOf(CommandOutcome.Done.class, world.apply(new Command.RaiseLevel(4)));
+        assertEquals(0, run.applyAsInt(named));
+        assertEquals(0, run.applyAsInt(job));
+        assertEquals(1, run.applyAsInt(job(type, 1, "tuesday")));
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
+import dev.steppe.keyvalue.BatchRun;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
@@ -30,7 +31,7 @@ final class EndedAllocationsCacheTest {
     }
 
     private EndedAllocations known(Job job, long firstOfRun) {
-        EndedAllocations ended = cache.of(region.version(job), firstOfRun, region.view());
+        EndedAllocations ended = cache.of(region.version(job), new BatchRun(firstOfRun), region.view());
         new AllocationColumns(region.view().cursorOfJob(job.key()), ended);
         return ended;
     }
@@ -55,7 +56,7 @@ final class EndedAllocationsCacheTest {
                 .history(History.NONE.withTransition(force))
                 .modifyIndex(region.view().index() + 1)
                 .build();
-        assertNotSame(before, cache.of(region.version(job), 0, region.viewWith(tx -> tx.putAllocation(forced))));
+        assertNotSame(before, cache.of(region.version(job), new BatchRun(0), region.viewWith(tx -> tx.putAllocation(forced))));
 
         before = known(job, 0);
         assertNotSame(before, known(job, 1));

@@ -9,6 +9,7 @@ import com.sun.management.ThreadMXBean;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ReportAllocations.Report;
+import dev.steppe.keyvalue.BatchRun;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Resources;
@@ -126,7 +127,7 @@ final class LargeBatchJobTest {
                     readCount[0] += method.getName().equals("moveTo") ? 1 : 0;
                     return method.invoke(rows, arguments);
                 });
-        new AllocationColumns(counting, cache.of(view.job(KEY), -1, view));
+        new AllocationColumns(counting, cache.of(view.job(KEY), BatchRun.NONE, view));
         return readCount[0];
     }
 
@@ -159,7 +160,7 @@ final class LargeBatchJobTest {
 
     private static EndedAllocations known(EndedAllocationsCache cache, SteppedRegion region) {
         StateView view = region.view();
-        EndedAllocations ended = cache.of(view.job(KEY), -1, view);
+        EndedAllocations ended = cache.of(view.job(KEY), BatchRun.NONE, view);
         new AllocationColumns(view.cursorOfJob(KEY), ended);
         return ended;
     }

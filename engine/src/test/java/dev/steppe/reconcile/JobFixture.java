@@ -57,7 +57,7 @@ public final class JobFixture {
     /** The columns of allocations that are ordered by id; see {@link EndedAllocations} for the other parameters. */
     static AllocationColumns columns(Collection<Allocation> allocations, @Nullable JobVersion job, long firstOfRun) {
         return new AllocationColumns(
-                AllocationCursor.of(List.copyOf(allocations)), new EndedAllocations(job, firstOfRun));
+                AllocationCursor.of(List.copyOf(allocations)), new EndedAllocations(job, group -> firstOfRun));
     }
 
     /** The result with a placement for each allocation. */

@@ -328,6 +328,12 @@ public enum ApplyRule {
     /** A node that registers with less than it had evicts what no longer fits. Before, it stays overcommitted. */
     SHRUNK_NODES_EVICT(3),
     /**
+     * Only a change of what the tasks of a group do repeats its finished work, and a new version of a sysbatch job
+     * retries the work that has not succeeded. Before, any change but that of priority, counts and scaling bounds began
+     * a new run of all groups.
+     */
+    ONLY_CHANGED_WORK_REPEATS(4),
+    /**
      * An allocation that is moved, or stopped on request, stores that reason. Before, its node is said to be drained.
      */
     MIGRATIONS_NAME_THEIR_CAUSE(4),

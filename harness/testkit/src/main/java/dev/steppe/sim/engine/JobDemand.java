@@ -181,7 +181,7 @@ final class JobDemand {
         if (job == null || !job.spec().type().runsToCompletion()) {
             return hasFailedForGood;
         }
-        long firstOfRun = BatchRun.firstVersion(view, job);
+        long firstOfRun = BatchRun.of(view, job).firstVersionOf(group.name());
         // An allocation that has reconnected still names the replacement that it has outlasted.
         boolean isCompleteInRun = row.status().client() == ClientStatus.COMPLETE
                 && row.origin().jobCreateIndex() == job.indexes().createIndex()
