@@ -16,10 +16,11 @@ import java.util.TreeMap;
  * @param least on any node
  */
 public record GroupUsage(GroupResources resources, Usage least) {
-    /** {@code config}: with the overrides of the job's pool. */
-    public static GroupUsage of(TaskGroup group, SchedulerConfig config) {
+    /** {@code config}: with the overrides of the job's pool; {@code level}: of the region. */
+    public static GroupUsage of(TaskGroup group, SchedulerConfig config, int level) {
         int memoryMaxMb = config.memoryOversubscription() ? MemoryMax.of(group) : 0;
-        return new GroupUsage(GroupResources.of(group), Usage.of(group, memoryMaxMb));
+        return new GroupUsage(
+                GroupResources.of(group), Usage.of(group, memoryMaxMb).with(GroupAmounts.ofNode(group, level)));
     }
 
     /** Whether {@link #on} can differ from {@link #least}. */

@@ -80,7 +80,7 @@ final class JobTemplates {
         boolean isHinted = hints.length > 0 && (hints[hint] & -TEMPLATES_MAX) == tag;
         Template likely = isHinted ? templates[hints[hint] - tag] : null;
         if (likely != null && Arrays.equals(likely.bytes, 0, likely.bytes.length, bytes.byteArray(), 0, lengthBytes)) {
-            return likely.job.instance(key, name, likely.job.meta());
+            return likely.job.instanceAsSpelled(key, name, likely.job.meta());
         }
         Job job = takeRest(key, name, in.begin(bytes, 0, lengthBytes));
         in.end();
@@ -128,7 +128,7 @@ final class JobTemplates {
                         : BasicCodecs.TEXT_MAP.take(in.moveTo(startOffset + metaFrom));
                 in.moveTo(startOffset + lengthBytes);
                 latestPlace = place ^ i;
-                return template.job.instance(key, name, meta);
+                return template.job.instanceAsSpelled(key, name, meta);
             }
         }
         Job job = JobCodecs.takeRest(key, name, in.moveTo(startOffset));

@@ -1,5 +1,6 @@
 package dev.steppe.fsm;
 
+import dev.steppe.capacity.GroupAmounts;
 import dev.steppe.capacity.GroupResources;
 import dev.steppe.capacity.NodeLoad;
 import dev.steppe.capacity.Occupancy;
@@ -8,6 +9,7 @@ import dev.steppe.command.Command.AdoptJobs.Adopted;
 import dev.steppe.command.Command.AdoptJobs.Running;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.keyvalue.RegionLimits;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -156,8 +158,7 @@ public final class Adoption {
         if (group == null
                 || row.ordinal() < 0
                 || row.ordinal() >= group.count()
-                || !held.amounts().equals(group.amounts())
-                || !held.limits().equals(group.limits())) {
+                || !GroupAmounts.areHeld(held, group, state.follows(ApplyRule.AMOUNTS_FOLLOW_PHASES))) {
             return "is not what its job wants; correct its group or its ordinal";
         } else if (node == null) {
             return "runs on node " + row.nodeId() + ", which is unknown; add the node, or leave the work out";

@@ -1,5 +1,6 @@
 package dev.steppe.planner;
 
+import dev.steppe.capacity.GroupAmounts;
 import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.TaskGroup;
@@ -36,7 +37,7 @@ final class LimitBudget {
 
     /** How many new allocations of the group fit, up to {@code countMax}. */
     int fittingCount(TaskGroup group, int countMax) {
-        return RegionLimits.fittingCount(group.limits(), countMax, taken, proposal.view());
+        return RegionLimits.fittingCount(limitsOf(group), countMax, taken, proposal.view());
     }
 
     /**
@@ -48,7 +49,11 @@ final class LimitBudget {
                 ? proposal.view().cursorAt(previous)
                 : null;
         return stopped == null || stopped.isTerminal()
-                ? group.limits()
-                : group.limits().beyond(stopped.held().limits());
+                ? limitsOf(group)
+                : limitsOf(group).beyond(stopped.held().limits());
+    }
+
+    private NamedAmounts limitsOf(TaskGroup group) {
+        return GroupAmounts.ofLimits(group, proposal.view().level());
     }
 }

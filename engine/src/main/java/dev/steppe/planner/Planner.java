@@ -585,7 +585,8 @@ public final class Planner {
             GroupFeasibility feasibility = memo.of(version, spec, view);
             feasibility.use(proposal, 0);
             SchedulerConfig ofPool = view.config().in(view.pool(version.spec().nodePool()));
-            QuotaFilter filter = quota == null ? null : new QuotaFilter(quota, GroupUsage.of(spec, ofPool), view);
+            QuotaFilter filter =
+                    quota == null ? null : new QuotaFilter(quota, GroupUsage.of(spec, ofPool, view.level()), view);
             return new GroupContext(version, spec, ofPool, feasibility, claims, filter, limitsFor(spec));
         }
     }

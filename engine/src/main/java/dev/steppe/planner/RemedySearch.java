@@ -1,6 +1,7 @@
 package dev.steppe.planner;
 
 import dev.steppe.capacity.Dimension;
+import dev.steppe.capacity.GroupAmounts;
 import dev.steppe.feasible.FeasibilityMemo;
 import dev.steppe.feasible.GroupFeasibility;
 import dev.steppe.model.condition.Constraint;
@@ -45,7 +46,7 @@ final class RemedySearch {
         this.search = search;
         this.memo = memo;
         this.groupContext = terms;
-        amounts = terms.group().amounts();
+        amounts = GroupAmounts.ofNode(terms.group(), proposal.view().level());
     }
 
     /** The smallest change; null if no change of these kinds would help. */

@@ -1,6 +1,7 @@
 package dev.steppe.queue;
 
 import dev.steppe.base.InvariantBroken;
+import dev.steppe.capacity.GroupAmounts;
 import dev.steppe.capacity.GroupResources;
 import dev.steppe.capacity.GroupUsage;
 import dev.steppe.feasible.ConditionParser;
@@ -130,7 +131,7 @@ final class DemandReader {
         Shortfall.Group unplaced = shortfall.groups().get(number);
         Job job = unplaced.version().spec();
         TaskGroup group = unplaced.group();
-        GroupUsage usage = GroupUsage.of(group, view.config().in(view.pool(job.nodePool())));
+        GroupUsage usage = GroupUsage.of(group, view.config().in(view.pool(job.nodePool())), view.level());
         GroupRequest parts = requests.of(group, GroupRequest.Rules.in(view, false));
         Demand.Needs needs = new Demand.Needs(unplaced.version(), group, NodeAmounts.of(group), parts, usage);
         feasibility(needs, view); // Parses the constraints while that is guarded.
@@ -168,7 +169,9 @@ final class DemandReader {
                 .map(each -> new GangMember(
                         memo.requirements(job, each.group()),
                         GroupResources.of(each.group()),
-                        List.of(each.group().amounts(), each.group().limits()),
+                        List.of(
+                                GroupAmounts.ofNode(each.group(), view.level()),
+                                GroupAmounts.ofLimits(each.group(), view.level())),
                         each.count()))
                 .toList();
     }

@@ -1,5 +1,6 @@
 package dev.steppe.queue;
 
+import dev.steppe.capacity.GroupAmounts;
 import dev.steppe.capacity.GroupResources;
 import dev.steppe.feasible.PluginChecks;
 import dev.steppe.keyvalue.JobGate;
@@ -243,8 +244,9 @@ public final class QueueReport {
     /** As they are now: a blocked evaluation keeps the reasons of its first attempt. */
     private List<String> exhaustedLimits(Job job, List<WaitingGroup> groups) {
         return groups.stream()
-                .map(waiting ->
-                        RegionLimits.shortage(waiting.group().limits().times(job.isGang() ? waiting.count() : 1), view))
+                .map(waiting -> RegionLimits.shortage(
+                        GroupAmounts.ofLimits(waiting.group(), view.level()).times(job.isGang() ? waiting.count() : 1),
+                        view))
                 .filter(Objects::nonNull)
                 .toList();
     }
@@ -299,7 +301,7 @@ public final class QueueReport {
     private List<WaitingGroup> withinLimits(List<WaitingGroup> groups) {
         List<WaitingGroup> allowed = new ArrayList<>();
         for (WaitingGroup waiting : groups) {
-            NamedAmounts need = waiting.group().limits();
+            NamedAmounts need = GroupAmounts.ofLimits(waiting.group(), view.level());
             int count = RegionLimits.fittingCount(need, waiting.count(), demandedOfLimits, view);
             demandedOfLimits = demandedOfLimits.plus(need.times(count));
             if (count > 0) {
@@ -309,10 +311,13 @@ public final class QueueReport {
         return allowed;
     }
 
-    private static Shape shapeOf(TaskGroup group) {
+    private Shape shapeOf(TaskGroup group) {
         GroupResources resources = GroupResources.of(group);
         return new Shape(
-                resources.shares(), resources.coreCount(), Usage.of(group).devices(), group.amounts());
+                resources.shares(),
+                resources.coreCount(),
+                Usage.of(group).devices(),
+                GroupAmounts.ofNode(group, view.level()));
     }
 
     private static Map<JobKey, Reserved> reservedIn(@Nullable QueueView leaders) {

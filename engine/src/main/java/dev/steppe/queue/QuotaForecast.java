@@ -99,7 +99,7 @@ final class QuotaForecast {
     }
 
     private GroupUsage usageOf(Job job, WaitingGroup waiting) {
-        return GroupUsage.of(waiting.group(), view.config().in(view.pool(job.nodePool())));
+        return GroupUsage.of(waiting.group(), view.config().in(view.pool(job.nodePool())), view.level());
     }
 
     private Usage totalOf(Job job, List<WaitingGroup> groups) {

@@ -1,5 +1,6 @@
 package dev.steppe.rebalance;
 
+import dev.steppe.capacity.GroupAmounts;
 import dev.steppe.feasible.GroupFeasibility;
 import dev.steppe.keyvalue.BatchRun;
 import dev.steppe.model.job.JobVersion;
@@ -136,7 +137,8 @@ final class RoomSearch {
      */
     private int clear(int node, Work work, int countBelow) {
         Resources lack = lackOn(node, work.group().resources());
-        NamedAmounts named = work.group().amounts().beyond(draft.view.freeAmounts(node));
+        NamedAmounts named =
+                GroupAmounts.ofNode(work.group(), draft.view.level()).beyond(draft.view.freeAmounts(node));
         List<Movable> options = new ArrayList<>(draft.movableOn(node));
         options.removeIf(item -> item.row.slot().job().equals(job.key()));
         options.sort(Comparator.comparingDouble(item -> -Rebalancer.partOf(item.row, lack, named)));

@@ -1,5 +1,6 @@
 package dev.steppe.reconcile;
 
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
@@ -13,13 +14,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the versions of a group to find out whether an allocation needs a restart; see
  * {@code engine/docs/internals/reconciliation.md}, Updates. Changes of tasks, drivers, environments, resources, merged
- * meta, configuration, or of what the group needs of a node are destructive. Changes of counts, constraints, priorities
- * and policies are made in place. Used for one group of one version.
+ * labels, configuration, or of what the group needs of a node are destructive. Changes of counts, constraints,
+ * priorities, policies, scored disk and coordination are made in place. Used for one group of one version.
  */
 public final class SpecDifference extends GroupStep {
     private final Map<Allocation.Origin, Verdict> verdicts = new HashMap<>(); // never iterated
@@ -120,11 +122,13 @@ public final class SpecDifference extends GroupStep {
         if (old.specHash() == job.specHash()) {
             return origin.jobCreateIndex() == job.indexes().createIndex() ? Verdict.IN_PLACE : Verdict.NONE;
         }
-        return isDestructive(old.spec(), job.spec(), group.name()) ? Verdict.DESTRUCTIVE : Verdict.IN_PLACE;
+        return isDestructive(old.spec(), job.spec(), group.name(), input.rules())
+                ? Verdict.DESTRUCTIVE
+                : Verdict.IN_PLACE;
     }
 
-    /** Whether the change of {@code group} between {@code from} and {@code to} is destructive. */
-    static boolean isDestructive(Job from, Job to, String group) {
+    /** Whether the change of {@code group} between {@code from} and {@code to} is destructive under {@code rules}. */
+    static boolean isDestructive(Job from, Job to, String group, Predicate<ApplyRule> rules) {
         TaskGroup before = from.group(group).orElse(null);
         TaskGroup after = to.group(group).orElse(null);
         return before == null
@@ -133,28 +137,36 @@ public final class SpecDifference extends GroupStep {
                 || !before.opaque().equals(after.opaque())
                 || !before.needs().equals(after.needs())
                 || before.tasks().size() != after.tasks().size()
-                || after.tasks().stream().anyMatch(task -> isDestructive(from, to, group, task.name()));
+                || after.tasks().stream().anyMatch(task -> isDestructive(from, to, group, task.name(), rules));
     }
 
     /** Whether the change of {@code task} alone is destructive; true also if it is in only one of the jobs. */
-    public static boolean isDestructive(Job from, Job to, String group, String task) {
-        Optional<List<Object>> before = fixedAtStart(from, group, task);
-        return before.isEmpty() || !before.equals(fixedAtStart(to, group, task));
+    public static boolean isDestructive(Job from, Job to, String group, String task, Predicate<ApplyRule> rules) {
+        boolean ignoresSpelling = rules.test(ApplyRule.SETTINGS_CHANGE_IN_PLACE);
+        Optional<List<Object>> before = fixedAtStart(from, group, task, ignoresSpelling);
+        return before.isEmpty() || !before.equals(fixedAtStart(to, group, task, ignoresSpelling));
     }
 
-    private static Optional<List<Object>> fixedAtStart(Job job, String groupName, String taskName) {
+    private static Optional<List<Object>> fixedAtStart(
+            Job job, String groupName, String taskName, boolean ignoresSpelling) {
         return job.group(groupName)
                 .flatMap(group -> group.tasks().stream()
                         .filter(task -> task.name().equals(taskName))
                         .findFirst()
-                        .map(task -> fixedAtStart(task, OrderedCopy.overlay(job.meta(), group.meta()))));
+                        .map(task -> fixedAtStart(task, mergedMeta(job, group, task, ignoresSpelling))));
+    }
+
+    private static SortedMap<String, String> mergedMeta(Job job, TaskGroup group, Task task, boolean ignoresSpelling) {
+        return ignoresSpelling
+                ? OrderedCopy.overlay(OrderedCopy.overlay(job.labels(), group.labels()), task.labels())
+                : OrderedCopy.overlay(OrderedCopy.overlay(job.meta(), group.meta()), task.meta());
     }
 
     /** The values that cannot change while a task runs; its kill timeout can. */
-    private static List<Object> fixedAtStart(Task task, SortedMap<String, String> inheritedMeta) {
+    private static List<Object> fixedAtStart(Task task, SortedMap<String, String> mergedMeta) {
         return List.of(
-                List.of(task.driver(), task.opaque(), task.env(), OrderedCopy.overlay(inheritedMeta, task.meta())),
-                List.of(task.cpuMhz(), task.memoryMb(), task.needs()),
+                List.of(task.driver(), task.opaque(), task.env(), mergedMeta),
+                List.of(task.cpuMhz(), task.memoryMb(), task.needs(), task.amounts(), task.limits()),
                 List.of(task.life().phase(), task.life().sidecar(), task.life().leader()));
     }
 }

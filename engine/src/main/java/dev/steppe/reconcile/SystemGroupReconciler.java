@@ -317,7 +317,8 @@ final class SystemGroupReconciler extends GroupStep {
      */
     private int missingCanaries() {
         JobVersion stable = input.stable();
-        boolean isProven = stable != null && !SpecDifference.isDestructive(stable.spec(), job.spec(), group.name());
+        boolean isProven =
+                stable != null && !SpecDifference.isDestructive(stable.spec(), job.spec(), group.name(), input.rules());
         boolean isTried = update.isCanarying() || (job.version() != 0 && !isProven);
         if (!isTried || !update.wantsCanaries(!destructive.isEmpty())) {
             return 0;

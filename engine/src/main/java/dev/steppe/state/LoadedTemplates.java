@@ -1,5 +1,6 @@
 package dev.steppe.state;
 
+import dev.steppe.model.job.Coordination;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Lineage;
@@ -30,6 +31,7 @@ final class LoadedTemplates {
                 .key(ANY_KEY)
                 .name("")
                 .meta(Collections.emptySortedMap())
+                .coordination(Coordination.NONE)
                 .opaque(Opaque.NONE)
                 .lineage(Lineage.NONE)
                 .build();
@@ -38,7 +40,7 @@ final class LoadedTemplates {
             return job;
         }
         return first
-                .instance(job.key(), job.name(), job.meta().equals(first.meta()) ? first.meta() : job.meta())
+                .instanceAsSpelled(job.key(), job.name(), job.meta().equals(first.meta()) ? first.meta() : job.meta())
                 .toBuilder()
                 .opaque(job.opaque().equals(first.opaque()) ? first.opaque() : job.opaque())
                 .lineage(job.lineage().equals(first.lineage()) ? first.lineage() : job.lineage())

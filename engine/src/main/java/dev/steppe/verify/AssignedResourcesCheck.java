@@ -1,5 +1,6 @@
 package dev.steppe.verify;
 
+import dev.steppe.capacity.GroupAmounts;
 import dev.steppe.capacity.Occupancy;
 import dev.steppe.feasible.DeviceMatch;
 import dev.steppe.model.config.ApplyRule;
@@ -37,7 +38,7 @@ final class AssignedResourcesCheck {
             return reason;
         }
         boolean hasOtherAmounts = context.view().follows(ApplyRule.AMOUNTS_HAVE_NAMES)
-                ? !held.amounts().equals(group.amounts()) || !held.limits().equals(group.limits())
+                ? !GroupAmounts.areHeld(held, group, context.view().follows(ApplyRule.AMOUNTS_FOLLOW_PHASES))
                 : held.hasAmounts();
         if (hasOtherAmounts) {
             return "it has other named amounts than its group asks for";

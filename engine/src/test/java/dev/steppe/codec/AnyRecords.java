@@ -1,5 +1,7 @@
 package dev.steppe.codec;
 
+import dev.steppe.model.job.Coordination;
+import dev.steppe.model.job.MemberLoss;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Opaque;
 import java.lang.reflect.AnnotatedType;
@@ -132,6 +134,13 @@ public final class AnyRecords {
                     ? NamedAmounts.NONE
                     : NamedAmounts.of(oneOf(List.of("mbit", "iops")), random.nextLong(1, NamedAmounts.MAX))
                             .plus(NamedAmounts.of("slots", random.nextInt(2)));
+        } else if (plain == Coordination.class) {
+            return random.nextBoolean()
+                    ? Coordination.NONE
+                    : Coordination.of(
+                            NAMES.subList(0, random.nextInt(3)),
+                            NAMES.subList(1, 1 + random.nextInt(3)),
+                            oneOf(List.of(MemberLoss.values())));
         } else if (plain.isEnum()) {
             return oneOf(Arrays.asList(plain.getEnumConstants()));
         } else if (plain.isSealed()) {

@@ -1,6 +1,9 @@
 package dev.steppe.codec;
 
 import dev.steppe.codec.AnyRecords.Change;
+import dev.steppe.model.job.Coordination;
+import dev.steppe.model.job.Dependency;
+import dev.steppe.model.job.MemberLoss;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Opaque;
 import java.lang.reflect.AnnotatedType;
@@ -111,6 +114,9 @@ public final class ExtremeRecords {
             List.of("{", "}", "{}", "[1]", "\u0000").forEach(text -> changes.add(change(text, Opaque.of(text))));
         } else if (value instanceof NamedAmounts) {
             LONG_NUMBERS.forEach(number -> changes.add(change(number, NamedAmounts.of("mbit", number))));
+        } else if (value instanceof Coordination own) {
+            List.of(own.with(Dependency.SUCCESS, List.of("nobody")), own.with(MemberLoss.RESTART))
+                    .forEach(other -> changes.add(change(other, other)));
         } else if (value instanceof Boolean flag) {
             changes.add(change(!flag, !flag));
         } else if (value instanceof String) {

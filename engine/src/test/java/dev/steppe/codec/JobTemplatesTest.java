@@ -51,6 +51,19 @@ final class JobTemplatesTest {
     }
 
     @Test
+    void aJobGetsNoDependencyOfItsTemplate() throws MalformedBytes {
+        Job first = read(job("render-1", 500).afterSuccessOf("fetch"));
+        Job second = read(job("render-2", 500));
+        assertTrue(second.hasTemplateOf(first));
+        assertEquals(job("render-2", 500), second);
+        assertEquals(
+                List.of("fetch"),
+                read(job("render-3", 500).afterSuccessOf("fetch"))
+                        .coordination()
+                        .afterSuccess());
+    }
+
+    @Test
     void sharesTheEqualValuesOfJobsThatDiffer() throws MalformedBytes {
         Job first = read(job("render-1", 500));
         Job second = read(job("render-2", 600));

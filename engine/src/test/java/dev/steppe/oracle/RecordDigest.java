@@ -1,5 +1,6 @@
 package dev.steppe.oracle;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Opaque;
 import java.lang.reflect.RecordComponent;
@@ -18,7 +19,10 @@ final class RecordDigest {
     private static final ClassValue<RecordComponent[]> COMPONENTS = new ClassValue<>() {
         @Override
         protected RecordComponent[] computeValue(Class<?> type) {
-            return type.getRecordComponents();
+            // The meta spells the components that JSON omits, and is digested.
+            return Arrays.stream(type.getRecordComponents())
+                    .filter(component -> !component.getAccessor().isAnnotationPresent(JsonIgnore.class))
+                    .toArray(RecordComponent[]::new);
         }
     };
 

@@ -64,11 +64,14 @@ final class SpecDifferenceTest {
         TreeMap<String, String> meta = new TreeMap<>();
         meta.put("tier", "gold");
         Job inJob = JOB.withPlace(JOB.datacenters(), meta);
-        assertEquals(true, SpecDifference.isDestructive(JOB, inJob, "web"));
+        assertEquals(true, SpecDifference.isDestructive(JOB, inJob, "web", rule -> true));
         TaskGroup group = JOB.groups().get(0);
         Job inGroup = JOB.withGroups(
                 List.of(new TaskGroup("web", 3, List.of(), group.tasks(), group.update(), 150, meta, group.opaque())));
-        assertEquals(false, SpecDifference.isDestructive(inJob, inGroup, "web"), "the merged meta is the same");
+        assertEquals(
+                false,
+                SpecDifference.isDestructive(inJob, inGroup, "web", rule -> true),
+                "the merged meta is the same");
     }
 
     @Test
@@ -80,7 +83,9 @@ final class SpecDifferenceTest {
                 group -> new TaskGroup(
                         "web", 3, List.of(LINUX), group.tasks(), group.update(), 150, group.meta(), group.opaque()));
         assertTask(false, task -> task.with(task.needs(), new TaskLife(TaskLife.Phase.MAIN, false, false, 9_000)));
-        assertEquals(false, SpecDifference.isDestructive(JOB, JOB.withPlace(List.of("dc1"), JOB.meta()), "web"));
+        assertEquals(
+                false,
+                SpecDifference.isDestructive(JOB, JOB.withPlace(List.of("dc1"), JOB.meta()), "web", rule -> true));
     }
 
     @Test
@@ -111,7 +116,7 @@ final class SpecDifferenceTest {
 
     private static void assertGroup(boolean destructive, UnaryOperator<TaskGroup> change) {
         Job changed = JOB.withGroups(List.of(change.apply(JOB.groups().get(0))));
-        assertEquals(destructive, SpecDifference.isDestructive(JOB, changed, "web"));
+        assertEquals(destructive, SpecDifference.isDestructive(JOB, changed, "web", rule -> true));
     }
 
     private static Task with(Task task, String name, String driver, int cpuMhz, int memoryMb, Opaque opaque) {

@@ -10,7 +10,9 @@ import dev.steppe.command.Command;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.model.config.NodePool;
 import dev.steppe.model.config.SchedulerConfig;
+import dev.steppe.model.job.Coordination;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.volume.Volume;
@@ -150,6 +152,10 @@ final class NullMembersTest {
             return new TreeMap<>();
         } else if (type == Opaque.class) {
             return Opaque.of(new byte[0]);
+        } else if (type == NamedAmounts.class) {
+            return NamedAmounts.NONE;
+        } else if (type == Coordination.class) {
+            return Coordination.NONE;
         } else if (type == Command.class) {
             return sample(Command.StopJob.class);
         } else if (type.isEnum()) {

@@ -5,6 +5,7 @@ import dev.steppe.base.OperatingFault;
 import dev.steppe.client.machine.CheckedFile;
 import dev.steppe.client.machine.ClientMachine;
 import dev.steppe.jobspec.Jackson;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRules;
 import java.io.IOException;
@@ -60,7 +61,15 @@ final class NodeMetaStore {
 
     /** {@code node} with the current metadata. */
     Node publishedBy(Node node) {
-        return node.toBuilder().meta(meta.merged()).build();
+        return with(node, meta);
+    }
+
+    /** The metadata spells all amounts, so that an operator can unset one. */
+    private static Node with(Node node, NodeMeta metadata) {
+        return node.toBuilder()
+                .amounts(NamedAmounts.NONE)
+                .meta(metadata.merged())
+                .build();
     }
 
     /**
@@ -71,8 +80,7 @@ final class NodeMetaStore {
      */
     synchronized NodeMeta apply(Node node, Map<String, @Nullable String> changes) throws OperatingFault, IOException {
         NodeMeta changed = meta.with(changes);
-        String refusal = NodeRules.refusalOfNew(
-                List.of(node.toBuilder().meta(changed.merged()).build()));
+        String refusal = NodeRules.refusalOfNew(List.of(with(node, changed)));
         if (!refusal.isEmpty()) {
             throw new OperatingFault("servers would refuse the node: " + refusal);
         }

@@ -192,7 +192,8 @@ public final class JobDocumentReader {
         if (id.isEmpty() || !fields.rest().isEmpty() || !problems.isEmpty()) {
             return null;
         }
-        Job job = template.instance(new JobKey(template.key().namespace(), id), name.isEmpty() ? id : name, meta);
+        Job job = template.instanceAsSpelled(
+                new JobKey(template.key().namespace(), id), name.isEmpty() ? id : name, meta);
         boolean isValid = JobRules.hasValidOwnFields(job, JobRules.Bounds.WIDE)
                 && SubmissionRules.checkMeta(job).isEmpty();
         return isValid ? job : null;

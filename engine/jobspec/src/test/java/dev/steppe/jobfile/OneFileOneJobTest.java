@@ -121,9 +121,9 @@ final class OneFileOneJobTest {
 
         Job inPlace = submitted(file.replace("max_files = 3", "max_files = 4"), stored);
         assertNotEquals(stored, inPlace);
-        assertFalse(SpecDifference.isDestructive(stored, inPlace, "web", "server"));
+        assertFalse(SpecDifference.isDestructive(stored, inPlace, "web", "server", rule -> true));
         Job replaced = submitted(file.replace("A=1", "A=2"), stored);
-        assertTrue(SpecDifference.isDestructive(stored, replaced, "web", "server"));
+        assertTrue(SpecDifference.isDestructive(stored, replaced, "web", "server", rule -> true));
     }
 
     @Test

@@ -343,6 +343,16 @@ public enum ApplyRule {
      */
     ALLOCATIONS_HAVE_OUTCOMES(4),
     /**
+     * A new allocation holds of each named amount and limit what the largest phase of its tasks needs. Before, it holds
+     * the sum of all tasks.
+     */
+    AMOUNTS_FOLLOW_PHASES(4),
+    /**
+     * A change of scored disk, member loss or dependencies, or of how an amount is spelled, is an update in place.
+     * Before, it replaces the allocations like any change of meta.
+     */
+    SETTINGS_CHANGE_IN_PLACE(4),
+    /**
      * A node whose size a client detects evicts only for a loss that was configured or confirmed, and an update in
      * place there does not ask again for the drivers, devices and networks that the allocation uses, nor for the
      * attributes of Consul and drivers that it was placed by. Before, whatever a probe missed was lost.

@@ -6,14 +6,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
-/** How named amounts are written in the meta of nodes and tasks, where Nomad's tools can carry them. */
+/**
+ * How named amounts are spelled in the meta of nodes and tasks, where Nomad's tools and the stored formats carry them.
+ * The constructors of these records translate the spelling; everything else reads their fields.
+ */
 @Internal
 public enum AmountMeta {
     /** What a node has, or a task needs of its node. */
     OF_NODE("steppe_amount_"),
     /** What a task needs of a limit of the region. */
     OF_REGION("steppe_limit_");
+
+    /** What every key begins with that spells a setting. */
+    public static final String KEY_PREFIX = "steppe_";
 
     /** In the meta of a group: {@code true} lets its disk count in the score. */
     public static final String SCORES_DISK = "steppe_score_disk";
@@ -33,7 +40,7 @@ public enum AmountMeta {
 
     /** False if no key of {@code meta} concerns the scheduler, as is the rule. Allocates nothing. */
     public static boolean mayHaveSettings(SortedMap<String, String> meta) {
-        return !meta.isEmpty() && meta.lastKey().compareTo("steppe_") > 0;
+        return !meta.isEmpty() && meta.lastKey().compareTo(KEY_PREFIX) >= 0;
     }
 
     /** The key of the amount with this name. */
@@ -54,13 +61,32 @@ public enum AmountMeta {
         return sum;
     }
 
-    /** The sum of the tasks. */
-    NamedAmounts in(List<Task> tasks) {
-        NamedAmounts sum = NamedAmounts.NONE;
-        for (int i = 0; i < tasks.size(); i++) {
-            sum = sum.plus(in(tasks.get(i).meta()));
+    /** {@code meta} with each of {@code amounts} for which it has no key yet; invalid amounts are spelled too. */
+    public SortedMap<String, String> spelledIn(SortedMap<String, String> meta, @Nullable NamedAmounts amounts) {
+        if (amounts == null || amounts.isEmpty()) {
+            return meta;
         }
-        return sum;
+        SortedMap<String, String> all = new TreeMap<>(meta);
+        for (int i = 0; i < amounts.size(); i++) {
+            all.putIfAbsent(keyOf(amounts.nameAt(i)), Long.toString(amounts.amountAt(i)));
+        }
+        return all.size() == meta.size() ? meta : OrderedCopy.of(all);
+    }
+
+    /** {@code meta} without its valid amounts. */
+    public SortedMap<String, String> without(SortedMap<String, String> meta) {
+        if (!mayHaveSettings(meta)) {
+            return meta;
+        }
+        SortedMap<String, String> rest = new TreeMap<>(meta);
+        rest.entrySet()
+                .removeIf(entry -> isKey(entry.getKey()) && violation(entry).isEmpty());
+        return OrderedCopy.of(rest);
+    }
+
+    /** {@code meta} without a spelling that would override {@code amounts}. */
+    public SortedMap<String, String> clearedFor(SortedMap<String, String> meta, NamedAmounts amounts) {
+        return in(meta).equals(Required.value("amounts", amounts)) ? meta : without(meta);
     }
 
     /** A copy of {@code meta} with this amount; throws IllegalArgumentException if name or amount is invalid. */

@@ -70,6 +70,23 @@ public final class HeapSize {
         return bytes;
     }
 
+    /** Without the names, which are shared. */
+    public static long of(NamedAmounts amounts) {
+        return amounts.isEmpty() ? 0 : SMALL_RECORD_BYTES + 2 * ARRAY_BYTES + 12L * amounts.size();
+    }
+
+    private static long of(Coordination coordination) {
+        if (coordination.equals(Coordination.NONE)) {
+            return 0;
+        }
+        long idCount = (long) coordination.afterSuccess().size()
+                + coordination.afterEnd().size();
+        return 4 * SMALL_RECORD_BYTES
+                + 2 * Integer.BYTES * idCount
+                + ofTexts(coordination.afterSuccess())
+                + ofTexts(coordination.afterEnd());
+    }
+
     /** A job that shares nothing with others, without its key. */
     public static long of(Job job) {
         return withoutGroups(job) + ofGroups(job);
@@ -83,6 +100,7 @@ public final class HeapSize {
         return JOB_BYTES
                 + (job.name().equals(job.key().id()) ? 0 : of(job.name()))
                 + of(job.meta())
+                + of(job.coordination())
                 + of(job.opaque())
                 + ofTexts(job.datacenters())
                 + ofConditions(job.constraints(), job.preferences())
@@ -113,6 +131,8 @@ public final class HeapSize {
                 + of(task.driver())
                 + of(task.env())
                 + of(task.meta())
+                + of(task.amounts())
+                + of(task.limits())
                 + of(task.opaque())
                 + of(task.loose())
                 + ofConditions(task.constraints(), task.affinities())

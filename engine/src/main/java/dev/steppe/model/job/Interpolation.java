@@ -62,7 +62,8 @@ public final class Interpolation {
             boolean isUncounted = replaced.uncountedGroups().contains(group.name());
             groups.add(group.withCount(isUncounted ? 0 : unscaledCount(multiregion, group)));
         }
-        return copy.withPlace(replaced.datacenters(), replaced.meta())
+        return copy.withCoordination(Coordination.NONE) // The region may have added to it.
+                .withPlace(replaced.datacenters(), replaced.meta())
                 .withNodePool(replaced.nodePool())
                 .withGroups(groups)
                 .withMultiregion(new Multiregion(multiregion.strategy(), multiregion.regions()));

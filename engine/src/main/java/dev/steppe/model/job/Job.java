@@ -1,6 +1,8 @@
 package dev.steppe.model.job;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import dev.steppe.base.ArraySortedMap;
+import dev.steppe.base.Internal;
 import dev.steppe.base.Required;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.condition.Preferences;
@@ -21,10 +23,12 @@ import org.jspecify.annotations.Nullable;
  * @param priority 1..100, 50 by default
  * @param allAtOnce whether a plan for this job is committed completely or not at all
  * @param datacenters globs with {@code *}; at least one
+ * @param meta its {@link #labels}, and the spelling of {@code coordination}, by which JSON carries that
  * @param multiregion null for a job of one region; an interpolated copy keeps the block
  * @param opaque fields that Steppe does not read
  * @param nodePool pool of the nodes that it may run on; {@code all} = every node
  * @param lineage whether it is a periodic or parameterized parent, or the child of one
+ * @param coordination the jobs that it awaits, and its reaction to a lost member
  */
 public record Job(
         JobKey key,
@@ -40,26 +44,84 @@ public record Job(
         JobType type,
         String nodePool,
         Preferences preferences,
-        Lineage lineage) {
+        Lineage lineage,
+        @JsonIgnore Coordination coordination) {
     /** Pool of nodes and jobs that name none. */
     public static final String DEFAULT_POOL = "default";
 
     /** The pool that contains every node. */
     public static final String ALL_POOL = "all";
 
-    /** Takes ordered copies. */
-    public Job {
-        Required.value("Job.key", key);
-        Required.value("Job.name", name);
-        Required.value("Job.opaque", opaque);
-        Required.value("Job.type", type);
-        Required.value("Job.nodePool", nodePool);
-        Required.value("Job.preferences", preferences);
-        Required.value("Job.lineage", lineage);
-        datacenters = Required.list("Job.datacenters", datacenters);
-        constraints = Required.list("Job.constraints", constraints);
-        meta = Required.map("Job.meta", meta);
-        groups = TypeDefaults.of(type, Required.list("Job.groups", groups));
+    /**
+     * Takes ordered copies. A setting that {@code meta} spells overrides that of {@code coordination}; null has none.
+     */
+    public Job(
+            JobKey key,
+            String name,
+            int priority,
+            boolean allAtOnce,
+            List<String> datacenters,
+            List<Constraint> constraints,
+            SortedMap<String, String> meta,
+            List<TaskGroup> groups,
+            @Nullable Multiregion multiregion,
+            Opaque opaque,
+            JobType type,
+            String nodePool,
+            Preferences preferences,
+            Lineage lineage,
+            @Nullable Coordination coordination) {
+        this.key = Required.value("Job.key", key);
+        this.name = Required.value("Job.name", name);
+        this.opaque = Required.value("Job.opaque", opaque);
+        this.type = Required.value("Job.type", type);
+        this.nodePool = Required.value("Job.nodePool", nodePool);
+        this.preferences = Required.value("Job.preferences", preferences);
+        this.lineage = Required.value("Job.lineage", lineage);
+        this.priority = priority;
+        this.allAtOnce = allAtOnce;
+        this.multiregion = multiregion;
+        this.datacenters = Required.list("Job.datacenters", datacenters);
+        this.constraints = Required.list("Job.constraints", constraints);
+        SortedMap<String, String> given = Required.map("Job.meta", meta);
+        Coordination own = coordination == null ? Coordination.NONE : coordination;
+        this.coordination = AmountMeta.mayHaveSettings(given) ? own.overriddenBy(given) : own;
+        this.meta = this.coordination.spelledIn(given);
+        this.groups = TypeDefaults.of(type, Required.list("Job.groups", groups));
+    }
+
+    /** A job with the dependencies and the reaction to a lost member that {@code meta} spells. */
+    public Job(
+            JobKey key,
+            String name,
+            int priority,
+            boolean allAtOnce,
+            List<String> datacenters,
+            List<Constraint> constraints,
+            SortedMap<String, String> meta,
+            List<TaskGroup> groups,
+            @Nullable Multiregion multiregion,
+            Opaque opaque,
+            JobType type,
+            String nodePool,
+            Preferences preferences,
+            Lineage lineage) {
+        this(
+                key,
+                name,
+                priority,
+                allAtOnce,
+                datacenters,
+                constraints,
+                meta,
+                groups,
+                multiregion,
+                opaque,
+                type,
+                nodePool,
+                preferences,
+                lineage,
+                null);
     }
 
     /** A service in the default pool, without preferences. */
@@ -132,9 +194,23 @@ public record Job(
         return toBuilder().key(newKey).name(newName).build();
     }
 
-    /** Another job of the same template, see {@link #hasTemplateOf}. It shares as much as it can with this job. */
-    @SuppressWarnings("ReferenceEquality") // Only another object is worth replacing.
+    /**
+     * Another job of the same template, see {@link #hasTemplateOf}. It shares as much as it can with this job, and has
+     * its coordination except for what {@code newMeta} spells.
+     */
     public Job instance(JobKey newKey, String newName, SortedMap<String, String> newMeta) {
+        return instance(newKey, newName, newMeta, coordination);
+    }
+
+    /** The same for readers of bytes and documents: the job has only the coordination that {@code wholeMeta} spells. */
+    @Internal
+    @SuppressWarnings("ReferenceEquality") // Only saves reading the same spelling again.
+    public Job instanceAsSpelled(JobKey newKey, String newName, SortedMap<String, String> wholeMeta) {
+        return instance(newKey, newName, wholeMeta, wholeMeta == meta ? coordination : Coordination.NONE);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Only another object is worth replacing.
+    private Job instance(JobKey newKey, String newName, SortedMap<String, String> newMeta, Coordination inherited) {
         boolean isNeighbour =
                 newKey.namespace() != key.namespace() && newKey.namespace().equals(key.namespace());
         return new Job(
@@ -151,7 +227,8 @@ public record Job(
                 type,
                 nodePool,
                 preferences,
-                lineage);
+                lineage,
+                inherited);
     }
 
     /** Whether the jobs have one template, and are known to differ at most in key and name. */
@@ -161,9 +238,9 @@ public record Job(
     }
 
     /**
-     * Whether the jobs are known to differ at most in their own fields: key, name, meta, lineage and {@code opaque},
-     * which has the payload of a dispatch. Such jobs share the objects that hold the rest; jobs that were built one by
-     * one may be equal without sharing them. O(1).
+     * Whether the jobs are known to differ at most in their own fields: key, name, meta, coordination, lineage and
+     * {@code opaque}, which has the payload of a dispatch. Such jobs share the objects that hold the rest; jobs that
+     * were built one by one may be equal without sharing them. O(1).
      */
     @SuppressWarnings("ReferenceEquality") // Comparing the values would cost what this saves.
     public boolean hasTemplateOf(Job other) {
@@ -193,7 +270,7 @@ public record Job(
         return toBuilder().multiregion(newMultiregion).build();
     }
 
-    /** The same job in other datacenters and with other meta. */
+    /** The same job in other datacenters and with other {@linkplain Builder#meta labels}. */
     public Job withPlace(List<String> newDatacenters, SortedMap<String, String> newMeta) {
         return toBuilder().datacenters(newDatacenters).meta(newMeta).build();
     }
@@ -250,6 +327,16 @@ public record Job(
         return Dependency.END.addTo(this, ids);
     }
 
+    /** The same job with exactly these dependencies and this reaction to a lost member. */
+    public Job withCoordination(Coordination newCoordination) {
+        return toBuilder().coordination(newCoordination).build();
+    }
+
+    /** Its meta without the spelling of its coordination. */
+    public SortedMap<String, String> labels() {
+        return Coordination.labelsIn(meta);
+    }
+
     /** A builder that starts with the components of this record. */
     public Builder toBuilder() {
         return new Builder(this);
@@ -271,6 +358,7 @@ public record Job(
         private String nodePool;
         private Preferences preferences;
         private Lineage lineage;
+        private Coordination coordination;
 
         private Builder(Job start) {
             key = start.key;
@@ -287,6 +375,7 @@ public record Job(
             nodePool = start.nodePool;
             preferences = start.preferences;
             lineage = start.lineage;
+            coordination = start.coordination;
         }
 
         public Builder key(JobKey value) {
@@ -319,15 +408,25 @@ public record Job(
             return this;
         }
 
+        /** Replaces the labels. The coordination stays, except for what {@code value} spells anew. */
         public Builder meta(SortedMap<String, String> value) {
             meta = value;
             return this;
         }
 
-        /** Adds {@link MemberLoss#META_KEY} to the meta that is set so far. The job must be all-at-once. */
+        /** Also replaces what the meta spells so far. The job must be all-at-once. */
         public Builder onMemberLoss(MemberLoss value) {
-            meta = new TreeMap<>(meta);
-            meta.put(MemberLoss.META_KEY, value.text());
+            coordination = coordination.with(value);
+            meta = OrderedCopy.with(meta, MemberLoss.META_KEY, value.text());
+            return this;
+        }
+
+        /** Also replaces what the meta spells so far. */
+        public Builder coordination(Coordination value) {
+            if (!Coordination.NONE.overriddenBy(meta).equals(Required.value("Job.coordination", value))) {
+                meta = Coordination.labelsIn(meta);
+            }
+            coordination = value;
             return this;
         }
 
@@ -381,7 +480,8 @@ public record Job(
                     type,
                     nodePool,
                     preferences,
-                    lineage);
+                    lineage,
+                    coordination);
         }
     }
 }

@@ -2,8 +2,7 @@ package dev.steppe.model.job;
 
 /**
  * What happens to the other allocations of a {@linkplain Job#isGang() gang} if one fails, is lost or must leave its
- * node ({@code engine/docs/jobs/all-at-once.md#losing-a-member}). The job's meta holds the choice, so that any Nomad
- * client can submit it.
+ * node ({@code engine/docs/jobs/all-at-once.md#losing-a-member}).
  */
 public enum MemberLoss {
     /** They keep running, and only the member is replaced. The default. */
@@ -11,7 +10,7 @@ public enum MemberLoss {
     /** They are stopped, and the gang starts again as a whole. */
     RESTART("restart");
 
-    /** The key in the meta of a job. */
+    /** The key that spells it in the meta of a job. */
     public static final String META_KEY = "steppe_on_member_loss";
 
     private final String text;
@@ -27,6 +26,6 @@ public enum MemberLoss {
 
     /** What the job asks for. */
     public static MemberLoss of(Job job) {
-        return job.isGang() && RESTART.text.equals(job.meta().get(META_KEY)) ? RESTART : REPLACE;
+        return job.isGang() ? job.coordination().onMemberLoss() : REPLACE;
     }
 }

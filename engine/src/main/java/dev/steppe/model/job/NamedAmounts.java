@@ -128,6 +128,12 @@ public final class NamedAmounts {
         return isEmpty() && other.isEmpty() ? this : merged(other, Math::min);
     }
 
+    /** The larger amount of each name; neither may be negative. */
+    @Internal
+    public NamedAmounts max(NamedAmounts other) {
+        return other.isEmpty() ? this : isEmpty() ? other : merged(other, Math::max);
+    }
+
     /** By how much each of these amounts exceeds what {@code other} has. */
     @Internal
     public NamedAmounts beyond(NamedAmounts other) {

@@ -16,6 +16,13 @@ public final class OrderedCopy {
         return Required.map("map", map);
     }
 
+    /** An immutable copy with this entry. */
+    public static SortedMap<String, String> with(SortedMap<String, String> map, String key, String value) {
+        TreeMap<String, String> all = new TreeMap<>(map);
+        all.put(key, value);
+        return of(all);
+    }
+
     /** The union of both maps; entries of {@code above} take precedence. */
     public static SortedMap<String, String> overlay(SortedMap<String, String> below, SortedMap<String, String> above) {
         TreeMap<String, String> merged = new TreeMap<>(below);

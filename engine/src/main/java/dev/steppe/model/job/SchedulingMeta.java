@@ -33,8 +33,8 @@ public final class SchedulingMeta {
                 return problem("TaskGroups[" + i + "].Meta", violation);
             }
             for (int k = 0; k < group.tasks().size(); k++) {
-                SortedMap<String, String> meta = group.tasks().get(k).meta();
-                violation = AmountMeta.mayHaveSettings(meta) ? ofTask(meta, job.type()) : "";
+                Task task = group.tasks().get(k);
+                violation = AmountMeta.mayHaveSettings(task.meta()) ? ofTask(task, job.type()) : "";
                 if (!violation.isEmpty()) {
                     return problem("TaskGroups[" + i + "].Tasks[" + k + "].Meta", violation);
                 }
@@ -69,16 +69,16 @@ public final class SchedulingMeta {
                 : "has an invalid " + AmountMeta.SCORES_DISK + ": write true or false";
     }
 
-    private static String ofTask(SortedMap<String, String> meta, JobType type) {
+    private static String ofTask(Task task, JobType type) {
         for (AmountMeta kind : AmountMeta.values()) {
-            String violation = kind.violation(meta);
+            String violation = kind.violation(task.meta());
             if (!violation.isEmpty()) {
                 return "has an invalid " + violation;
             }
         }
-        return type.isOnEveryNode() && !AmountMeta.OF_REGION.in(meta).isEmpty()
+        return type.isOnEveryNode() && !task.limits().isEmpty()
                 ? "names a limit of the region, which is for jobs of type service and batch only; remove it"
-                : misplaced(meta, "task");
+                : misplaced(task.meta(), "task");
     }
 
     private static String misplaced(SortedMap<String, String> meta, String owner) {

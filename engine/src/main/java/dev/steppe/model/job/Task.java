@@ -1,5 +1,6 @@
 package dev.steppe.model.job;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import dev.steppe.base.Required;
 import dev.steppe.model.condition.Affinity;
 import dev.steppe.model.condition.Constraint;
@@ -8,6 +9,7 @@ import dev.steppe.model.job.need.TaskNeeds;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One process of a group; all tasks of a group run on the same node.
@@ -17,8 +19,11 @@ import java.util.TreeMap;
  * @param cpuMhz 1 and up; 0 if it reserves whole cores
  * @param memoryMb 10 and up
  * @param env environment of the process; a change is a destructive update
+ * @param meta its {@link #labels}, and the spelling of its amounts and limits, by which JSON carries them
  * @param opaque fields that Steppe does not interpret, such as {@code Config}; a change is a destructive update
  * @param loose fields that Steppe does not interpret and that can change in place, such as {@code Services}
+ * @param amounts the {@linkplain NamedAmounts named amounts} that it needs of its node
+ * @param limits what it holds of the limits of the region
  */
 public record Task(
         String name,
@@ -32,19 +37,71 @@ public record Task(
         Opaque loose,
         List<Affinity> affinities,
         TaskNeeds needs,
-        TaskLife life) {
-    /** Takes ordered copies. */
-    public Task {
-        Required.value("Task.name", name);
-        Required.value("Task.driver", driver);
-        Required.value("Task.opaque", opaque);
-        Required.value("Task.loose", loose);
-        Required.value("Task.needs", needs);
-        Required.value("Task.life", life);
-        constraints = Required.list("Task.constraints", constraints);
-        env = Required.map("Task.env", env);
-        meta = Required.map("Task.meta", meta);
-        affinities = Required.list("Task.affinities", affinities);
+        TaskLife life,
+        @JsonIgnore NamedAmounts amounts,
+        @JsonIgnore NamedAmounts limits) {
+    /** Takes ordered copies. An amount or limit that {@code meta} spells overrides the one given; null gives none. */
+    public Task(
+            String name,
+            String driver,
+            int cpuMhz,
+            int memoryMb,
+            List<Constraint> constraints,
+            SortedMap<String, String> env,
+            SortedMap<String, String> meta,
+            Opaque opaque,
+            Opaque loose,
+            List<Affinity> affinities,
+            TaskNeeds needs,
+            TaskLife life,
+            @Nullable NamedAmounts amounts,
+            @Nullable NamedAmounts limits) {
+        this.name = Required.value("Task.name", name);
+        this.driver = Required.value("Task.driver", driver);
+        this.opaque = Required.value("Task.opaque", opaque);
+        this.loose = Required.value("Task.loose", loose);
+        this.needs = Required.value("Task.needs", needs);
+        this.life = Required.value("Task.life", life);
+        this.cpuMhz = cpuMhz;
+        this.memoryMb = memoryMb;
+        this.constraints = Required.list("Task.constraints", constraints);
+        this.env = Required.map("Task.env", env);
+        SortedMap<String, String> given = Required.map("Task.meta", meta);
+        this.meta = AmountMeta.OF_REGION.spelledIn(AmountMeta.OF_NODE.spelledIn(given, amounts), limits);
+        this.amounts = AmountMeta.OF_NODE.in(this.meta);
+        this.limits = AmountMeta.OF_REGION.in(this.meta);
+        this.affinities = Required.list("Task.affinities", affinities);
+    }
+
+    /** A task with the amounts and limits that {@code meta} spells. */
+    public Task(
+            String name,
+            String driver,
+            int cpuMhz,
+            int memoryMb,
+            List<Constraint> constraints,
+            SortedMap<String, String> env,
+            SortedMap<String, String> meta,
+            Opaque opaque,
+            Opaque loose,
+            List<Affinity> affinities,
+            TaskNeeds needs,
+            TaskLife life) {
+        this(
+                name,
+                driver,
+                cpuMhz,
+                memoryMb,
+                constraints,
+                env,
+                meta,
+                opaque,
+                loose,
+                affinities,
+                needs,
+                life,
+                null,
+                null);
     }
 
     /** A main task without special requirements. */
@@ -104,16 +161,19 @@ public record Task(
         return toBuilder().env(newEnv).build();
     }
 
-    /**
-     * The same task, which needs so much of a {@linkplain NamedAmounts named amount} of its node. Stored in the meta.
-     */
+    /** Its meta without the spelling of amounts and limits. */
+    public SortedMap<String, String> labels() {
+        return AmountMeta.OF_REGION.without(AmountMeta.OF_NODE.without(meta));
+    }
+
+    /** The same task, which needs so much of a {@linkplain NamedAmounts named amount} of its node; 0 = nothing. */
     public Task withAmount(String amountName, long amount) {
         return toBuilder()
                 .meta(AmountMeta.OF_NODE.with(meta, amountName, amount))
                 .build();
     }
 
-    /** The same task, which holds so much of a limit of the region until its end is reported. Stored in the meta. */
+    /** The same task, which holds so much of a limit of the region until its end is reported; 0 = nothing. */
     public Task withLimit(String limitName, long amount) {
         return toBuilder()
                 .meta(AmountMeta.OF_REGION.with(meta, limitName, amount))
@@ -139,6 +199,8 @@ public record Task(
         private List<Affinity> affinities;
         private TaskNeeds needs;
         private TaskLife life;
+        private NamedAmounts amounts;
+        private NamedAmounts limits;
 
         private Builder(Task start) {
             name = start.name;
@@ -153,6 +215,8 @@ public record Task(
             affinities = start.affinities;
             needs = start.needs;
             life = start.life;
+            amounts = start.amounts;
+            limits = start.limits;
         }
 
         public Builder name(String value) {
@@ -185,6 +249,7 @@ public record Task(
             return this;
         }
 
+        /** Replaces the labels. Amounts and limits stay, except those that {@code value} spells anew. */
         public Builder meta(SortedMap<String, String> value) {
             meta = value;
             return this;
@@ -215,9 +280,36 @@ public record Task(
             return this;
         }
 
+        /** Replaces all amounts, also those that the meta spells so far. */
+        public Builder amounts(NamedAmounts value) {
+            meta = AmountMeta.OF_NODE.clearedFor(meta, value);
+            amounts = value;
+            return this;
+        }
+
+        /** Replaces all limits, also those that the meta spells so far. */
+        public Builder limits(NamedAmounts value) {
+            meta = AmountMeta.OF_REGION.clearedFor(meta, value);
+            limits = value;
+            return this;
+        }
+
         public Task build() {
             return new Task(
-                    name, driver, cpuMhz, memoryMb, constraints, env, meta, opaque, loose, affinities, needs, life);
+                    name,
+                    driver,
+                    cpuMhz,
+                    memoryMb,
+                    constraints,
+                    env,
+                    meta,
+                    opaque,
+                    loose,
+                    affinities,
+                    needs,
+                    life,
+                    amounts,
+                    limits);
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.steppe.model.job;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import dev.steppe.base.Required;
 import dev.steppe.model.condition.Affinity;
 import dev.steppe.model.condition.Constraint;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * Tasks that are placed together, {@code count} times.
@@ -21,8 +23,10 @@ import java.util.TreeMap;
  * @param count how many allocations; in a multi-region job 0 means "the region's count"
  * @param update how it is updated to a new version
  * @param diskMb disk of each allocation, MiB
+ * @param meta its {@link #labels}, and the spelling of {@code scoresDisk}, by which JSON carries that
  * @param opaque fields that Steppe does not interpret; a change is a destructive update
  * @param loose fields that Steppe does not interpret and that can change in place, such as {@code Services}
+ * @param scoresDisk whether disk counts in the fullness of a node, like CPU and memory
  */
 public record TaskGroup(
         String name,
@@ -36,21 +40,57 @@ public record TaskGroup(
         Opaque loose,
         Preferences preferences,
         GroupPolicies policies,
-        GroupNeeds needs) {
+        GroupNeeds needs,
+        @JsonIgnore boolean scoresDisk) {
     private static final Span[] SPANS = Span.values();
 
-    /** Takes ordered copies. */
-    public TaskGroup {
-        Required.value("TaskGroup.name", name);
-        Required.value("TaskGroup.update", update);
-        Required.value("TaskGroup.opaque", opaque);
-        Required.value("TaskGroup.loose", loose);
-        Required.value("TaskGroup.preferences", preferences);
-        Required.value("TaskGroup.policies", policies);
-        Required.value("TaskGroup.needs", needs);
-        constraints = Required.list("TaskGroup.constraints", constraints);
-        tasks = Required.list("TaskGroup.tasks", tasks);
-        meta = Required.map("TaskGroup.meta", meta);
+    /** Takes ordered copies. If {@code meta} spells whether disk is scored, that overrides {@code scoresDisk}. */
+    public TaskGroup(
+            String name,
+            int count,
+            List<Constraint> constraints,
+            List<Task> tasks,
+            Update update,
+            int diskMb,
+            SortedMap<String, String> meta,
+            Opaque opaque,
+            Opaque loose,
+            Preferences preferences,
+            GroupPolicies policies,
+            GroupNeeds needs,
+            boolean scoresDisk) {
+        this.name = Required.value("TaskGroup.name", name);
+        this.update = Required.value("TaskGroup.update", update);
+        this.opaque = Required.value("TaskGroup.opaque", opaque);
+        this.loose = Required.value("TaskGroup.loose", loose);
+        this.preferences = Required.value("TaskGroup.preferences", preferences);
+        this.policies = Required.value("TaskGroup.policies", policies);
+        this.needs = Required.value("TaskGroup.needs", needs);
+        this.count = count;
+        this.diskMb = diskMb;
+        this.constraints = Required.list("TaskGroup.constraints", constraints);
+        this.tasks = Required.list("TaskGroup.tasks", tasks);
+        SortedMap<String, String> given = Required.map("TaskGroup.meta", meta);
+        String spelled = given.isEmpty() ? null : given.get(AmountMeta.SCORES_DISK);
+        this.meta = spelled == null && scoresDisk ? OrderedCopy.with(given, AmountMeta.SCORES_DISK, "true") : given;
+        this.scoresDisk = spelled == null ? scoresDisk : spelled.equals("true");
+    }
+
+    /** A group whose disk is scored only if {@code meta} spells that. */
+    public TaskGroup(
+            String name,
+            int count,
+            List<Constraint> constraints,
+            List<Task> tasks,
+            Update update,
+            int diskMb,
+            SortedMap<String, String> meta,
+            Opaque opaque,
+            Opaque loose,
+            Preferences preferences,
+            GroupPolicies policies,
+            GroupNeeds needs) {
+        this(name, count, constraints, tasks, update, diskMb, meta, opaque, loose, preferences, policies, needs, false);
     }
 
     /** A group with the default policies of its job's type, no preferences, and no requirements besides resources. */
@@ -191,28 +231,50 @@ public record TaskGroup(
                 .build();
     }
 
-    /** The named amounts that all its tasks need of a node together. */
+    /** The named amounts that one allocation needs of its node: of each, the maximum over the phases of its tasks. */
     public NamedAmounts amounts() {
-        return AmountMeta.OF_NODE.in(tasks);
+        return largestPhase(Task::amounts);
     }
 
-    /** What all its tasks need of the region's limits together. */
+    /** The same for the limits of the region. */
     public NamedAmounts limits() {
-        return AmountMeta.OF_REGION.in(tasks);
+        return largestPhase(Task::limits);
     }
 
-    /** Whether disk counts in the fullness of a node, like CPU and memory. */
-    public boolean scoresDisk() {
-        return !meta.isEmpty() && "true".equals(meta.get(AmountMeta.SCORES_DISK));
+    /** Allocates nothing unless several tasks have amounts. */
+    private NamedAmounts largestPhase(Function<Task, NamedAmounts> ofTask) {
+        if (tasks.size() == 1) {
+            return ofTask.apply(tasks.get(0));
+        }
+        NamedAmounts largest = NamedAmounts.NONE;
+        for (Span span : SPANS) {
+            NamedAmounts sum = NamedAmounts.NONE;
+            for (int i = 0; i < tasks.size(); i++) {
+                sum = span.has(tasks.get(i)) ? sum.plus(ofTask.apply(tasks.get(i))) : sum;
+            }
+            largest = largest.max(sum);
+        }
+        return largest;
     }
 
-    /**
-     * The same group with so much disk, in MiB, which {@linkplain #scoresDisk counts in the score}. Stored in the meta.
-     */
+    /** Its meta without the spelling of {@link #scoresDisk}. */
+    public SortedMap<String, String> labels() {
+        return labelsIn(meta);
+    }
+
+    private static SortedMap<String, String> labelsIn(SortedMap<String, String> meta) {
+        if (!AmountMeta.mayHaveSettings(meta)) {
+            return meta;
+        }
+        SortedMap<String, String> labels = new TreeMap<>(meta);
+        labels.remove(AmountMeta.SCORES_DISK, "true");
+        labels.remove(AmountMeta.SCORES_DISK, "false");
+        return OrderedCopy.of(labels);
+    }
+
+    /** The same group with so much disk, in MiB, which {@linkplain #scoresDisk counts in the score}. */
     public TaskGroup withScoredDisk(int newDiskMb) {
-        SortedMap<String, String> all = new TreeMap<>(meta);
-        all.put(AmountMeta.SCORES_DISK, "true");
-        return toBuilder().diskMb(newDiskMb).meta(all).build();
+        return toBuilder().diskMb(newDiskMb).scoresDisk(true).build();
     }
 
     /** A builder that starts with the components of this record. */
@@ -234,6 +296,7 @@ public record TaskGroup(
         private Preferences preferences;
         private GroupPolicies policies;
         private GroupNeeds needs;
+        private boolean scoresDisk;
 
         private Builder(TaskGroup start) {
             name = start.name;
@@ -248,6 +311,7 @@ public record TaskGroup(
             preferences = start.preferences;
             policies = start.policies;
             needs = start.needs;
+            scoresDisk = start.scoresDisk;
         }
 
         public Builder name(String value) {
@@ -280,6 +344,7 @@ public record TaskGroup(
             return this;
         }
 
+        /** Replaces the labels. A scored disk stays scored, unless {@code value} spells that anew. */
         public Builder meta(SortedMap<String, String> value) {
             meta = value;
             return this;
@@ -310,9 +375,28 @@ public record TaskGroup(
             return this;
         }
 
+        /** Also replaces what the meta spells so far. */
+        public Builder scoresDisk(boolean value) {
+            meta = Boolean.toString(!value).equals(meta.get(AmountMeta.SCORES_DISK)) ? labelsIn(meta) : meta;
+            scoresDisk = value;
+            return this;
+        }
+
         public TaskGroup build() {
             return new TaskGroup(
-                    name, count, constraints, tasks, update, diskMb, meta, opaque, loose, preferences, policies, needs);
+                    name,
+                    count,
+                    constraints,
+                    tasks,
+                    update,
+                    diskMb,
+                    meta,
+                    opaque,
+                    loose,
+                    preferences,
+                    policies,
+                    needs,
+                    scoresDisk);
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.steppe.model.node;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import dev.steppe.base.Required;
 import dev.steppe.model.job.AmountMeta;
 import dev.steppe.model.job.Job;
@@ -7,6 +8,7 @@ import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Resources;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node as its client registered it.
@@ -16,10 +18,11 @@ import java.util.TreeMap;
  * @param datacenter matched by the job's datacenter globs
  * @param nodeClass free text for operators and constraints
  * @param attributes fingerprinted by the client, {@code ${attr.…}}
- * @param meta set by the operator, {@code ${meta.…}}
+ * @param meta set by the operator, {@code ${meta.…}}; it also spells the amounts, and JSON carries them so
  * @param capacity allocatable resources: total less reserved
  * @param nodePool pool that it belongs to; never {@code all}
  * @param equipment what it offers besides CPU, memory and disk
+ * @param amounts the {@linkplain NamedAmounts named amounts} that it has for allocations
  */
 public record Node(
         String id,
@@ -30,7 +33,8 @@ public record Node(
         SortedMap<String, String> meta,
         Resources capacity,
         String nodePool,
-        Equipment equipment) {
+        Equipment equipment,
+        @JsonIgnore NamedAmounts amounts) {
     /**
      * The attribute that binds a node to the certificate of its client, {@code sched://CLUSTER/REGION/client/NUMBER}:
      * the number in it. The clients of other certificates are refused when they speak for the node.
@@ -58,21 +62,49 @@ public record Node(
         this(id, name, datacenter, nodeClass, attributes, meta, capacity, Job.DEFAULT_POOL, Equipment.PLAIN);
     }
 
-    /** Takes ordered copies; rejects an empty id or datacenter. */
-    public Node {
-        Required.value("Node.id", id);
-        Required.value("Node.name", name);
-        Required.value("Node.datacenter", datacenter);
-        Required.value("Node.nodeClass", nodeClass);
-        Required.value("Node.capacity", capacity);
-        Required.value("Node.nodePool", nodePool);
-        Required.value("Node.equipment", equipment);
+    /**
+     * Takes ordered copies; rejects an empty id or datacenter. An amount that {@code meta} spells overrides the one
+     * given; null gives none.
+     */
+    public Node(
+            String id,
+            String name,
+            String datacenter,
+            String nodeClass,
+            SortedMap<String, String> attributes,
+            SortedMap<String, String> meta,
+            Resources capacity,
+            String nodePool,
+            Equipment equipment,
+            @Nullable NamedAmounts amounts) {
+        this.id = Required.value("Node.id", id);
+        this.name = Required.value("Node.name", name);
+        this.datacenter = Required.value("Node.datacenter", datacenter);
+        this.nodeClass = Required.value("Node.nodeClass", nodeClass);
+        this.capacity = Required.value("Node.capacity", capacity);
+        this.nodePool = Required.value("Node.nodePool", nodePool);
+        this.equipment = Required.value("Node.equipment", equipment);
         if (id.isEmpty() || datacenter.isEmpty()) {
             throw new IllegalArgumentException(
                     "a node needs an id and a datacenter: '" + id + "', '" + datacenter + "'");
         }
-        attributes = Required.map("Node.attributes", attributes);
-        meta = Required.map("Node.meta", meta);
+        this.attributes = Required.map("Node.attributes", attributes);
+        this.meta = AmountMeta.OF_NODE.spelledIn(Required.map("Node.meta", meta), amounts);
+        this.amounts = AmountMeta.OF_NODE.in(this.meta);
+    }
+
+    /** A node with the amounts that {@code meta} spells. */
+    public Node(
+            String id,
+            String name,
+            String datacenter,
+            String nodeClass,
+            SortedMap<String, String> attributes,
+            SortedMap<String, String> meta,
+            Resources capacity,
+            String nodePool,
+            Equipment equipment) {
+        this(id, name, datacenter, nodeClass, attributes, meta, capacity, nodePool, equipment, null);
     }
 
     /** A node without class, attributes or meta, whose name is its id. */
@@ -87,16 +119,11 @@ public record Node(
         return toBuilder().meta(all).build();
     }
 
-    /** The same node, which has so much of a {@linkplain NamedAmounts named amount}. Stored in the meta. */
+    /** The same node, which has so much of a {@linkplain NamedAmounts named amount}. */
     public Node withAmount(String amountName, long amount) {
         return toBuilder()
                 .meta(AmountMeta.OF_NODE.with(meta, amountName, amount))
                 .build();
-    }
-
-    /** The named amounts that it has for allocations. Reads the meta. */
-    public NamedAmounts amounts() {
-        return AmountMeta.OF_NODE.in(meta);
     }
 
     /** A builder that starts with the components of this record. */
@@ -115,6 +142,7 @@ public record Node(
         private Resources capacity;
         private String nodePool;
         private Equipment equipment;
+        private NamedAmounts amounts;
 
         private Builder(Node start) {
             id = start.id;
@@ -126,6 +154,7 @@ public record Node(
             capacity = start.capacity;
             nodePool = start.nodePool;
             equipment = start.equipment;
+            amounts = start.amounts;
         }
 
         public Builder id(String value) {
@@ -153,6 +182,7 @@ public record Node(
             return this;
         }
 
+        /** Replaces the labels. Amounts stay, except those that {@code value} spells anew. */
         public Builder meta(SortedMap<String, String> value) {
             meta = value;
             return this;
@@ -173,8 +203,15 @@ public record Node(
             return this;
         }
 
+        /** Replaces all amounts, also those that the meta spells so far. */
+        public Builder amounts(NamedAmounts value) {
+            meta = AmountMeta.OF_NODE.clearedFor(meta, value);
+            amounts = value;
+            return this;
+        }
+
         public Node build() {
-            return new Node(id, name, datacenter, nodeClass, attributes, meta, capacity, nodePool, equipment);
+            return new Node(id, name, datacenter, nodeClass, attributes, meta, capacity, nodePool, equipment, amounts);
         }
     }
 }

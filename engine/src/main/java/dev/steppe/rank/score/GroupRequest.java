@@ -1,5 +1,6 @@
 package dev.steppe.rank.score;
 
+import dev.steppe.capacity.GroupAmounts;
 import dev.steppe.capacity.MemoryMax;
 import dev.steppe.capacity.Occupancy;
 import dev.steppe.model.config.ApplyRule;
@@ -42,15 +43,22 @@ public final class GroupRequest {
      *
      * @param isOversubscribed whether tasks may use more memory than they request
      * @param mayMixModels whether one request may be met with devices of several models
-     * @param hasAmounts whether named amounts and limits count
+     * @param level of the region, which decides how named amounts and limits count
      */
-    public record Rules(boolean isOversubscribed, boolean mayMixModels, boolean hasAmounts) {
+    public record Rules(boolean isOversubscribed, boolean mayMixModels, int level) {
         /** The rules at the level of {@code view}. */
         public static Rules in(StateView view, boolean isOversubscribed) {
-            return new Rules(
-                    isOversubscribed,
-                    view.follows(ApplyRule.EXACT_DEVICES),
-                    view.follows(ApplyRule.AMOUNTS_HAVE_NAMES));
+            return new Rules(isOversubscribed, view.follows(ApplyRule.EXACT_DEVICES), view.level());
+        }
+
+        NamedAmounts amountsOf(TaskGroup group) {
+            return ApplyRule.AMOUNTS_HAVE_NAMES.holdsAt(level) ? GroupAmounts.ofNode(group, level) : NamedAmounts.NONE;
+        }
+
+        NamedAmounts limitsOf(TaskGroup group) {
+            return ApplyRule.AMOUNTS_HAVE_NAMES.holdsAt(level)
+                    ? GroupAmounts.ofLimits(group, level)
+                    : NamedAmounts.NONE;
         }
     }
 
@@ -64,8 +72,8 @@ public final class GroupRequest {
                 .sum();
         int memoryMaxMb = rules.isOversubscribed() ? MemoryMax.of(group) : 0;
         isEverywhere = network.ports().isEmpty() && coreCount == 0 && !requestsDevices();
-        NamedAmounts amounts = rules.hasAmounts() ? group.amounts() : NamedAmounts.NONE;
-        NamedAmounts limits = rules.hasAmounts() ? group.limits() : NamedAmounts.NONE;
+        NamedAmounts amounts = rules.amountsOf(group);
+        NamedAmounts limits = rules.limitsOf(group);
         everywhere = new NodeOffer.Given(new Held(List.of(), List.of(), List.of(), memoryMaxMb, amounts, limits), 0);
     }
 

@@ -50,8 +50,8 @@ public final class GroupRequestCache {
     /** The request of {@code group}. */
     public GroupRequest of(TaskGroup group, GroupRequest.Rules rules) {
         int memoryMaxMb = rules.isOversubscribed() ? MemoryMax.of(group) : 0;
-        NamedAmounts amounts = rules.hasAmounts() ? group.amounts() : NamedAmounts.NONE;
-        NamedAmounts limits = rules.hasAmounts() ? group.limits() : NamedAmounts.NONE;
+        NamedAmounts amounts = rules.amountsOf(group);
+        NamedAmounts limits = rules.limitsOf(group);
         if (memoryMaxMb == 0 && amounts.isEmpty() && limits.isEmpty() && needsOnlyAmounts(group)) {
             plain = plain == null ? new GroupRequest(group, rules, reader) : plain;
             return plain;

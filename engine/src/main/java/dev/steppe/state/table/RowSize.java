@@ -81,6 +81,7 @@ public final class RowSize {
         return NODE_BYTES
                 + HeapSize.of(node.attributes())
                 + HeapSize.of(node.meta())
+                + HeapSize.of(node.amounts())
                 + HeapSize.of(equipment.drivers())
                 + HeapSize.of(equipment.volumes())
                 + HeapSize.of(

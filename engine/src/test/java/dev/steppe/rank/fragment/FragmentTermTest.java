@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.effort.ScaledTries;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.DeviceAsk;
@@ -86,7 +87,8 @@ final class FragmentTermTest {
     private FragmentTerm termOf(FragmentPolicy policy, TaskGroup group) {
         GroupRequestCache ofPolicy =
                 shares.computeIfAbsent(policy, unused -> new GroupRequestCache(new PlainReading()));
-        return policy.of(group.resources(), ofPolicy.of(group, new GroupRequest.Rules(false, true, true)));
+        return policy.of(
+                group.resources(), ofPolicy.of(group, new GroupRequest.Rules(false, true, ApplyRule.NEWEST_LEVEL)));
     }
 
     private static void change(DeviceRegion region, SplittableRandom random) {

@@ -2,6 +2,7 @@ package dev.steppe.rank.preempt;
 
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.condition.Preferences;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Resources;
@@ -143,7 +144,9 @@ final class Neighbourhood implements Neighbours {
 
     private static GroupNeed need(TaskGroup group) {
         return new GroupNeed(
-                group, new GroupRequest(group, new GroupRequest.Rules(false, true, true), READING), READING);
+                group,
+                new GroupRequest(group, new GroupRequest.Rules(false, true, ApplyRule.NEWEST_LEVEL), READING),
+                READING);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.steppe.sim;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -99,7 +100,7 @@ final class SceneJson {
         for (RecordComponent component : value.getClass().getRecordComponents()) {
             Object field = valueOf(component, value);
             Object absent = baseline == null ? EMPTY.get(component.getType()) : valueOf(component, baseline);
-            if (!Objects.equals(field, absent) || (field == null && baseline == null)) {
+            if (!isInMeta(component) && (!Objects.equals(field, absent) || (field == null && baseline == null))) {
                 object.set(component.getName(), write(field, absent));
             }
         }
@@ -159,7 +160,10 @@ final class SceneJson {
     private Object readRecord(JsonNode json, Class<?> type, @Nullable Object inherited, String name) {
         require(json.isObject(), name, "an object");
         RecordComponent[] components = type.getRecordComponents();
-        List<String> names = Stream.of(components).map(RecordComponent::getName).toList();
+        List<String> names = Stream.of(components)
+                .filter(component -> !isInMeta(component))
+                .map(RecordComponent::getName)
+                .toList();
         json.fieldNames().forEachRemaining(field -> {
             if (!names.contains(field)) {
                 throw new IllegalArgumentException("there is no field \"" + field + "\" among " + names);
@@ -170,7 +174,9 @@ final class SceneJson {
         for (RecordComponent component : components) {
             JsonNode field = json.get(component.getName());
             Object absent = baseline == null ? EMPTY.get(component.getType()) : valueOf(component, baseline);
-            if (field == null) {
+            if (isInMeta(component)) {
+                values.add(component.getType() == boolean.class ? Boolean.FALSE : null);
+            } else if (field == null) {
                 require(absent != null || baseline != null, component.getName(), "given");
                 values.add(absent);
             } else if (field.isNull() && absent == null) {
@@ -180,6 +186,11 @@ final class SceneJson {
             }
         }
         return construct(type, values);
+    }
+
+    /** Whether the meta of the record spells the component, so that a scene need not. */
+    private static boolean isInMeta(RecordComponent component) {
+        return component.getAccessor().isAnnotationPresent(JsonIgnore.class);
     }
 
     private static Object construct(Class<?> type, List<@Nullable Object> values) {

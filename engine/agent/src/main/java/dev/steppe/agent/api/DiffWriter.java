@@ -13,6 +13,7 @@ import dev.steppe.agent.object.JobDiff.OfGroup;
 import dev.steppe.agent.object.JobDiff.OfList;
 import dev.steppe.agent.object.JobDiff.OfObject;
 import dev.steppe.agent.object.JobDiff.OfTask;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.reconcile.SpecDifference;
@@ -46,25 +47,28 @@ public final class DiffWriter {
     private final @Nullable Job before;
     private final Job after;
     private final Map<String, Map<String, Integer>> updates;
+    private final int level;
 
-    private DiffWriter(@Nullable Job before, Job after, Map<String, Map<String, Integer>> updates) {
+    private DiffWriter(@Nullable Job before, Job after, Map<String, Map<String, Integer>> updates, int level) {
         this.before = before;
         this.after = after;
         this.updates = updates;
+        this.level = level;
     }
 
     /** The difference between two versions. */
     public static JobDiff diff(Job before, Job after) {
-        return new DiffWriter(before, after, Map.of()).job(false);
+        return new DiffWriter(before, after, Map.of(), ApplyRule.NEWEST_LEVEL).job(false);
     }
 
     /**
      * The difference from {@code current}, which is null for a new job, to a submission of {@code job}.
      *
      * @param updates what the plan would do with allocations, by group
+     * @param level of the region
      */
-    static JobDiff ofPlan(@Nullable JobVersion current, Job job, Map<String, Map<String, Integer>> updates) {
-        return new DiffWriter(current == null ? null : current.spec(), job, updates)
+    static JobDiff ofPlan(@Nullable JobVersion current, Job job, Map<String, Map<String, Integer>> updates, int level) {
+        return new DiffWriter(current == null ? null : current.spec(), job, updates, level)
                 .job(current != null && current.stopped());
     }
 
@@ -105,7 +109,7 @@ public final class DiffWriter {
         } else if (after.group(group).isEmpty()) {
             return "forces destroy";
         }
-        return SpecDifference.isDestructive(before, after, group, task)
+        return SpecDifference.isDestructive(before, after, group, task, rule -> rule.holdsAt(level))
                 ? "forces create/destroy update"
                 : "forces in-place update";
     }

@@ -75,7 +75,9 @@ public final class PlanWriter {
         return new JobPlan(
                 current == null ? 0 : current.indexes().jobModifyIndex(),
                 /* createdEvals= */ null,
-                options.withDiff() ? DiffWriter.ofPlan(current, job, labelled) : null,
+                options.withDiff()
+                        ? DiffWriter.ofPlan(current, job, labelled, rows.view().level())
+                        : null,
                 new JobPlan.Annotations(updates, preempted(run, options.namespaces())),
                 failures.isEmpty() ? null : failures,
                 place == null ? null : ApiQueue.Place.of(place),

@@ -6,6 +6,7 @@ import dev.steppe.agent.api.JobWriter;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.state.Region;
 import dev.steppe.jobspec.JobRequest;
+import dev.steppe.model.job.Coordination;
 import dev.steppe.model.job.Interpolation;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
@@ -106,7 +107,7 @@ final class RegionalCopy {
     private Job inferredSubmission() {
         TreeMap<String, String> meta = new TreeMap<>(read.meta());
         block.meta().forEach(meta::remove);
-        return read.withPlace(block.datacenters().equals(read.datacenters()) ? List.of("*") : read.datacenters(), meta)
+        return withPlace(block.datacenters().equals(read.datacenters()) ? List.of("*") : read.datacenters(), meta)
                 .withNodePool(block.nodePool().equals(read.nodePool()) ? Job.DEFAULT_POOL : read.nodePool())
                 .withGroups(read.groups().stream()
                         .map(group -> group.count() == block.count() ? group.withCount(0) : group)
@@ -134,12 +135,17 @@ final class RegionalCopy {
                 hasPool && !read.nodePool().equals(stored.nodePool()) ? read.nodePool() : block.nodePool());
         List<RegionSpec> blocks = new ArrayList<>(regions.regions());
         blocks.set(blocks.indexOf(block), edited);
-        return read.withPlace(hasDatacenters ? original.datacenters() : read.datacenters(), meta)
+        return withPlace(hasDatacenters ? original.datacenters() : read.datacenters(), meta)
                 .withNodePool(hasPool ? original.nodePool() : read.nodePool())
                 .withGroups(read.groups().stream()
                         .map(group -> group.withCount(submittedCount(group)))
                         .toList())
                 .withMultiregion(new Multiregion(regions.strategy(), blocks));
+    }
+
+    /** {@code read} with only the settings that {@code meta} spells, since those of the region must not spread. */
+    private Job withPlace(List<String> datacenters, SortedMap<String, String> meta) {
+        return read.withCoordination(Coordination.NONE).withPlace(datacenters, meta);
     }
 
     /** A count to which the region has scaled a group is no edit: the region keeps it by itself. */
