@@ -60,6 +60,15 @@ final class ChangeFeed implements ServerWorld.ViewListener, AutoCloseable {
         }
     }
 
+    /**
+     * The newer of {@code published} and the last view that listeners may have got. They get a view before the server
+     * publishes it, so whoever begins to wait for a change must not look at the published view alone.
+     */
+    StateView newest(StateView published) {
+        StateView fed = latest;
+        return fed != null && fed.index() > published.index() ? fed : published;
+    }
+
     /** A subscription that begins with the change after {@code sinceIndex} as soon as {@code recovered} is complete. */
     Subscription subscribe(
             long sinceIndex,

@@ -48,7 +48,7 @@ final class JobEnds {
                         current.index(), this::onChange, Runnable::run, CompletableFuture.completedFuture(current));
             }
         }
-        check(job, server.view());
+        check(job, changes.newest(server.view()));
         if (!server.isRunning()) {
             requests.end(requestId, LeaderClient.CLOSED);
         }
