@@ -11,11 +11,21 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The part of an {@link Engine} that follows and steers work which was submitted: its progress, single allocations,
- * limits of the region, adoption and rebalancing. An implementation that was built before a method existed throws
- * {@link UnsupportedOperationException}.
+ * The part of an {@link Engine} that follows and steers work which was submitted: its workers, its progress, single
+ * allocations, limits of the region, adoption and rebalancing. An implementation that was built before a method existed
+ * throws {@link UnsupportedOperationException}.
  */
 public interface WorkControl {
+    /**
+     * The one call of a worker: its heartbeat, its report, and its claim of new work ({@link Worker} makes it for you).
+     * Every member answers it. It writes an entry only if it changes something. It waits for at most a quarter of
+     * {@link Engine#heartbeatTtlMs()} and at most a minute, by the platform's clock. The future never completes
+     * exceptionally.
+     */
+    default CompletableFuture<WorkerResponse> sync(WorkerRequest request) {
+        throw notSupported();
+    }
+
     /**
      * The job's progress once its {@linkplain Progress#outcome() outcome} is decided. Call it after the submission was
      * accepted. Completes exceptionally with {@code NoSuchElementException} if the job does not exist or is purged, and

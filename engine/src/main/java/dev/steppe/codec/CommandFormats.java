@@ -491,9 +491,7 @@ public final class CommandFormats {
             (command, out) -> out.text(command.nodeId()),
             in -> new Command.PurgeNode(in.text()));
 
-    public static final CommandFormat<Command.ReportWithMessages> REPORT_WITH_MESSAGES = rare(
-            60,
-            Command.ReportWithMessages.class,
+    private static final ValueCodec<Command.ReportWithMessages> MESSAGES = ValueCodec.of(
             (command, out) -> {
                 REPORTS.put(
                         command.reports().reports(), out.text(command.reports().nodeId()));
@@ -501,6 +499,9 @@ public final class CommandFormats {
             },
             in -> new Command.ReportWithMessages(
                     new ReportAllocations(in.text(), REPORTS.take(in)), BasicCodecs.TEXTS.take(in)));
+
+    public static final CommandFormat<Command.ReportWithMessages> REPORT_WITH_MESSAGES =
+            rare(60, Command.ReportWithMessages.class, MESSAGES::put, MESSAGES::take);
 
     public static final CommandFormat<Command.HoldJob> HOLD_JOB =
             rare(61, Command.HoldJob.class, WorkCodecs.HOLD::put, WorkCodecs.HOLD::take);
@@ -513,6 +514,25 @@ public final class CommandFormats {
 
     public static final CommandFormat<Command.ChangeMoves> CHANGE_MOVES =
             rare(64, Command.ChangeMoves.class, WorkCodecs.MOVES::put, WorkCodecs.MOVES::take);
+
+    private static final ValueCodec<List<AllocationId>> SESSION_IDS = BasicCodecs.ALLOCATION_ID.rows();
+
+    public static final CommandFormat<Command.OpenSession> OPEN_SESSION = rare(
+            80,
+            Command.OpenSession.class,
+            (command, out) -> SESSION_IDS.put(
+                    command.kept(),
+                    out.text(command.nodeId()).text(command.session()).var(command.seenIndex())),
+            in -> new Command.OpenSession(in.text(), in.text(), in.var(), SESSION_IDS.take(in)));
+
+    public static final CommandFormat<Command.SyncSession> SYNC_SESSION = rare(
+            81,
+            Command.SyncSession.class,
+            (command, out) -> {
+                MESSAGES.put(command.reported(), out.text(command.session()).var(command.seenIndex()));
+                SESSION_IDS.put(command.claimed(), out);
+            },
+            in -> new Command.SyncSession(in.text(), in.var(), MESSAGES.take(in), SESSION_IDS.take(in)));
 
     private CommandFormats() {}
 

@@ -1,6 +1,5 @@
 package dev.steppe.command;
 
-import org.jspecify.annotations.Nullable;
 import dev.steppe.base.Internal;
 import dev.steppe.base.Required;
 import dev.steppe.model.config.NodePool;
@@ -32,6 +31,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
 
 /** One entry of a region's log, as the state machine ({@code fsm}) applies it. */
 public sealed interface Command {
@@ -240,7 +240,8 @@ public sealed interface Command {
                 int position = outcome == null ? -1 : ENDINGS.indexOf(outcome);
                 return position < 0
                         ? this
-                        : new Report(id, client, health, new History.Tasks(tasks.finishedAtMs(), false, -1L - position));
+                        : new Report(
+                                id, client, health, new History.Tasks(tasks.finishedAtMs(), false, -1L - position));
             }
 
             /** TIMED_OUT, STOPPED or LOST; null if the client status says everything. */
@@ -789,6 +790,18 @@ public sealed interface Command {
     /** Reports with a message each, in the same order; an empty message keeps the one before. */
     @Internal
     record ReportWithMessages(ReportAllocations reports, List<String> messages) implements OfOperator {}
+
+    /**
+     * Opens a worker's session, unless another was opened after {@code seenIndex}. The node's started allocations that
+     * are not {@code kept} are lost.
+     */
+    @Internal
+    record OpenSession(String nodeId, String session, long seenIndex, List<AllocationId> kept) implements OfOperator {}
+
+    /** What the worker of an open session reports and claims; it has seen the state at {@code seenIndex}. */
+    @Internal
+    record SyncSession(String session, long seenIndex, ReportWithMessages reported, List<AllocationId> claimed)
+            implements OfOperator {}
 
     /** Keeps a job from starting allocations, or lets it again. */
     @Internal

@@ -127,6 +127,14 @@ public final class CommandTable {
                     .since(ApplyRule.ADOPTS_AND_MOVES, "keep the messages of reports")
                     .validatedBy((command, context) -> CommandRules.report(command.reports(), context))
                     .appliedBy(ReportCommands::report),
+            row(CommandFormats.OPEN_SESSION, Role.OPERATOR)
+                    .since(ApplyRule.WORKERS_HAVE_SESSIONS, "serve workers")
+                    .appliedBy(SessionCommands::open),
+            row(CommandFormats.SYNC_SESSION, Role.OPERATOR)
+                    .since(ApplyRule.WORKERS_HAVE_SESSIONS, "serve workers")
+                    .validatedBy((command, context) ->
+                            CommandRules.report(command.reported().reports(), context))
+                    .appliedBy(SessionCommands::sync),
             row(CommandFormats.CHANGE_MOVES, Role.OPERATOR)
                     .since(ApplyRule.ADOPTS_AND_MOVES, "move allocations")
                     .appliedBy(MoveCommands::apply),

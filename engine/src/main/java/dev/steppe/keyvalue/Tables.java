@@ -32,6 +32,7 @@ import java.util.List;
  *   <li>{@code limit/NAME}: the amount of a limit of the region.
  *   <li>{@code move/ALLOCATION}: {@code StoredMove}. Owned by the allocation.
  *   <li>{@code report-message/ALLOCATION}: the message of a worker's report. Owned by the allocation.
+ *   <li>{@code worker-session/NODE}: the id of its worker's session. Owned by the node.
  *   <li>{@code version-tag/NAMESPACE/JOB/VERSION}: {@code TagDetails}. Owned by the version.
  *   <li>{@code scaling/NAMESPACE/JOB/}: {@code ScalingHistory}: each group's last 20 events. Owned by the job.
  *   <li>{@code task-states/ALLOCATION}: task states, as in the HTTP API; the first task also has the allocation's
@@ -145,6 +146,7 @@ public final class Tables {
             StoredMove.TABLE,
             RegionLimits.TABLE,
             REPORT_MESSAGES,
+            WorkerSessions.TABLE,
             AutopilotConfig.TABLE,
             SCHEDULER_CONFIGURED,
             SWEPT_SINCE,

@@ -172,6 +172,11 @@ final class LeaderTasks {
         return heartbeats == null ? 0 : heartbeats.onRenewal(nodeIds, nowMs, proposer);
     }
 
+    /** See {@link HeartbeatMonitor#isLosingAny}. */
+    boolean isLosingAny(List<String> nodeIds) {
+        return heartbeats != null && heartbeats.isLosingAny(nodeIds);
+    }
+
     /** A report on the allocations of a node is about to be proposed. */
     void beforeReport(Command.ReportAllocations report) {
         if (heartbeats != null) {

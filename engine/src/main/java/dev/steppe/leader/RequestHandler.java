@@ -205,6 +205,9 @@ final class RequestHandler {
     }
 
     private Answer heartbeatResponse(GatewayMessage.Beat beat, StateView view) {
+        if (tasks.isLosingAny(beat.nodeIds())) {
+            return new Busy(beat.requestId()); // No view shows the loss yet, so the sender would believe in its lease.
+        }
         List<String> unregistered = unregistered(beat.nodeIds(), view);
         return unregistered.isEmpty()
                 ? new Accepted(beat.requestId(), 0, -1)
@@ -309,10 +312,9 @@ final class RequestHandler {
         } else if (command instanceof Command.ReportAllocations report) {
             reports.add(requestId, report, onResponse);
         } else if (command instanceof Command.ReportWithMessages report) {
-            reports.doWork(level);
-            tasks.beforeReport(report.reports());
-            propose(requestId, command, onResponse);
-            tasks.afterReport(report.reports().nodeId());
+            proposeReport(requestId, command, report.reports(), level, onResponse);
+        } else if (command instanceof Command.SyncSession sync) {
+            proposeReport(requestId, command, sync.reported().reports(), level, onResponse);
         } else if (command instanceof Command.WriteKeyValues write && TaskStateQueue.accepts(write)) {
             taskStates.add(requestId, write, onResponse);
         } else if (ApplyRule.DISPATCHES_SHARE_ENTRIES.holdsAt(level)
@@ -325,6 +327,15 @@ final class RequestHandler {
         } else {
             propose(requestId, command, onResponse);
         }
+    }
+
+    /** Proposes a command that contains {@code report}, after the plain reports that came before. */
+    private void proposeReport(
+            long requestId, Command command, Command.ReportAllocations report, int level, Consumer<Answer> onResponse) {
+        reports.doWork(level);
+        tasks.beforeReport(report);
+        propose(requestId, command, onResponse);
+        tasks.afterReport(report.nodeId());
     }
 
     private boolean isKnown(String nodeId, StateView view) {

@@ -17,6 +17,8 @@ import dev.steppe.api.Placements;
 import dev.steppe.api.RegionMember;
 import dev.steppe.api.StateChange;
 import dev.steppe.api.Subscription;
+import dev.steppe.api.WorkerRequest;
+import dev.steppe.api.WorkerResponse;
 import dev.steppe.base.Required;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.AdoptJobs.Adopted;
@@ -113,6 +115,7 @@ final class EmbeddedEngine implements Engine {
     private final EngineConfig settings;
     private final Callbacks callbacks;
     private final JobEnds ends;
+    private final WorkerWaits waits;
     private final PendingRegistrations pendingRegistrations;
     private final ChangeFeed changes;
     private final AmountCheck amounts = new AmountCheck();
@@ -140,6 +143,7 @@ final class EmbeddedEngine implements Engine {
         leader = new LeaderClient(server, requests, new WaitGuard(server, callbacks, changes));
         sender = new EngineSender(server, leader, wallClock);
         ends = new JobEnds(server, requests, changes);
+        waits = new WorkerWaits(server, requests, changes);
         pendingRegistrations = server.pendingRegistrations();
     }
 
@@ -155,6 +159,7 @@ final class EmbeddedEngine implements Engine {
         leader = engine.leader;
         sender = new EngineSender(engine.sender, secret);
         ends = engine.ends;
+        waits = engine.waits;
         pendingRegistrations = engine.pendingRegistrations;
     }
 
@@ -388,16 +393,8 @@ final class EmbeddedEngine implements Engine {
     @Override
     public CompletableFuture<EngineAnswer> report(String nodeId, List<AllocationReport> reports) {
         List<AllocationReport> all = Required.list("reports", reports);
-        var plain = new Command.ReportAllocations(
-                Required.value("nodeId", nodeId),
-                all.stream()
-                        .map(report ->
-                                new Command.ReportAllocations.Report(report.id(), report.client(), report.health()).withEnding(report.ending()))
-                        .toList());
-        Command command = all.stream().allMatch(report -> report.message().isEmpty())
-                ? plain
-                : new Command.ReportWithMessages(
-                        plain, all.stream().map(AllocationReport::message).toList());
+        Command.ReportWithMessages whole = Reports.withMessages(Required.value("nodeId", nodeId), all);
+        Command command = whole.messages().stream().allMatch(String::isEmpty) ? whole.reports() : whole;
         StateView newest = server.view();
         if (!sender.hasToken() && all.stream().allMatch(report -> nodeId.equals(nodeOf(report, newest)))) {
             return propose(command); // An allocation never changes its node, so any view that has it will do.
@@ -411,6 +408,12 @@ final class EmbeddedEngine implements Engine {
             }
             return propose(command);
         });
+    }
+
+    @Override
+    public CompletableFuture<WorkerResponse> sync(WorkerRequest request) {
+        return new WorkerCall(server, leader, waits, Required.value("request", request))
+                .run(view -> sender.rights(view).isManagement());
     }
 
     private static @Nullable String nodeOf(AllocationReport report, StateView view) {

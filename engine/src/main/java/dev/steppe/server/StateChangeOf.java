@@ -3,6 +3,7 @@ package dev.steppe.server;
 import dev.steppe.api.EngineView;
 import dev.steppe.api.RemovedRows;
 import dev.steppe.api.StateChange;
+import dev.steppe.keyvalue.WorkerSessions;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.node.NodeRow;
@@ -202,5 +203,24 @@ final class StateChangeOf implements StateChange {
             });
         }
         return touched.stream().filter(jobs::contains).toList();
+    }
+
+    /** Those of the nodes whose row, session or allocations may have been written or removed, ordered. */
+    List<String> touchedNodesAmong(Set<String> nodeIds) {
+        TreeSet<String> touched = new TreeSet<>(journals == null ? nodeIds : Set.of());
+        if (journals != null) {
+            nodes().forEach(node -> touched.add(node.node().id()));
+            forEachJournal(journal -> {
+                touched.addAll(journal.displaced().removedNodes());
+                for (AllocationCursor row = journal.allocationCursor(); row.next(); ) {
+                    touched.add(row.nodeId());
+                }
+                journal.keys().stream()
+                        .map(WorkerSessions.TABLE::keyOf)
+                        .filter(Objects::nonNull)
+                        .forEach(touched::add);
+            });
+        }
+        return touched.stream().filter(nodeIds::contains).toList();
     }
 }

@@ -196,6 +196,12 @@ final class CommandGoldenTest {
         Report failed = new Report(id, Allocation.ClientStatus.FAILED, Allocation.Health.UNKNOWN);
         return List.of(
                 new Command.ReportWithMessages(new ReportAllocations("node-1", List.of(failed)), List.of("exit 1")),
+                new Command.OpenSession("node-1", "first", 7, List.of(id)),
+                new Command.SyncSession(
+                        "first",
+                        8,
+                        new Command.ReportWithMessages(new ReportAllocations("node-1", List.of(failed)), List.of("")),
+                        List.of(id)),
                 new Command.HoldJob(SHOP, true),
                 new Command.SettleDependencies(List.of(SHOP)),
                 new Command.AdoptJobs(

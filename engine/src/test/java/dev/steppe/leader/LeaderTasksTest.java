@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ReportAllocations.Report;
 import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Accepted;
 import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.gateway.GatewayMessage.Beat;
@@ -78,6 +79,20 @@ final class LeaderTasksTest {
         server.settle();
 
         assertEquals(List.of(), log.takeCommitted());
+    }
+
+    @Test
+    void acceptsNoHeartbeatWhileTheLossOfItsNodeIsOnItsWay() {
+        server.lead().ask(BEAT);
+        pass(1_750);
+        log.nowMs += 250;
+        server.leader.doWork();
+        server.responses.clear();
+
+        server.post(BEAT);
+        server.leader.doWork();
+
+        assertEquals(List.of(new GatewayMessage.Busy(BEAT.requestId())), server.responses);
     }
 
     @Test

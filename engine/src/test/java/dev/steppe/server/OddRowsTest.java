@@ -206,6 +206,12 @@ final class OddRowsTest {
                 new Command.MarkAllocations(List.of(id), History.Transition.NONE, Evaluation.Trigger.ALLOC_STOP),
                 new Command.StopJob(key),
                 new Command.HoldJob(key, false),
+                new Command.OpenSession("n1", "first", Integer.MAX_VALUE, List.of(id)),
+                new Command.SyncSession(
+                        "first",
+                        7,
+                        new Command.ReportWithMessages(new Command.ReportAllocations("n1", List.of()), List.of()),
+                        List.of(id)),
                 new Command.SettleDependencies(List.of(key)),
                 new Command.ChangeMoves(
                         Command.ChangeMoves.Step.QUEUE, List.of(new Command.ChangeMoves.Change(id, "n2"))),

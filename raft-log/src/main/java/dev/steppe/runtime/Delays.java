@@ -2,6 +2,7 @@ package dev.steppe.runtime;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
@@ -22,13 +23,19 @@ public final class Delays {
         var timer = new ScheduledThreadPoolExecutor(1, new NamedThreads("delays", HaltSwitch.log()));
         timer.setKeepAliveTime(IDLE_MAX_MS, TimeUnit.MILLISECONDS);
         timer.allowCoreThreadTimeOut(true);
+        timer.setRemoveOnCancelPolicy(true);
         return timer;
     }
 
     /** Runs each task after {@code delayMs}, on the default executor of futures. */
     public static Executor after(long delayMs) {
         return task -> {
-            var unused = TIMER.schedule(() -> WORKERS.execute(task), delayMs, TimeUnit.MILLISECONDS);
+            var unused = schedule(delayMs, task);
         };
+    }
+
+    /** The same for one task. If the result is cancelled, the timer forgets the task at once. */
+    public static Future<?> schedule(long delayMs, Runnable task) {
+        return TIMER.schedule(() -> WORKERS.execute(task), delayMs, TimeUnit.MILLISECONDS);
     }
 }

@@ -222,6 +222,17 @@ public final class HeartbeatMonitor {
         propose(proposals);
     }
 
+    /** Whether one of the nodes was proposed as down or disconnected, and no view has shown that yet. */
+    public boolean isLosingAny(List<String> nodeIds) {
+        for (String nodeId : nodeIds) {
+            NodeLease lease = byId.get(nodeId);
+            if (lease != null && lease.declaredMs != NodeLease.NEVER) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /**
      * The client of a node is about to propose a report on its allocations. If some run, the node is back, and must not
      * be disconnected when the report is applied.

@@ -337,6 +337,9 @@ public enum ApplyRule {
      * An allocation that is moved, or stopped on request, stores that reason. Before, its node is said to be drained.
      */
     MIGRATIONS_NAME_THEIR_CAUSE(4),
+
+    /** A worker may open a session, in which it claims allocations before it starts them. */
+    WORKERS_HAVE_SESSIONS(4),
     /**
      * A worker may report that an allocation has timed out, was interrupted or is lost, and a later stop does not
      * change an outcome. Before, such a report has only the effect of its client status.

@@ -348,6 +348,7 @@ public enum RefusalCode {
     DEPENDENCY_CYCLE(
             3, Category.INVALID_JOB, "these jobs would await each other in a cycle: {jobs}; remove a dependency"),
     JOB_NOT_HOLDABLE(3, Category.WRONG_STATE, "job {job} cannot be held: {reason}"),
+    SESSION_NOT_OPEN(4, Category.WRONG_STATE, "session {session} of node {node} is not open"),
     NOT_ADOPTABLE(3, Category.WRONG_STATE, "{violation}"),
     MOVES_WAITING(3, Category.WRONG_STATE, "{count} earlier moves are still waiting; wait for them, or cancel them"),
     NOT_MOVABLE(3, Category.WRONG_STATE, "{name} cannot be moved: {reason}"),

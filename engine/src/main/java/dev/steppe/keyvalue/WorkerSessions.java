@@ -1,0 +1,46 @@
+package dev.steppe.keyvalue;
+
+import dev.steppe.model.job.Opaque;
+import dev.steppe.model.keyvalue.KeyValue;
+import dev.steppe.model.node.NodeRow;
+import dev.steppe.state.StateReads;
+import org.jspecify.annotations.Nullable;
+
+/** The session of each node that has a worker ({@code engine/docs/embed/workers.md#sessions}). */
+public final class WorkerSessions {
+    /** The id of the session, by its node, which owns the row. The entry that last wrote the row opened the session. */
+    public static final KeyValueTable<String, String> TABLE =
+            new KeyValueTable<>("worker-session/", KeyCodec.NAME, RowCodec.TEXT, WorkerSessions::isOrphan);
+
+    private WorkerSessions() {}
+
+    private static boolean isOrphan(StateReads state, String nodeId, KeyValue row) {
+        NodeRow node = state.node(nodeId);
+        return node == null || node.createIndex() > row.modifyIndex();
+    }
+
+    private static @Nullable KeyValue rowOf(StateReads state, String nodeId) {
+        KeyValue row = TABLE.stored(state, nodeId);
+        return row == null || isOrphan(state, nodeId, row) ? null : row;
+    }
+
+    /** Whether this is the session of the node. */
+    public static boolean isOpen(StateReads state, String nodeId, String session) {
+        KeyValue row = rowOf(state, nodeId);
+        return row != null && row.value().equals(Opaque.of(session));
+    }
+
+    /** The entry that opened the session of the node; 0 if it has none. */
+    public static long openIndex(StateReads state, String nodeId) {
+        KeyValue row = rowOf(state, nodeId);
+        return row == null ? 0 : row.modifyIndex();
+    }
+
+    /**
+     * Whether a worker that has seen the state at {@code seenIndex} may open a session. A late call of an earlier
+     * worker may not, as that worker has never seen the present session.
+     */
+    public static boolean mayOpen(StateReads state, String nodeId, long seenIndex) {
+        return seenIndex > 0 && seenIndex >= openIndex(state, nodeId);
+    }
+}

@@ -1,0 +1,100 @@
+package dev.steppe.server;
+
+import dev.steppe.api.StateChange;
+import dev.steppe.api.WorkerRequest;
+import dev.steppe.runtime.Delays;
+import dev.steppe.state.StateView;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * The calls of workers that wait for work, at most one for each node. A view is compared only with the calls of the
+ * nodes that it has changed, and with those that await a predecessor. Follows the changes from its first use on.
+ * Thread-safe.
+ */
+final class WorkerWaits {
+    private final RegionServer server;
+    private final OpenRequests requests;
+    private final ChangeFeed changes;
+    private final Map<String, Wait> byNode = new ConcurrentHashMap<>();
+    private final Set<Wait> awaitingPredecessors = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean isFollowing = new AtomicBoolean();
+
+    private final class Wait {
+        private final WorkerRequest request;
+        private final CompletableFuture<Boolean> hasNews = new CompletableFuture<>();
+        private final AtomicBoolean isOver = new AtomicBoolean();
+        private final long requestId;
+
+        Wait(WorkerRequest request) {
+            this.request = request;
+            requestId = requests.open(reason -> end(false));
+        }
+
+        void check(StateView view) {
+            WorkerDifference difference = new WorkerDifference(request, view);
+            if (difference.awaitsPredecessor() && awaitingPredecessors.add(this)) {
+                check(changes.newest(server.view())); // A view in between has passed this call by.
+            }
+            if (!difference.isIdle() || isOver.get()) {
+                end(true);
+            }
+        }
+
+        void end(boolean isForNews) {
+            awaitingPredecessors.remove(this);
+            if (isOver.compareAndSet(false, true)) {
+                byNode.remove(request.nodeId(), this);
+                requests.close(requestId);
+                requests.call(() -> hasNews.complete(isForNews));
+            }
+        }
+    }
+
+    WorkerWaits(RegionServer server, OpenRequests requests, ChangeFeed changes) {
+        this.server = server;
+        this.requests = requests;
+        this.changes = changes;
+    }
+
+    /**
+     * Completes with true when the worker has something to learn. Completes with false after {@code waitMs}, when
+     * another call of its node begins to wait, or when the engine ends.
+     */
+    CompletableFuture<Boolean> await(WorkerRequest request, long waitMs) {
+        if (isFollowing.compareAndSet(false, true)) {
+            changes.subscribe(
+                    server.view().index(), this::onChange, Runnable::run, CompletableFuture.completedFuture(null));
+        }
+        Wait wait = new Wait(request);
+        Wait earlier = byNode.put(request.nodeId(), wait);
+        if (earlier != null) {
+            earlier.end(false);
+        }
+        Future<?> timer = Delays.schedule(waitMs, () -> wait.end(false));
+        wait.check(changes.newest(server.view()));
+        if (!server.isRunning()) {
+            wait.end(false);
+        }
+        return wait.hasNews.whenComplete((hasNews, fault) -> timer.cancel(false));
+    }
+
+    private void onChange(StateChange change) {
+        if (byNode.isEmpty()) {
+            return;
+        }
+        Set<String> nodeIds = new TreeSet<>(((StateChangeOf) change).touchedNodesAmong(byNode.keySet()));
+        awaitingPredecessors.forEach(wait -> nodeIds.add(wait.request.nodeId()));
+        for (String nodeId : nodeIds) {
+            Wait wait = byNode.get(nodeId);
+            if (wait != null) {
+                wait.check(changes.newest(server.view()));
+            }
+        }
+    }
+}
