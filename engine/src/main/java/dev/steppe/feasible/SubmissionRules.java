@@ -75,6 +75,11 @@ public final class SubmissionRules {
         if (!text.equals(MemberLoss.REPLACE.text()) && !text.equals(MemberLoss.RESTART.text())) {
             return " to an unknown value; write replace or restart";
         }
+        return whyNoGang(job);
+    }
+
+    /** Why the job cannot choose a {@link MemberLoss}, as a clause that begins with a comma; empty if it can. */
+    public static String whyNoGang(Job job) {
         if (job.type().isOnEveryNode()) {
             return ", which is for jobs of type service and batch only; remove it";
         }

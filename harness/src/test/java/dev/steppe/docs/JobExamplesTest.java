@@ -170,9 +170,9 @@ final class JobExamplesTest {
 
     /** The jobs that the example awaits are copies of it without that line. */
     private static void submitDependencies(MatchResult example, Path home, String address) throws IOException {
-        Pattern awaited = Pattern.compile(".*steppe_after_success = \"(.*)\".*\n");
+        Pattern awaited = Pattern.compile(".*after \\{ success = \\[\"(.*)\"].*\n");
         for (MatchResult line : awaited.matcher(example.group(1)).results().toList()) {
-            for (String job : line.group(1).split(", ")) {
+            for (String job : line.group(1).split("\", \"")) {
                 String copy = example.group(1).replace(line.group(), "").replace(example.group(2), job);
                 Files.writeString(home.resolve(job + ".hcl"), copy);
                 run("steppe job run -detach " + job + ".hcl", home, address);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.client.fingerprint.MachineSize;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.DeviceGroup;
 import dev.steppe.model.node.MissingParts;
@@ -12,6 +13,7 @@ import dev.steppe.model.node.Node;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -127,6 +129,15 @@ final class NodeSizeTest {
         Node whole = node(start(WHOLE));
         Files.writeString(directory.resolve("size"), "damaged");
         assertFalse(MissingParts.shareRecord(node(start(SMALL)), whole));
+    }
+
+    @Test
+    void anOperatorCanUnsetAConfiguredAmount() throws Exception {
+        Node node = Node.of("n", "dc1", Resources.cores(1).memoryMib(64)).withAmount("mbit", 5);
+        NodeMetaStore store = new NodeMetaStore(machine, directory, node.meta());
+        assertEquals(node, store.publishedBy(node));
+        store.apply(node, Collections.singletonMap("steppe_amount_mbit", null));
+        assertEquals(NamedAmounts.NONE, store.publishedBy(node).amounts());
     }
 
     @Test

@@ -18,6 +18,7 @@ import dev.steppe.jobspec.JobBlocks;
 import dev.steppe.jobspec.JobDocumentReader;
 import dev.steppe.jobspec.JobReading;
 import dev.steppe.jobspec.Json;
+import dev.steppe.jobspec.SettingFields;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -54,9 +55,12 @@ final class HclJob {
         if (translated == null || !findings.isEmpty() || !isWritable(translated)) {
             return new JobFileReading.Refused(findings.inOrder());
         }
-        String text = "{\"Job\":" + translated.text() + "}";
-        checkLength(text);
         JobReading reading = JobDocumentReader.read(translated);
+        Json.Obj sent = reading instanceof JobReading.Accepted accepted
+                ? SettingFields.spelledInMeta(translated, accepted.job())
+                : translated;
+        String text = "{\"Job\":" + sent.text() + "}";
+        checkLength(text);
         if (reading instanceof JobReading.Refused refused) {
             for (DocumentProblem problem : refused.problems()) {
                 findings.add(names.translated(file, translated, problem));

@@ -53,7 +53,7 @@ public final class JobFileReader {
         }
         JobReading reading = JobDocumentReader.read(document);
         if (reading instanceof JobReading.Accepted accepted) {
-            return new JobFileReading.Accepted(accepted.job(), JobDocumentReader.plain(document));
+            return new JobFileReading.Accepted(accepted.job(), JobDocumentReader.plain(document, accepted.job()));
         }
         return new JobFileReading.Refused(((JobReading.Refused) reading)
                 .problems().stream().map(problem -> plain(name, problem)).toList());

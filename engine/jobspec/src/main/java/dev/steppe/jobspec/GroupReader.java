@@ -67,7 +67,7 @@ final class GroupReader {
         group.drop("Networks", "Volumes");
         var constraints = ConditionReader.constraints(group);
         var preferences = ConditionReader.preferences(group);
-        var meta = group.textMap("Meta");
+        var meta = SettingFields.metaOfGroup(group, disk);
         var update = ofJob.updateOf(group);
         var policies = ofJob.of(group, scaling);
         UnknownFields unknownFields = new UnknownFields(JobBlocks.GROUP, group.rest(), DESTRUCTIVE_OF_GROUP);
@@ -105,9 +105,9 @@ final class GroupReader {
         var constraints = TaskVault.constraints(task, ConditionReader.constraints(task));
         var affinities = ConditionReader.affinities(task);
         var env = task.textMap("Env");
-        var meta = task.textMap("Meta");
         TaskLife life = life(task);
         ObjectReader resources = task.part("Resources");
+        var meta = SettingFields.metaOfTask(task, resources, ofJob.type());
         for (ObjectReader network : resources.objects("Networks")) {
             ports.add(name, ResourceRequestReader.ports(network));
             network.rest().forEach((field, value) -> {

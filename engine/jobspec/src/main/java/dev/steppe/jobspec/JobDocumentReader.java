@@ -77,13 +77,14 @@ public final class JobDocumentReader {
     }
 
     /**
-     * A document that {@link #read(byte[])} accepts, in the form that any server takes: compact, in an outer
-     * {@code {"Job": …}} and without comments.
+     * The document of which {@link #read(byte[])} made {@code job}, in the form that any server takes: compact, in an
+     * outer {@code {"Job": …}}, without comments, and with its {@link SettingFields} in the meta.
      */
-    public static String plain(byte[] document) {
+    public static String plain(byte[] document, Job job) {
         try {
             Json.Obj outer = (Json.Obj) JsonText.parse(document);
-            return "{\"Job\":" + (outer.field("Job") instanceof Json.Obj inner ? inner : outer).text() + "}";
+            Json.Obj fields = outer.field("Job") instanceof Json.Obj inner ? inner : outer;
+            return "{\"Job\":" + SettingFields.spelledInMeta(fields, job).text() + "}";
         } catch (JsonText.Refused e) {
             throw new IllegalArgumentException("the document was not accepted", e);
         }
@@ -101,6 +102,9 @@ public final class JobDocumentReader {
             fields.problem("Stop", "is true; stop the job instead, or remove it to run the job");
         }
         Job job = job(fields);
+        if (job != null && problems.isEmpty()) {
+            SettingFields.check(fields, job);
+        }
         if (job != null && problems.isEmpty()) {
             for (JobProblem problem : SubmissionRules.check(job)) {
                 // The message begins with the field and ends with the position.
@@ -144,7 +148,7 @@ public final class JobDocumentReader {
         }
         var constraints = ConditionReader.constraints(job);
         var preferences = ConditionReader.preferences(job);
-        var meta = job.textMap("Meta");
+        var meta = SettingFields.metaOfJob(job);
         String pool = job.text("NodePool", "");
         GroupReader reader = new GroupReader(Policies.ofJob(job, type), false);
         List<TaskGroup> groups =

@@ -45,7 +45,11 @@ public final class JobRequestReader {
             if (part.reading() instanceof JobReading.Refused) {
                 return null;
             }
-            if (template == null && body.hasTemplate()) {
+            // An instance takes its whole meta from Meta, so no field of a template may add to that.
+            if (template == null
+                    && body.hasTemplate()
+                    && document.field("Job") instanceof Json.Obj job
+                    && !SettingFields.addToMetaOf(job)) {
                 templates.set(place + 1, templates.getAndSet(place, new Template(hash, body.template(), wanted, part)));
             }
         }

@@ -2,6 +2,7 @@ package dev.steppe.jobspec;
 
 import dev.steppe.base.OperatingFault;
 import dev.steppe.jobspec.JobBlocks.BlockType;
+import dev.steppe.model.job.AmountMeta;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Task;
@@ -9,6 +10,7 @@ import dev.steppe.model.job.TaskGroup;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.function.UnaryOperator;
 
 /**
@@ -87,7 +89,11 @@ public final class StoredSpelling {
     public static Job of(Job job, Job stored) {
         Kept kept =
                 new Kept(job.opaque(), Opaque.NONE).spelledAs(new Kept(stored.opaque(), Opaque.NONE), Context.OF_JOB);
+        boolean isRespelled = isRespelled(job.meta(), stored.meta())
+                && job.coordination().equals(stored.coordination())
+                && job.labels().equals(stored.labels());
         return job.toBuilder()
+                .meta(isRespelled ? stored.meta() : job.meta())
                 .opaque(kept.destructive())
                 .groups(job.groups().stream()
                         .map(group -> stored.group(group.name())
@@ -115,6 +121,11 @@ public final class StoredSpelling {
                         .map(plain -> group.withTasks(plain.tasks()))
                         .orElse(group))
                 .toList());
+    }
+
+    /** Whether only values differ, which may spell the same settings, such as {@code a, b} and {@code a,b}. */
+    private static boolean isRespelled(SortedMap<String, String> meta, SortedMap<String, String> stored) {
+        return AmountMeta.mayHaveSettings(meta) && meta.keySet().equals(stored.keySet()) && !meta.equals(stored);
     }
 
     private static boolean startsAlike(TaskGroup group, Job stored) {
@@ -150,7 +161,12 @@ public final class StoredSpelling {
                                 new Kept(stored.opaque(), stored.loose()),
                                 context,
                                 ServiceNames.of(job, storedGroup.name(), task.name()));
+                boolean isRespelled = isRespelled(task.meta(), stored.meta())
+                        && task.amounts().equals(stored.amounts())
+                        && task.limits().equals(stored.limits())
+                        && task.labels().equals(stored.labels());
                 return task.toBuilder()
+                        .meta(isRespelled ? stored.meta() : task.meta())
                         .opaque(kept.destructive())
                         .loose(kept.inPlace())
                         .build();

@@ -129,7 +129,8 @@ public enum AmountMeta {
         return violation(entry.getKey().substring(prefix.length()), parse(entry.getValue()));
     }
 
-    private static String violation(String name, long amount) {
+    /** What to do about an invalid name or amount; empty if both are valid. */
+    public static String violation(String name, long amount) {
         boolean isPlain = !name.isEmpty() && name.length() <= NAME_MAX_CHARS;
         for (int i = 0; isPlain && i < name.length(); i++) {
             char c = name.charAt(i);
@@ -144,7 +145,7 @@ public enum AmountMeta {
     }
 
     /** -1 unless the text is a decimal number that is short enough. */
-    private static long parse(String text) {
+    public static long parse(String text) {
         String digits = text.strip();
         boolean isNumber = !digits.isEmpty() && digits.length() <= DIGITS_MAX;
         for (int i = 0; isNumber && i < digits.length(); i++) {

@@ -2,9 +2,11 @@ package dev.steppe.model.job;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
+import dev.steppe.base.Internal;
 import dev.steppe.base.Required;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -68,6 +70,12 @@ public final class Coordination {
                 Ids.of(Required.list("afterSuccess", afterSuccess)),
                 Ids.of(Required.list("afterEnd", afterEnd)),
                 Required.value("onMemberLoss", onMemberLoss));
+    }
+
+    /** Only the dependencies that {@code text} spells under the {@linkplain Dependency#metaKey key} of their kind. */
+    @Internal
+    public static Coordination spelledBy(Dependency kind, String text) {
+        return NONE.overriddenBy(new TreeMap<>(Map.of(kind.metaKey(), text)));
     }
 
     /** The ids of the jobs that must have succeeded, each once. */

@@ -51,15 +51,19 @@ public final class SchedulingMeta {
     }
 
     private static String ofJob(Job job) {
+        String violation = dependencyViolation(job);
+        return violation.isEmpty() ? misplaced(job.meta(), "job") : violation;
+    }
+
+    /** The rule that the dependencies break, to go on after the name of their field; empty if there is none. */
+    public static String dependencyViolation(Job job) {
         List<String> awaited = Dependency.allOf(job);
         if (!awaited.isEmpty()
                 && (job.type() != JobType.BATCH || job.lineage().isParent() || job.multiregion() != null)) {
             return "has dependencies, which are for batch jobs of one region that are neither periodic nor"
                     + " parameterized; remove them";
         }
-        return awaited.contains(job.key().id())
-                ? "lets the job await itself, which is a cycle; name other jobs"
-                : misplaced(job.meta(), "job");
+        return awaited.contains(job.key().id()) ? "lets the job await itself, which is a cycle; name other jobs" : "";
     }
 
     private static String ofGroup(TaskGroup group) {

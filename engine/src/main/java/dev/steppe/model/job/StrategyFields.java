@@ -28,6 +28,10 @@ public final class StrategyFields {
     private static final String META_PREFIX = "steppe_strategy_";
     private static final List<String> NAMES =
             List.of("max_parallel", "on_failure", "on_stall", "on_unreachable", "bake", "approval", "commit");
+    /** The keys by which the meta of a job sets the fields. */
+    static final List<String> META_KEYS =
+            NAMES.stream().map(META_PREFIX::concat).toList();
+
     private static final RolloutStrategy UNSET = RolloutStrategy.of(0, OnFailure.DEFAULT);
     private static final int DIGITS_MAX_COUNT = 9;
 

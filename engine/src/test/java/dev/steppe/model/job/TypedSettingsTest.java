@@ -119,6 +119,28 @@ final class TypedSettingsTest {
         assertEquals(NamedAmounts.of("licence", 2), group.limits());
     }
 
+    @Test
+    void anUnknownKeyIsNamedWithTheNearestSetting() {
+        assertEquals(List.of(), UnknownSettings.of(JOB.toBuilder().meta(LABELS).build()));
+        Task task = TASK.toBuilder().meta(meta("steppe_limits_encoder", "1")).build();
+        TaskGroup group = GROUP.withTasks(List.of(task)).toBuilder()
+                .meta(meta("steppe_strategy_bake", "1h"))
+                .build();
+        assertEquals(
+                List.of(
+                        "meta has steppe_after_sucess, which is no setting and only a label; did you mean"
+                                + " steppe_after_success?",
+                        "group \"g\": meta has steppe_strategy_bake, which has no effect there; set it in the meta of"
+                                + " a job of several regions",
+                        "group \"g\", task \"t\": meta has steppe_limits_encoder, which is no setting and only a label;"
+                                + " did you mean steppe_limit_encoder?"),
+                UnknownSettings.of(Job.batch("j", group).withPlace(List.of("*"), meta("steppe_after_sucess", "a"))));
+        assertEquals(
+                1,
+                UnknownSettings.of(Job.batch("j", TaskGroup.of("g", 1, PLAIN, task)))
+                        .size());
+    }
+
     private static Task in(TaskLife.Phase phase, boolean isSidecar) {
         return PLAIN.with(TaskNeeds.NONE, new TaskLife(phase, isSidecar, false, 5_000));
     }

@@ -7,6 +7,7 @@ import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.object.ApiNode;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.model.job.UnknownSettings;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -78,6 +79,7 @@ abstract class NodeMetaCommands extends RemoteCommand {
             if (removed.isEmpty() && entries.isEmpty()) {
                 throw misused("nothing would change: write KEY=VALUE, or --unset KEY");
             }
+            UnknownSettings.ofNode(entries).forEach(warning -> output().warn("warning: the metadata " + warning));
             ObjectNode body = JsonNodeFactory.instance.objectNode();
             ObjectNode changes = body.putObject("Meta");
             removed.forEach(changes::putNull);

@@ -63,6 +63,7 @@ final class JobVerdictTest {
             assertError(client, job("\"Secrets\": [{\"Name\": \"a\"}]"), "needs secret providers");
             assertWarning(client, job("\"Resources\": {\"IOPS\": 5}"), "resources.iops");
             assertWarning(client, job("\"Resources\": {\"Networks\": [{\"MBits\": 5}]}"), "MBits has no effect");
+            assertWarning(client, job("\"Meta\": {\"steppe_limits_a\": \"1\"}"), "did you mean steppe_limit_a?");
         }
     }
 

@@ -51,6 +51,11 @@ public enum JobCompletion {
     private static final Set<String> NOT_NOMADS = Set.of(
             "job.task",
             "job.vault",
+            "job.after",
+            "job.on_member_loss",
+            "ephemeral_disk.scored",
+            "resources.amounts",
+            "resources.limits",
             "group.vault",
             "group.max_run_duration",
             "network.port",

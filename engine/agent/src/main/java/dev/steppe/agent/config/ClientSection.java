@@ -9,6 +9,7 @@ import dev.steppe.client.fingerprint.MachineConfig.HostNetwork;
 import dev.steppe.ip.IpNetwork;
 import dev.steppe.model.job.AmountMeta;
 import dev.steppe.model.job.Resources;
+import dev.steppe.model.job.UnknownSettings;
 import dev.steppe.model.node.Equipment;
 import dev.steppe.transport.tls.TlsConfig;
 import java.nio.file.Path;
@@ -119,13 +120,31 @@ final class ClientSection {
                 .build();
     }
 
+    /** With the spelling of the amounts, which {@code node meta apply} can then change like any other key. */
     private SortedMap<String, String> meta() {
-        SortedMap<String, String> meta = section.mergedMap("meta");
+        SortedMap<String, String> meta = new TreeMap<>(section.mergedMap("meta"));
+        UnknownSettings.ofNode(meta).forEach(warning -> section.warn("meta", warning));
         String violation = AmountMeta.OF_NODE.violation(meta);
         if (!violation.isEmpty()) {
             section.problem("meta", "has an invalid " + violation);
         }
+        section.mergedMap("amounts").forEach((name, text) -> addAmount(name, text, meta));
+        if (meta.keySet().stream().filter(AmountMeta.OF_NODE::isKey).count() > AmountMeta.NAMES_MAX
+                && violation.isEmpty()) {
+            section.problem("amounts", "has too many names; name at most " + AmountMeta.NAMES_MAX);
+        }
         return meta;
+    }
+
+    private void addAmount(String name, String text, SortedMap<String, String> meta) {
+        String violation = AmountMeta.violation(name, AmountMeta.parse(text));
+        String spelled = meta.putIfAbsent(AmountMeta.OF_NODE.keyOf(name), text);
+        if (!violation.isEmpty()) {
+            section.problem("amounts", "has an invalid " + name + ": " + violation);
+        } else if (spelled != null && AmountMeta.parse(spelled) != AmountMeta.parse(text)) {
+            section.problem(
+                    "amounts", "contradicts " + AmountMeta.OF_NODE.keyOf(name) + " in client.meta; keep one of them");
+        }
     }
 
     private SortedMap<Path, Path> chrootEnv() {

@@ -10,8 +10,9 @@ final class GeneralSettingTopics {
             "Every agent",
             "An agent reads its settings from files, from the environment and from options; the later source wins."
                     + " `--config` names a file in HCL or JSON, or a directory whose `.hcl` and `.json` files are"
-                    + " read alphabetically. Later files win, but `client.meta`, `client.options` and a plugin's"
-                    + " `config` merge their keys. HCL may be of version 1, as for Nomad: keys with dots need no"
+                    + " read alphabetically. Later files win, but `client.meta`, `client.amounts`, `client.options`"
+                    + " and a plugin's `config` merge their keys."
+                    + " HCL may be of version 1, as for Nomad: keys with dots need no"
                     + " quotes, and `${…}` stays as written unless it is a constant expression. The variable"
                     + " `STEPPE_PORTS_HTTP` and the option `--set ports.http=4700` both set `ports.http`; write"
                     + " lists and maps as in a file. An unknown name is refused.",

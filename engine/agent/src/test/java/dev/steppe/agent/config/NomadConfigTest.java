@@ -192,6 +192,22 @@ final class NomadConfigTest {
     }
 
     @Test
+    void givesAClientItsAmountsAndWarnsOfAMisspeltKey() throws Exception {
+        String amounts = BOTH + "client { amounts { mbit = 1000 } }\n";
+        Reading reading = read(amounts + "client { meta { steppe_amounts_iops = 5 } }");
+        assertEquals(
+                Map.of("steppe_amount_mbit", "1000", "steppe_amounts_iops", "5"),
+                Objects.requireNonNull(reading.config().client()).meta());
+        assertTrue(
+                reading.warnings().toString().contains("did you mean steppe_amount_iops?"),
+                reading.warnings()::toString);
+        assertRefused("client.amounts has an invalid mbit: write a whole", BOTH + "client { amounts { mbit = 1.5 } }");
+        assertRefused(
+                "client.amounts contradicts steppe_amount_mbit",
+                amounts + "client { meta { steppe_amount_mbit = 9 } }");
+    }
+
+    @Test
     void readsTheFormsOfTheFirstVersionOfHcl() throws Exception {
         Files.writeString(directory.resolve("b.json"), """
                 {"client": [{"host_network": [{"inner": [{"cidr": "10.0.0.0/8"}]}]}]}

@@ -18,6 +18,7 @@ import dev.steppe.model.acl.Rights;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Multiregion;
+import dev.steppe.model.job.UnknownSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -60,8 +61,13 @@ record JobVerdict(List<String> errors, List<String> warnings) {
     static JobVerdict of(
             JobReading.Accepted reading, @Nullable Job stored, DriverPolicies policies, Supplier<FleetTraits> fleet) {
         List<JobFinding> findings = CHECK.findings(reading.job(), policies);
+        List<String> unknownKeys = UnknownSettings.of(reading.job());
+        List<String> ofReading = unknownKeys.isEmpty()
+                ? reading.warnings()
+                : Stream.concat(unknownKeys.stream(), reading.warnings().stream())
+                        .toList();
         if (findings.isEmpty()) {
-            return new JobVerdict(List.of(), reading.warnings());
+            return new JobVerdict(List.of(), ofReading);
         }
         if (findings.stream().anyMatch(JobVerdict::needsConsul) && fleet.get().hasConsul()) {
             findings =
@@ -79,7 +85,7 @@ record JobVerdict(List<String> errors, List<String> warnings) {
                 findings.stream().filter(finding -> !errors.contains(finding)).map(JobFinding::text);
         return new JobVerdict(
                 errors.stream().map(JobFinding::text).toList(),
-                Stream.concat(reading.warnings().stream(), warnings).toList());
+                Stream.concat(ofReading.stream(), warnings).toList());
     }
 
     /** With the warnings about variables that the tasks of {@code request} are not granted, if ACLs are on. */

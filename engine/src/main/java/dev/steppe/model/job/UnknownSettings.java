@@ -1,0 +1,131 @@
+package dev.steppe.model.job;
+
+import dev.steppe.base.EditDistance;
+import dev.steppe.base.Internal;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.stream.Stream;
+
+/**
+ * Warns of keys in a meta that begin like the spelling of a setting, but are none. They stay labels: a newer release
+ * may know them, and an earlier one has stored them. Stateless, any thread.
+ */
+@Internal
+public final class UnknownSettings {
+    private static final int WARNINGS_MAX = 100;
+    private static final int SHOWN_MAX_CHARS = 100;
+    private static final List<String> FIXED_KEYS = List.of(
+            Dependency.SUCCESS.metaKey(), Dependency.END.metaKey(), MemberLoss.META_KEY, AmountMeta.SCORES_DISK);
+
+    private UnknownSettings() {}
+
+    /** One warning for each such key of the job, at most 100. Allocates nothing if no meta may have settings. */
+    public static List<String> of(Job job) {
+        if (!mayHaveAny(job)) {
+            return List.of();
+        }
+        List<String> warnings = new ArrayList<>();
+        Multiregion multiregion = job.multiregion();
+        add("meta", job.meta().keySet(), multiregion != null, warnings);
+        Lineage.Parameterized parameters = job.lineage().parameterized();
+        if (parameters != null) {
+            add("parameterized.meta_required", parameters.metaRequired(), false, warnings);
+            add("parameterized.meta_optional", parameters.metaOptional(), false, warnings);
+        }
+        if (multiregion != null) {
+            for (Multiregion.RegionSpec region : multiregion.regions()) {
+                add("region \"" + region.name() + "\": meta", region.meta().keySet(), false, warnings);
+            }
+        }
+        for (TaskGroup group : job.groups()) {
+            String ofGroup = "group \"" + group.name() + "\"";
+            add(ofGroup + ": meta", group.meta().keySet(), false, warnings);
+            for (Task task : group.tasks()) {
+                add(
+                        ofGroup + ", task \"" + task.name() + "\": meta",
+                        task.meta().keySet(),
+                        false,
+                        warnings);
+            }
+        }
+        return warnings;
+    }
+
+    /** The same for the meta of a node. Each message goes on after the name of that meta. */
+    public static List<String> ofNode(Map<String, String> meta) {
+        return meta.keySet().stream()
+                .filter(key -> key.startsWith(AmountMeta.KEY_PREFIX) && !AmountMeta.OF_NODE.isKey(key))
+                .limit(WARNINGS_MAX)
+                .map(key -> unknown(key, AmountMeta.OF_NODE.keyOf(nameIn(shown(key)))))
+                .toList();
+    }
+
+    private static boolean mayHaveAny(Job job) {
+        boolean mayHave = mayHaveAny(job.meta())
+                || job.multiregion() != null
+                || job.lineage().parameterized() != null;
+        for (int i = 0; !mayHave && i < job.groups().size(); i++) {
+            TaskGroup group = job.groups().get(i);
+            mayHave = mayHaveAny(group.meta());
+            for (int k = 0; !mayHave && k < group.tasks().size(); k++) {
+                mayHave = mayHaveAny(group.tasks().get(k).meta());
+            }
+        }
+        return mayHave;
+    }
+
+    private static boolean mayHaveAny(SortedMap<String, String> meta) {
+        return AmountMeta.mayHaveSettings(meta)
+                && meta.tailMap(AmountMeta.KEY_PREFIX).firstKey().startsWith(AmountMeta.KEY_PREFIX);
+    }
+
+    /** A known key that is invalid or in the wrong meta is not named here, since it refuses the job. */
+    private static void add(String where, Collection<String> keys, boolean hasStrategy, List<String> warnings) {
+        for (String key : keys) {
+            if (warnings.size() == WARNINGS_MAX || !key.startsWith(AmountMeta.KEY_PREFIX) || isKnown(key)) {
+                continue;
+            }
+            if (!StrategyFields.META_KEYS.contains(key)) {
+                warnings.add(where + " " + unknown(key, nearest(shown(key))));
+            } else if (!hasStrategy) {
+                warnings.add(where + " has " + key + ", which has no effect there; set it in the meta of a job of"
+                        + " several regions");
+            }
+        }
+    }
+
+    private static boolean isKnown(String key) {
+        return FIXED_KEYS.contains(key) || AmountMeta.OF_NODE.isKey(key) || AmountMeta.OF_REGION.isKey(key);
+    }
+
+    private static String unknown(String key, String nearest) {
+        return "has " + shown(key) + ", which is no setting and only a label; did you mean " + nearest + "?";
+    }
+
+    private static String nearest(String key) {
+        List<String> named = List.of(AmountMeta.OF_NODE.keyOf(nameIn(key)), AmountMeta.OF_REGION.keyOf(nameIn(key)));
+        return Stream.of(FIXED_KEYS, named, StrategyFields.META_KEYS)
+                .flatMap(List::stream)
+                .min(Comparator.comparingInt(known -> EditDistance.withSwaps(key, known)))
+                .orElseThrow();
+    }
+
+    /** What would be the name of the amount: {@code mbit} in {@code steppe_amounts_mbit} and {@code steppe_mbit}. */
+    private static String nameIn(String key) {
+        String rest = key.substring(AmountMeta.KEY_PREFIX.length());
+        String name = rest.substring(rest.indexOf('_') + 1);
+        return name.isEmpty() ? "NAME" : name;
+    }
+
+    private static String shown(String key) {
+        StringBuilder shown = new StringBuilder();
+        key.codePoints()
+                .limit(SHOWN_MAX_CHARS)
+                .forEach(c -> shown.appendCodePoint(Character.isISOControl(c) ? '?' : c));
+        return shown.toString();
+    }
+}
