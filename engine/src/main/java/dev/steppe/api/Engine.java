@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A scheduler, durable in its directory; alone, or one of several that keep the same state
  * ({@link EngineConfig#withCluster}), where each takes every request. Methods may be called from any thread and do not
- * block. With {@link EngineThreads#INVOKED} the engine works only inside {@link #doWork()}, which one thread calls.
+ * block, except reads after the opening ({@link #view()}) and, rarely, {@link #heartbeat}. With {@link EngineThreads#INVOKED} the engine works only inside {@link #doWork()}, which one thread calls.
  * Futures are completed on a thread of the engine, or on the thread that drives it: run dependents that block,
  * including {@link #close()}, on an executor of your own, such as that of {@link EngineConfig#withCallbacks}. Where a
  * dependent cannot wait for another future of this engine, {@code join} and {@code get} throw
@@ -51,7 +51,11 @@ public interface Engine extends WorkControl, AutoCloseable {
     /** The refusal of an implementation that was built before a method existed. */
     String NOT_SUPPORTED = "this engine does not support the method: use a newer build of it";
 
-    /** Opens or recovers an engine in {@code config.directory()}; refuses a directory that another engine holds. */
+    /**
+     * Opens or recovers an engine in {@code config.directory()}; refuses a directory that another engine holds. An
+     * engine that is alone replays its log before this returns, or with {@link EngineThreads#INVOKED} in the first
+     * {@link #doWork()}.
+     */
     static Engine open(EngineConfig config) throws OperatingFault {
         Required.value("config", config);
         EngineProvider provider = ServiceLoader.load(EngineProvider.class, Engine.class.getClassLoader())
@@ -115,6 +119,10 @@ public interface Engine extends WorkControl, AutoCloseable {
     /**
      * Records a heartbeat of the node. Refused if the node is not registered: a node that was down for long is removed
      * and must register again. Without effect if {@link EngineConfig#heartbeatMs()} is 0.
+     *
+     * <p>A member of a cluster forwards the heartbeat, and answers before it arrives. The member is {@code Busy} while
+     * it knows no leader, or its earlier heartbeats have had no response for two seconds: try another member. If its
+     * view lacks the node, it waits up to two seconds for the leader's answer.
      */
     EngineAnswer heartbeat(String nodeId);
 
@@ -373,7 +381,14 @@ public interface Engine extends WorkControl, AutoCloseable {
     }
 
     /**
-     * The newest published state. Empty at first after opening: any answer, or {@link #settled}, waits for recovery.
+     * The newest published state. It has everything that was committed before this engine was opened, and everything
+     * that this engine has accepted; a later view is never older. A member that is or was cut off lags behind the
+     * others, and passes through the states that it has missed.
+     *
+     * <p>After its opening, a member blocks here until it has caught up, as in all reads that return no future, except
+     * {@link #metrics}. It gives up after 10 s without progress, and at once if it is new and knows no leader. The view
+     * is then empty and has the index 0, like that of an invoked engine before its first {@link #doWork()}. Such a view
+     * is no reason to stop anything.
      */
     EngineView view();
 
@@ -419,7 +434,7 @@ public interface Engine extends WorkControl, AutoCloseable {
     boolean collect();
 
     /**
-     * Runs one duty cycle; returns the amount of work done, 0 after the end. Only for {@link EngineThreads#INVOKED},
+     * Runs one duty cycle, or as many as replay the log after a restart; returns the amount of work done, 0 after the end. Only for {@link EngineThreads#INVOKED},
      * always from the same thread, otherwise refused with {@code IllegalStateException}. An interrupt of that thread
      * does no harm and is still set afterwards. The call that meets a fault also ends the engine and calls
      * {@link EngineConfig#onFault()}.

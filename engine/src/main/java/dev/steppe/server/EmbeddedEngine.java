@@ -23,10 +23,8 @@ import dev.steppe.base.Required;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.AdoptJobs.Adopted;
 import dev.steppe.command.Command.WriteKeyValues.Write;
-import dev.steppe.fsm.CommandRules;
 import dev.steppe.fsm.TokenRules;
 import dev.steppe.gateway.GatewayMessage;
-import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.gateway.GatewayMessage.MemberChange;
 import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.keyvalue.Quota;
@@ -110,6 +108,8 @@ final class EmbeddedEngine implements Engine {
     private final RegionServer server;
     private final OpenRequests requests;
     private final LeaderClient leader;
+    private final Recovery recovery;
+    private final HeartbeatSender heartbeats;
     private final EngineSender sender;
     private final EpochClock wallClock;
     private final EngineConfig settings;
@@ -141,6 +141,8 @@ final class EmbeddedEngine implements Engine {
         settings = requests.config();
         callbacks = requests.callbacks();
         leader = new LeaderClient(server, requests, new WaitGuard(server, callbacks, changes));
+        recovery = leader.recovery();
+        heartbeats = new HeartbeatSender(server, leader, settings.cluster() == null);
         sender = new EngineSender(server, leader, wallClock);
         ends = new JobEnds(server, requests, changes);
         waits = new WorkerWaits(server, requests, changes);
@@ -157,10 +159,17 @@ final class EmbeddedEngine implements Engine {
         settings = engine.settings;
         callbacks = engine.callbacks;
         leader = engine.leader;
+        recovery = engine.recovery;
+        heartbeats = engine.heartbeats;
         sender = new EngineSender(engine.sender, secret);
         ends = engine.ends;
         waits = engine.waits;
         pendingRegistrations = engine.pendingRegistrations;
+    }
+
+    /** Blocks until the log is replayed, unless the engine is invoked. */
+    void awaitRecovery() {
+        recovery.await();
     }
 
     @Override
@@ -208,19 +217,7 @@ final class EmbeddedEngine implements Engine {
 
     @Override
     public EngineAnswer heartbeat(String nodeId) {
-        List<String> nodeIds = List.of(Required.value("nodeId", nodeId));
-        LongFunction<Ask> beat = requestId -> new GatewayMessage.Beat(requestId, nodeIds);
-        if (!sender.allows(beat)) {
-            return EngineAnswer.Refused.of(EngineSender.DENIAL);
-        }
-        if (!leader.isTaken(beat)) {
-            return leader.busyOrEnded();
-        }
-        // In this order: a registration is answered after its node is in the view.
-        boolean isRegistering = !leader.isRecovered() || pendingRegistrations.has(nodeId);
-        return isRegistering || server.view().node(nodeId) != null
-                ? new EngineAnswer.Accepted(0, -1)
-                : EngineAnswer.Refused.of(CommandRules.notRegistered(nodeIds));
+        return heartbeats.send(Required.value("nodeId", nodeId), sender);
     }
 
     @Override
@@ -659,13 +656,13 @@ final class EmbeddedEngine implements Engine {
 
     @Override
     public List<Gauge> metrics() {
+        StateView view = sender.require(Rights::isManagement, recovery.viewNow());
         return new RegionGauges(settings.region())
                 .addServer(server.status(), server.meter())
-                .addLevels(server.buildOf(server.status().memberId()).orElseThrow(), server.view())
-                .addRows(
-                        sender.viewIf(Rights::isManagement), row -> row.status().client())
-                .addReplication(server.authority(), server.view())
-                .addQueue(server.queue(), wallClock.time())
+                .addLevels(server.buildOf(server.status().memberId()).orElseThrow(), view)
+                .addRows(view, row -> row.status().client())
+                .addReplication(server.authority(), view)
+                .addQueue(server.queueIn(view), wallClock.time())
                 .toList();
     }
 
@@ -702,8 +699,7 @@ final class EmbeddedEngine implements Engine {
 
     @Override
     public QueueStatus queue() {
-        sender.viewIf(Rights::isManagement);
-        return server.queue();
+        return server.queueIn(sender.viewIf(Rights::isManagement));
     }
 
     @Override
@@ -713,7 +709,7 @@ final class EmbeddedEngine implements Engine {
 
     @Override
     public Optional<JobState> state(JobKey job) {
-        return new JobPlacements(Required.value("job", job), sender, settings).state(server.view());
+        return new JobPlacements(Required.value("job", job), sender, settings).state(recovery.view());
     }
 
     @Override
@@ -740,14 +736,17 @@ final class EmbeddedEngine implements Engine {
 
     @Override
     public Optional<Allocation> findCollected(AllocationId id) {
-        return server.findCollected(Required.value("id", id))
-                .filter(row -> sender.rights(server.view())
-                        .allows(Capability.READ_JOB, row.slot().job().namespace()));
+        Required.value("id", id);
+        Rights rights = sender.rights(recovery.view());
+        return server.findCollected(id)
+                .filter(row -> rights.allows(Capability.READ_JOB, row.slot().job().namespace()));
     }
 
     @Override
     public boolean collect() {
-        sender.viewIf(Rights::isManagement);
+        if (sender.hasToken()) {
+            sender.viewIf(Rights::isManagement);
+        }
         return leader.isTaken(GatewayMessage.Collect::new);
     }
 
@@ -762,7 +761,7 @@ final class EmbeddedEngine implements Engine {
     @Override
     public CompletableFuture<EngineAnswer> addMember(Member member) {
         Required.value("member", member);
-        if (settings.cluster() == null && sender.rights(server.view()).isManagement()) {
+        if (settings.cluster() == null && sender.rights(recovery.viewNow()).isManagement()) {
             return refused(RefusalCode.ENGINE_IS_ALONE);
         }
         return sender.send(requestId -> new GatewayMessage.ChangeMembers(
@@ -818,7 +817,7 @@ final class EmbeddedEngine implements Engine {
     @Override
     public int doWork() {
         sender.requireNoToken();
-        int workCount = server.doWork();
+        int workCount = recovery.doWork();
         changes.drive();
         return workCount;
     }

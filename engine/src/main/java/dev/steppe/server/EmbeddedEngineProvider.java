@@ -83,7 +83,11 @@ public final class EmbeddedEngineProvider implements EngineProvider {
         ServerWorld connected = loops == null ? world.withViews(changes) : world.with(loops.network(), changes);
         ServerTuning tuning = ServerTuning.NONE.with(config.environment());
         RegionServer server = RegionServer.open(serverOf(config), tuning, connected, faults);
-        return new EmbeddedEngine(server, requests, world.wallClock(), changes, loops);
+        EmbeddedEngine engine = new EmbeddedEngine(server, requests, world.wallClock(), changes, loops);
+        if (loops == null) { // A member may need others that this thread is yet to open.
+            engine.awaitRecovery();
+        }
+        return engine;
     }
 
     /** The platform, with the embedder's clock for both time-outs and dates if there is one. */

@@ -70,9 +70,9 @@ final class EngineSender {
                 : cache.resolveHash(secretHash, view, wallClock.time());
     }
 
-    /** The newest view of this server; throws {@link SecurityException} unless the rights in it suffice. */
+    /** See {@link Recovery#view}; throws {@link SecurityException} unless the rights in it suffice. */
     StateView viewIf(Predicate<Rights> isSufficient) {
-        return require(isSufficient, server.view());
+        return require(isSufficient, leader.recovery().view());
     }
 
     /** The same for a given view. */
@@ -85,7 +85,7 @@ final class EngineSender {
 
     /** Whether the request is allowed in the newest view of this server. */
     boolean allows(LongFunction<Ask> request) {
-        return !hasToken() || refusal(request, server.view()) == null;
+        return !hasToken() || refusal(request, leader.recovery().view()) == null;
     }
 
     private @Nullable Refusal refusal(LongFunction<Ask> request, StateView view) {

@@ -39,17 +39,17 @@ final class LeaderClient {
     private final OpenRequests requests;
     private final GuardedFuture.Guard guard;
     private final boolean isAlone;
-    /** Done once the view has everything that was committed before the opening; never if the engine is alone. */
-    private final CompletableFuture<StateView> recovery;
-    /** Whether the view has an entry of a time after the opening, which means the same. */
-    private volatile boolean hasNewEntry;
+    private final Recovery recovery;
 
     LeaderClient(RegionServer server, OpenRequests requests, GuardedFuture.Guard guard) {
         this.server = server;
         this.requests = requests;
         this.guard = guard;
         isAlone = requests.config().cluster() == null;
-        recovery = isAlone ? new CompletableFuture<>() : untilCurrent();
+        recovery = new Recovery(server);
+        if (!isAlone) {
+            awaitCurrent(new CompletableFuture<>());
+        }
     }
 
     /** A future that may be handed to the embedder. */
@@ -82,7 +82,7 @@ final class LeaderClient {
         return response -> {
             requests.close(requestId);
             if (response instanceof GatewayMessage.Accepted accepted && accepted.index() > 0) {
-                hasNewEntry = true;
+                recovery.confirm();
             }
             complete(future, () -> responseOf(response));
         };
@@ -117,9 +117,8 @@ final class LeaderClient {
                         || response.join() instanceof GatewayMessage.Unknown);
     }
 
-    /** Whether the view has everything that was committed before the engine was opened. */
-    boolean isRecovered() {
-        return hasNewEntry || recovery.isDone() || server.hasLed();
+    Recovery recovery() {
+        return recovery;
     }
 
     /**
@@ -131,10 +130,22 @@ final class LeaderClient {
     }
 
     private Optional<StateView> viewAfter(Answer response) {
-        return response instanceof GatewayMessage.Accepted ? Optional.of(server.view()) : Optional.empty();
+        return isCurrentAfter(response) ? Optional.of(server.view()) : Optional.empty();
     }
 
-    /** The same, however long there is no leader. May complete on an agent, so it is not for the embedder. */
+    /** For the response to a {@code Read}. */
+    private boolean isCurrentAfter(Answer response) {
+        boolean isCurrent = response instanceof GatewayMessage.Accepted;
+        if (isCurrent) {
+            recovery.confirm();
+        }
+        return isCurrent;
+    }
+
+    /**
+     * The same, however long there is no leader; cancelled if the engine ends before its recovery. May complete on an
+     * agent, so it is not for the embedder.
+     */
     CompletableFuture<StateView> untilCurrent() {
         if (isAlone && server.hasLed()) {
             return completed(server.view());
@@ -146,10 +157,14 @@ final class LeaderClient {
 
     private void awaitCurrent(CompletableFuture<StateView> future) {
         server.request(GatewayMessage.Read::new, response -> {
-            if (response instanceof GatewayMessage.Accepted || !server.isRunning()) {
+            if (isCurrentAfter(response)) {
+                future.complete(server.view());
+            } else if (server.isRunning()) {
+                LATER.execute(() -> awaitCurrent(future));
+            } else if (recovery.isDone()) {
                 future.complete(server.view());
             } else {
-                LATER.execute(() -> awaitCurrent(future));
+                future.completeExceptionally(new CancellationException(endReason()));
             }
         });
     }
@@ -186,7 +201,7 @@ final class LeaderClient {
             }
         });
         Consumer<Answer> current = response -> {
-            if (!(response instanceof GatewayMessage.Accepted) || !server.post(message)) {
+            if (!isCurrentAfter(response) || !server.post(message)) {
                 requests.end(requestId, busyReason());
             }
         };

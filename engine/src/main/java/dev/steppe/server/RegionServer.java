@@ -224,7 +224,7 @@ public final class RegionServer implements AutoCloseable {
                 : parts.raft().buildOf(memberId);
     }
 
-    /** The newest published state. */
+    /** The newest published state. After the opening it passes through the states of the log that is replayed. */
     public StateView view() {
         return parts.published().get();
     }
@@ -265,7 +265,11 @@ public final class RegionServer implements AutoCloseable {
 
     /** The jobs that wait for capacity in the newest state, read on the calling thread. Any thread. */
     public QueueStatus queue() {
-        return QueueReport.of(view(), queueView());
+        return queueIn(view());
+    }
+
+    QueueStatus queueIn(StateView view) {
+        return QueueReport.of(view, queueView());
     }
 
     /** One job of {@link #queue()}, for less work; empty if it does not wait. Any thread. */
@@ -338,6 +342,11 @@ public final class RegionServer implements AutoCloseable {
     /** Whether this server has led since it was opened: its state is then fully recovered. */
     boolean hasLed() {
         return parts.leader().hasLed();
+    }
+
+    /** Whether it works only inside {@link #doWork}. */
+    boolean isInvoked() {
+        return work.layout() == ThreadLayout.INVOKED;
     }
 
     /** Nodes whose registration is not answered yet. */

@@ -52,6 +52,23 @@ final class ClusterTest {
             for (int id = 1; id <= 3; id++) {
                 requestEverything(cluster.engine(id), id);
             }
+            int leaderId = cluster.leaderId();
+            int followerId = leaderId % 3 + 1;
+            Engine leader = cluster.engine(leaderId);
+            for (int i = 0; i < 10; i++) {
+                must(leader.register(ServerFixture.node("new" + i)));
+                cluster.engine(followerId).heartbeat("new" + i).orElseThrow();
+            }
+
+            cluster.close(followerId);
+            long index = must(leader.register(ServerFixture.node("missed"))).index();
+            Engine follower = cluster.open(Cluster.member(followerId, cluster.members));
+            assertTrue(follower.view().index() >= index, "its first view has what it has missed");
+
+            cluster.close(followerId % 3 + 1);
+            cluster.close(leaderId);
+            Eventually.await(
+                    "a member without a leader is busy", () -> follower.heartbeat("n1") instanceof EngineAnswer.Busy);
         }
     }
 
