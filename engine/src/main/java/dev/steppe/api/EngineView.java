@@ -68,6 +68,11 @@ public interface EngineView {
         throw notSupported();
     }
 
+    /** The names of the amounts that were declared, or that a node has had, in order. Reads all nodes. */
+    default List<String> amounts() {
+        throw notSupported();
+    }
+
     /** The limits of the region with their use, ordered by name. */
     default List<LimitStatus> limits() {
         throw notSupported();

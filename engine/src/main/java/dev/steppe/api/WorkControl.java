@@ -76,6 +76,21 @@ public interface WorkControl {
     }
 
     /**
+     * Lets jobs name an amount that no node has had yet ({@code engine/docs/jobs/amounts.md#known-amounts}). They wait
+     * in the {@linkplain Engine#queue() queue}, where an autoscaler sees their demand.
+     *
+     * @param name 1 to 64 letters, digits, dashes or underscores
+     */
+    default CompletableFuture<EngineAnswer> declareAmount(String name) {
+        throw notSupported();
+    }
+
+    /** Makes an amount unknown to new jobs; jobs that name it stay. Refused while a node has it. */
+    default CompletableFuture<EngineAnswer> deleteAmount(String name) {
+        throw notSupported();
+    }
+
+    /**
      * Sets a limit of the whole region, such as a number of licences ({@code engine/docs/jobs/amounts.md}). A lower
      * limit stops nothing that runs.
      *

@@ -3,6 +3,8 @@ package dev.steppe.fsm;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues;
 import dev.steppe.feasible.SubmissionRules;
+import dev.steppe.keyvalue.KeyValueTable;
+import dev.steppe.keyvalue.KnownAmounts;
 import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
@@ -61,11 +63,14 @@ public final class CommandRules {
      */
     public static @Nullable Refusal levelOf(Command command, StateReads state, int level) {
         Refusal refusal = CommandTable.of(command).checkLevel(command, level);
+        if (refusal == null && !ApplyRule.AMOUNTS_STAY_KNOWN.holdsAt(level) && writes(command, KnownAmounts.TABLE)) {
+            return Refusal.of(RefusalCode.LEVEL_TOO_LOW, "declare or delete amounts");
+        }
         if (refusal != null || ApplyRule.AMOUNTS_HAVE_NAMES.holdsAt(level)) {
             return refusal;
         }
         Job child = childOf(command, state);
-        boolean isUsed = writesLimit(command) || (child != null && SchedulingMeta.isUsedBy(child));
+        boolean isUsed = writes(command, RegionLimits.TABLE) || (child != null && SchedulingMeta.isUsedBy(child));
         for (RequestedJob job : RequestedJob.allOf(command, state)) {
             JobVersion current = state.job(job.spec().key());
             isUsed |= SchedulingMeta.isUsedBy(job.spec())
@@ -74,11 +79,11 @@ public final class CommandRules {
         return isUsed ? Refusal.of(RefusalCode.LEVEL_TOO_LOW, "use named amounts, limits or dependencies") : null;
     }
 
-    private static boolean writesLimit(Command command) {
+    private static boolean writes(Command command, KeyValueTable<?, ?> table) {
         return command instanceof Command.WithKeyValues combined
-                ? writesLimit(combined.rows())
+                ? writes(combined.rows(), table)
                 : command instanceof WriteKeyValues rows
-                        && rows.writes().stream().anyMatch(write -> RegionLimits.TABLE.keyOf(write.key()) != null);
+                        && rows.writes().stream().anyMatch(write -> table.keyOf(write.key()) != null);
     }
 
     /** The parent that the command launches or dispatches, with the meta of the child; null if there is none. */

@@ -1,9 +1,9 @@
 package dev.steppe.fsm;
 
 import dev.steppe.keyvalue.JobGate;
+import dev.steppe.keyvalue.KnownAmounts;
 import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.config.ApplyRule;
-import dev.steppe.model.job.AmountMeta;
 import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -18,7 +18,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,18 +48,20 @@ public final class JobReferences {
         return JobGate.isRenewedBy(state, job) ? checkDependencies(state, job) : null;
     }
 
-    /** As with pools, a region without nodes may still get any amount, and a job keeps those that it has. */
+    /**
+     * A job keeps the amounts that it has. As with pools, a region without nodes may still get any amount, until it
+     * knows some. The nodes are read only below the level that records their amounts, and before a refusal.
+     */
     private static boolean isKnownAmount(StateReads state, Job job, String name) {
+        if (KnownAmounts.has(state, name)) {
+            return true;
+        }
         JobVersion current = state.job(job.key());
-        String key = AmountMeta.OF_NODE.keyOf(name);
-        return state.nodeCount() == 0
+        return (state.nodeCount() == 0 && KnownAmounts.areNone(state))
                 || (current != null
                         && current.spec().groups().stream()
                                 .anyMatch(group -> group.amounts().get(name) > 0))
-                || IntStream.range(0, state.nodeCount())
-                        .anyMatch(node -> state.amountsOf(node).get(name) > 0)
-                || IntStream.range(0, state.nodeCount())
-                        .anyMatch(node -> state.nodeAt(node).node().meta().containsKey(key));
+                || KnownAmounts.nodeWith(state, name) != null;
     }
 
     private static @Nullable Refusal checkDependencies(StateReads state, Job job) {

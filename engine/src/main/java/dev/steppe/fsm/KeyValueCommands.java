@@ -4,6 +4,7 @@ import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Kind;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.keyvalue.KnownAmounts;
 import dev.steppe.keyvalue.NamespacedName;
 import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.keyvalue.Tables;
@@ -14,6 +15,7 @@ import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.state.StateReads;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -98,6 +100,7 @@ final class KeyValueCommands {
                 refusal = Refusal.of(
                         RefusalCode.LIMIT_IN_USE, entry.state().limitUsage().get(limit), limit);
             }
+            refusal = refusal == null ? checkAmount(entry.state(), write) : refusal;
             if (refusal != null) {
                 return entry.refused(refusal);
             }
@@ -105,6 +108,16 @@ final class KeyValueCommands {
         Refusal refusal =
                 entry.state().follows(ApplyRule.KEEPS_ACLS) ? AclRows.check(entry.state(), command.writes()) : null;
         return refusal == null ? null : entry.refused(refusal);
+    }
+
+    /** An amount stays known while a node has it. */
+    private static @Nullable Refusal checkAmount(StateReads state, Write write) {
+        String name = write.kind() == Kind.DELETE ? KnownAmounts.TABLE.keyOf(write.key()) : null;
+        if (name == null || !KnownAmounts.has(state, name)) {
+            return null;
+        }
+        String nodeId = KnownAmounts.nodeWith(state, name);
+        return nodeId == null ? null : Refusal.of(RefusalCode.AMOUNT_IN_USE, nodeId, name);
     }
 
     private static void store(EntryTx entry, Command.WriteKeyValues command) {

@@ -4,6 +4,7 @@ import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.fsm.EntryTx.EvaluationRequest;
 import dev.steppe.keyvalue.BatchRun;
+import dev.steppe.keyvalue.KnownAmounts;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -65,6 +66,7 @@ final class NodeCommands {
         }
         loseShutdowns(entry, known, NodeStatus.READY);
         changing.forEach(node -> entry.state().putNode(node, NodeStatus.READY, entry.index()));
+        changing.forEach(node -> KnownAmounts.record(entry.state(), node, entry.index()));
         known.forEach(before -> ShrunkNode.evict(entry, before.node()));
         createEvaluation(
                 entry,

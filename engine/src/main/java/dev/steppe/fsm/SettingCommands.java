@@ -3,6 +3,7 @@ package dev.steppe.fsm;
 import dev.steppe.base.Invariant;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.keyvalue.KnownAmounts;
 import dev.steppe.keyvalue.Tables;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
@@ -44,10 +45,14 @@ final class SettingCommands {
         return entry.done();
     }
 
-    /** Records where the sweep begins, which leaves the jobs of earlier releases as they are. */
+    /** Records the nodes' amounts, and where the sweep begins, which leaves the jobs of earlier releases as they are. */
     static void raise(StateTx state, int level, long index) {
         boolean wasSwept = state.follows(ApplyRule.LEADERS_SWEEP_JOBS);
+        boolean knewAmounts = state.follows(ApplyRule.AMOUNTS_STAY_KNOWN);
         state.putLevel(level);
+        for (int ordinal = 0; !knewAmounts && ordinal < state.nodeCount(); ordinal++) {
+            KnownAmounts.record(state, state.nodeAt(ordinal).node(), index);
+        }
         if (!wasSwept && state.follows(ApplyRule.LEADERS_SWEEP_JOBS) && state.hasJobs()) {
             state.putKeyValue(Tables.SWEPT_SINCE.storedKey(""), Opaque.NONE, index);
         }

@@ -3,6 +3,7 @@ package dev.steppe.fsm;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Kind;
 import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.keyvalue.KnownAmounts;
 import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.keyvalue.Quota;
 import dev.steppe.keyvalue.RegionLimits;
@@ -170,6 +171,7 @@ public final class TokenRules {
                     || (write.kind() == Kind.DELETE && rights.allows(Capability.NODE_POOL_DELETE, pool));
         }
         return (RegionLimits.TABLE.keyOf(write.key()) != null && rights.allows(Capability.OPERATOR_WRITE))
+                || (KnownAmounts.TABLE.keyOf(write.key()) != null && rights.allows(Capability.OPERATOR_WRITE))
                 || (Quota.TABLE.keyOf(write.key()) != null && rights.allows(Capability.QUOTA_WRITE))
                 || (QueueSettings.OF_REGION.keyOf(write.key()) != null && rights.allows(Capability.OPERATOR_WRITE));
     }

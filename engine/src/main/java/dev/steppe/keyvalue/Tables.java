@@ -29,6 +29,7 @@ import java.util.List;
  *   <li>{@code job-gate/NAMESPACE/JOB/}: {@code JobGate}: its hold, and the jobs that it still awaits. Owned by the
  *       job.
  *   <li>{@code skipped-launch/NAMESPACE/JOB/}: {@code SkippedLaunch}. Owned by the job.
+ *   <li>{@code amount/NAME}: empty; the amount was declared, or a node has had it.
  *   <li>{@code limit/NAME}: the amount of a limit of the region.
  *   <li>{@code move/ALLOCATION}: {@code StoredMove}. Owned by the allocation.
  *   <li>{@code report-message/ALLOCATION}: the message of a worker's report. Owned by the allocation.
@@ -144,6 +145,7 @@ public final class Tables {
             JobGate.TABLE,
             SkippedLaunch.TABLE,
             StoredMove.TABLE,
+            KnownAmounts.TABLE,
             RegionLimits.TABLE,
             REPORT_MESSAGES,
             WorkerSessions.TABLE,

@@ -4,6 +4,7 @@ import dev.steppe.command.Command.AdoptJobs.Adopted;
 import dev.steppe.command.Command.AdoptJobs.Running;
 import dev.steppe.fsm.Adoption;
 import dev.steppe.fsm.JobReferences;
+import dev.steppe.keyvalue.KnownAmounts;
 import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.Dependency;
@@ -69,6 +70,7 @@ public final class OfflineRegion {
                     NodeStatus.READY,
                     leaving.contains(node.id()) ? NodeRow.Eligibility.DRAINING : NodeRow.Eligibility.ELIGIBLE,
                     nextIndex());
+            KnownAmounts.record(state, node, nextIndex());
         }
         for (String id : leaving) {
             if (state.node(id) == null) {

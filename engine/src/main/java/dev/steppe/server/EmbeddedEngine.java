@@ -26,6 +26,7 @@ import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.fsm.TokenRules;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.MemberChange;
+import dev.steppe.keyvalue.KnownAmounts;
 import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.keyvalue.Quota;
 import dev.steppe.keyvalue.RegionLimits;
@@ -534,6 +535,23 @@ final class EmbeddedEngine implements Engine {
             all = all.thenCompose(unused -> leader.settled(job, view -> view));
         }
         return all;
+    }
+
+    @Override
+    public CompletableFuture<EngineAnswer> declareAmount(String name) {
+        return writeAmount(KnownAmounts.declare(name));
+    }
+
+    @Override
+    public CompletableFuture<EngineAnswer> deleteAmount(String name) {
+        return writeAmount(KnownAmounts.delete(name));
+    }
+
+    /** The leader of an older build would store the row without effect. */
+    private CompletableFuture<EngineAnswer> writeAmount(Command command) {
+        return leader.onceCurrent(view -> view.follows(ApplyRule.AMOUNTS_STAY_KNOWN)
+                ? propose(command)
+                : refused(RefusalCode.LEVEL_TOO_LOW, "declare or delete amounts"));
     }
 
     @Override

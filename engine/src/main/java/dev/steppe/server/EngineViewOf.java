@@ -3,6 +3,7 @@ package dev.steppe.server;
 import dev.steppe.api.EngineView;
 import dev.steppe.base.Required;
 import dev.steppe.feasible.StartOrder;
+import dev.steppe.keyvalue.KnownAmounts;
 import dev.steppe.keyvalue.ProgressReader;
 import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.keyvalue.StoredMove;
@@ -143,6 +144,11 @@ record EngineViewOf(StateView state) implements EngineView {
     @Override
     public Optional<Progress> progress(JobKey job) {
         return job(job).map(current -> ProgressReader.of(state, current));
+    }
+
+    @Override
+    public List<String> amounts() {
+        return List.copyOf(KnownAmounts.nodeCounts(state).keySet());
     }
 
     @Override

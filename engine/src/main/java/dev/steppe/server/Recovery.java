@@ -106,7 +106,7 @@ final class Recovery {
             for (int idleCount = 0; idleCount < 2 && !isDone(); ) {
                 int cycleCount = server.doWork();
                 idleCount = cycleCount == 0 ? idleCount + 1 : 0;
-                workCount = Math.max(workCount, workCount + cycleCount); // It may overflow.
+                workCount += cycleCount;
             }
         } finally {
             isDriven = false;

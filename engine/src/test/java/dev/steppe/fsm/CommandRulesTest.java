@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.keyvalue.AclTables;
+import dev.steppe.keyvalue.KnownAmounts;
 import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -202,6 +203,14 @@ final class CommandRulesTest {
             assertNull(levelOf(command, 3), command::toString);
         }
         assertNull(levelOf(submission(WEB), 2));
+    }
+
+    @Test
+    void anAmountIsDeclaredFromLevel4On() {
+        assertEquals(
+                Refusal.of(RefusalCode.LEVEL_TOO_LOW, "declare or delete amounts"),
+                levelOf(KnownAmounts.declare("vram"), 3));
+        assertNull(levelOf(KnownAmounts.declare("vram"), 4));
     }
 
     @Test

@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.keyvalue.KnownAmounts;
 import dev.steppe.keyvalue.Namespace;
 import dev.steppe.model.config.NodePool;
 import dev.steppe.model.job.Job;
@@ -103,6 +104,7 @@ final class ReferencesTest {
         world.submit(seated);
 
         world.nodes(node("n1", 1_000));
+        world.apply(KnownAmounts.delete("seats"), CommandOutcome.Done.class);
         world.submit(seated.withPriority(60));
         world.refuses(submission(seated.named(JobKey.of("other"), "other")), RefusalCode.AMOUNT_UNKNOWN);
     }

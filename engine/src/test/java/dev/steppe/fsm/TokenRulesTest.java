@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.keyvalue.KnownAmounts;
 import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.keyvalue.Quota;
 import dev.steppe.keyvalue.RegionLimits;
@@ -165,6 +166,7 @@ final class TokenRulesTest {
         assertFalse(isGranted(writes(put(pool)), deletePool));
         needs(writes(put(QueueSettings.OF_REGION.storedKey(""))), OPERATOR);
         needs(writes(limit, quota), OPERATOR, QUOTA);
+        needs(KnownAmounts.declare("vram"), OPERATOR);
         needs(new Command.WithKeyValues(new Command.DropNodePool("gpu"), writes(quota)), deletePool, QUOTA);
         assertFalse(isGranted(writes(put("other")), OPERATOR, QUOTA, writePool));
         assertFalse(isGranted(writes(), OPERATOR));

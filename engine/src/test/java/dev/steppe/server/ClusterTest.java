@@ -20,6 +20,7 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.raft.api.Member;
+import dev.steppe.waiting.Eventually;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -67,7 +68,7 @@ final class ClusterTest {
 
             cluster.close(followerId % 3 + 1);
             cluster.close(leaderId);
-            Eventually.await(
+            Eventually.holds(
                     "a member without a leader is busy", () -> follower.heartbeat("n1") instanceof EngineAnswer.Busy);
         }
     }

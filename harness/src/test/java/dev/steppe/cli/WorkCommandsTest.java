@@ -86,6 +86,14 @@ final class WorkCommandsTest {
     }
 
     @Test
+    void declaresAndDeletesAnAmount() throws Exception {
+        prints("operator amount vram", "vram 0");
+        steppe("operator amount memory").isRefused(1, "memory is built in");
+        assertFalse(steppe("operator amount vram --delete").endedWith(0).out().contains("vram"));
+        steppe("operator amount vram --delete").isRefused(1, "there is no amount");
+    }
+
+    @Test
     void aQuotaLimitsAnAmount() throws Exception {
         Path file = Files.writeString(directory.resolve("quota.hcl"), """
         name = "team"

@@ -340,6 +340,8 @@ public enum ApplyRule {
 
     /** A worker may open a session, in which it claims allocations before it starts them. */
     WORKERS_HAVE_SESSIONS(4),
+    /** An amount may be declared, and stays known when its last node leaves. Before, a present node must have it. */
+    AMOUNTS_STAY_KNOWN(4),
     /**
      * A worker may report that an allocation has timed out, was interrupted or is lost, and a later stop does not
      * change an outcome. Before, such a report has only the effect of its client status.

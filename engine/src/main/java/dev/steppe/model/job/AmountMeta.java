@@ -106,6 +106,24 @@ public enum AmountMeta {
         }
     }
 
+    /** Throws IllegalArgumentException if the name is invalid. */
+    public static void checkName(String name) {
+        String violation = violation(Required.value("name", name), 0);
+        if (!violation.isEmpty()) {
+            throw new IllegalArgumentException("the amount \"" + name + "\" is invalid: " + violation);
+        }
+    }
+
+    /** The names of the valid amounts of {@code meta}, also of those that are 0. */
+    public List<String> namesIn(SortedMap<String, String> meta) {
+        return !mayHaveSettings(meta)
+                ? List.of()
+                : meta.entrySet().stream()
+                        .filter(entry -> isKey(entry.getKey()) && violation(entry).isEmpty())
+                        .map(entry -> entry.getKey().substring(prefix.length()))
+                        .toList();
+    }
+
     /** Whether {@code key} names such an amount, valid or not. */
     public boolean isKey(String key) {
         return key.startsWith(prefix);

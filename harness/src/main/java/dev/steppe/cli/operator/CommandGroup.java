@@ -208,6 +208,7 @@ public abstract class CommandGroup implements Runnable {
                 Autopilot.class,
                 Scheduling.class,
                 SnapshotCommands.class,
+                AmountCommand.class,
                 LimitCommand.class,
                 RebalanceCommand.class,
                 KeyringCommands.class,

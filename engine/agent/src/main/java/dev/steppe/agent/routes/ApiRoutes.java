@@ -92,6 +92,7 @@ public final class ApiRoutes {
         routes.addAll(NodePoolRoutes.routes());
         routes.addAll(NamespaceRoutes.routes());
         routes.addAll(QuotaRoutes.routes());
+        routes.addAll(AmountRoutes.routes());
         routes.addAll(LimitRoutes.routes());
         routes.addAll(TemplateReadRoutes.routes());
         routes.addAll(new RebalanceRoutes().routes());
