@@ -98,7 +98,10 @@ public final class Planning {
             this.nodes = Required.list("nodes", nodes);
         }
 
-        /** The work that runs already. It must fit its nodes, and may break its constraints. */
+        /**
+         * The work that runs already. It must fit its nodes, and may break its constraints. Work that has
+         * {@linkplain Assignment#succeeded() succeeded} takes no room, and is not placed again.
+         */
         public Builder running(List<Assignment> value) {
             running = Required.list("running", value);
             return this;

@@ -512,6 +512,9 @@ public final class CommandFormats {
     public static final CommandFormat<Command.AdoptJobs> ADOPT_JOBS =
             rare(63, Command.AdoptJobs.class, WorkCodecs.ADOPT::put, WorkCodecs.ADOPT::take);
 
+    public static final CommandFormat<Command.AdoptWork> ADOPT_WORK =
+            rare(68, Command.AdoptWork.class, WorkCodecs.ADOPT_WORK::put, WorkCodecs.ADOPT_WORK::take);
+
     public static final CommandFormat<Command.ChangeMoves> CHANGE_MOVES =
             rare(64, Command.ChangeMoves.class, WorkCodecs.MOVES::put, WorkCodecs.MOVES::take);
 

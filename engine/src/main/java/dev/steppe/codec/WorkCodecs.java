@@ -2,6 +2,7 @@ package dev.steppe.codec;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.AdoptJobs;
+import dev.steppe.command.Command.AdoptWork;
 import dev.steppe.command.Command.ChangeMoves;
 import dev.steppe.model.job.JobKey;
 import java.util.List;
@@ -40,6 +41,27 @@ final class WorkCodecs {
                 out.var(command.submitTimeMs());
             },
             in -> new AdoptJobs(ADOPTED.take(in), in.var()));
+
+    private static final ValueCodec<List<AdoptWork.Succeeded>> SUCCEEDED = ValueCodec.<AdoptWork.Succeeded>of(
+                    (row, out) -> out.text(row.group()).var(row.ordinal()).text(row.nodeId()),
+                    in -> new AdoptWork.Succeeded(in.text(), in.number(), in.text()))
+            .rows();
+
+    private static final ValueCodec<List<AdoptWork.Work>> WORK = ValueCodec.<AdoptWork.Work>of(
+                    (work, out) -> {
+                        JobCodecs.JOB.put(work.job(), out);
+                        RUNNING.put(work.running(), out);
+                        SUCCEEDED.put(work.succeeded(), out);
+                    },
+                    in -> new AdoptWork.Work(JobCodecs.JOB.take(in), RUNNING.take(in), SUCCEEDED.take(in)))
+            .rows();
+
+    static final ValueCodec<AdoptWork> ADOPT_WORK = ValueCodec.of(
+            (command, out) -> {
+                WORK.put(command.jobs(), out);
+                out.var(command.submitTimeMs());
+            },
+            in -> new AdoptWork(WORK.take(in), in.var()));
 
     private static final ValueCodec<List<ChangeMoves.Change>> CHANGES = ValueCodec.<ChangeMoves.Change>of(
                     (change, out) -> {

@@ -823,6 +823,38 @@ public sealed interface Command {
         public record Running(String group, int ordinal, String nodeId, Held held) {}
     }
 
+    /** Like {@link AdoptJobs}, with allocations that have succeeded already. */
+    @Internal
+    record AdoptWork(List<Work> jobs, long submitTimeMs) implements OfOperator {
+        /** A job that the region does not have. */
+        @Internal
+        public record Work(Job job, List<AdoptJobs.Running> running, List<Succeeded> succeeded) {}
+
+        /** An allocation that has done its work, on a node that need not exist. */
+        @Internal
+        public record Succeeded(String group, int ordinal, String nodeId) {}
+
+        /** The same request. */
+        public static AdoptWork of(AdoptJobs command) {
+            return new AdoptWork(
+                    command.jobs().stream()
+                            .map(adopted -> new Work(adopted.job(), adopted.allocations(), List.of()))
+                            .toList(),
+                    command.submitTimeMs());
+        }
+
+        /** The same request as the command of the lowest level that can state it. */
+        public Command atLowestLevel() {
+            return jobs.stream().anyMatch(work -> !work.succeeded().isEmpty())
+                    ? this
+                    : new AdoptJobs(
+                            jobs.stream()
+                                    .map(work -> new AdoptJobs.Adopted(work.job(), work.running()))
+                                    .toList(),
+                            submitTimeMs);
+        }
+    }
+
     /** Changes the moves of these allocations. */
     @Internal
     record ChangeMoves(Step operation, List<Change> changes) implements OfOperator {

@@ -23,6 +23,8 @@ public final class Admission {
     /** How a job arrives. */
     enum Request {
         SUBMIT,
+        /** Like a submission, but the caller checks the references, which may name other adopted jobs. */
+        ADOPT,
         STAGE,
         REVERT,
         DISPATCH,
@@ -40,7 +42,7 @@ public final class Admission {
         boolean isUniform = state.follows(ApplyRule.JOBS_PASS_ADMISSION);
         boolean isStaged = request == Request.STAGE && state.follows(ApplyRule.REGIONS_REFUSE_VERSIONS);
         if (state.config().rejectsJobs()
-                && (request == Request.SUBMIT || isStaged || (isUniform && request != Request.LAUNCH))) {
+                && (request == Request.SUBMIT || request == Request.ADOPT || isStaged || (isUniform && request != Request.LAUNCH))) {
             return Refusal.of(RefusalCode.JOBS_REJECTED);
         }
         boolean isStrict = Namespaces.areDeclared(state);

@@ -5,8 +5,9 @@ import dev.steppe.capacity.GroupResources;
 import dev.steppe.capacity.NodeLoad;
 import dev.steppe.capacity.Occupancy;
 import dev.steppe.command.Command;
-import dev.steppe.command.Command.AdoptJobs.Adopted;
 import dev.steppe.command.Command.AdoptJobs.Running;
+import dev.steppe.command.Command.AdoptWork.Succeeded;
+import dev.steppe.command.Command.AdoptWork.Work;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.config.ApplyRule;
@@ -37,16 +38,26 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores work that runs already ({@code engine/docs/embed/planning.md#adopt-running-work}). It must fit its nodes and
+ * Stores work that runs or has succeeded already ({@code engine/docs/embed/planning.md#adopt-running-work}). Running work must fit its nodes and
  * the region's limits; it may break its constraints, which a rebalancing repairs. An instance checks one request.
  */
 public final class Adoption {
+    /** Completes "this region cannot … yet". */
+    static final String FINISHED_ACTION = "adopt finished work";
+
+    private static final String LISTED_TWICE = "is listed twice; list it once";
+    private static final String NOT_WANTED = "is not what its job wants; correct its group or its ordinal";
+    private static final Allocation.Status SUCCEEDED = Allocation.Status.of(
+            Allocation.DesiredStatus.RUN, Allocation.ClientStatus.COMPLETE, Allocation.Health.UNKNOWN, "");
     private static final Allocation.Status RUNNING = Allocation.Status.of(
             Allocation.DesiredStatus.RUN, Allocation.ClientStatus.RUNNING, Allocation.Health.HEALTHY, "");
 
     private final StateReads state;
     private final ValidJobs valid = new ValidJobs();
     private final Set<JobKey> keys = new HashSet<>(); // look-up only
+    /** The jobs so far that later ones may name as dependencies. */
+    private final Set<JobKey> awaitable = new HashSet<>(); // look-up only
+
     private final Map<Integer, NodeLoad> loads = new HashMap<>(); // look-up only
     private final Map<Integer, Occupancy> occupancies = new HashMap<>(); // look-up only
     private NamedAmounts ofLimits = NamedAmounts.NONE;
@@ -55,14 +66,14 @@ public final class Adoption {
         this.state = state;
     }
 
-    static CommandOutcome apply(EntryTx entry, Command.AdoptJobs command) {
+    static CommandOutcome apply(EntryTx entry, Command.AdoptWork command) {
         Refusal refusal = command.jobs().size() > EntryTx.IDS_MAX
                 ? Refusal.of(RefusalCode.TOO_MANY_ROWS, command.jobs().size(), "jobs", EntryTx.IDS_MAX)
                 : check(entry.state(), command.jobs());
         if (refusal != null) {
             return entry.refused(refusal);
         }
-        for (Adopted adopted : command.jobs()) {
+        for (Work adopted : command.jobs()) {
             Job job = adopted.job();
             long version = entry.nextVersion(job.key());
             JobVersion row = JobRows.submittedAt(
@@ -71,7 +82,8 @@ public final class Adoption {
                     .withStable(job.hasDeployments(), entry.index());
             entry.state().putJob(row); // It runs, so it awaits no dependency.
             entry.createEvaluation(row, Evaluation.Trigger.JOB_REGISTER, 0, 0);
-            store(entry.state(), row, adopted.allocations(), entry.term(), entry.index(), entry.nowMs());
+            store(entry.state(), row, adopted.running(), entry.term(), entry.index(), entry.nowMs());
+            storeSucceeded(entry.state(), row, adopted.succeeded(), entry.term(), entry.index(), entry.nowMs());
         }
         return entry.done();
     }
@@ -81,8 +93,7 @@ public final class Adoption {
      * next.
      */
     public static void store(StateTx state, JobVersion job, List<Running> rows, long term, long index, long nowMs) {
-        AllocationId last = state.lastAllocationId();
-        long sequence = last == null || last.term() < term ? 0 : last.sequence();
+        long sequence = lastSequence(state, term);
         Allocation.Origin origin = new Allocation.Origin(job.indexes().createIndex(), job.version(), 0);
         History history =
                 History.NONE.toBuilder().createTimeMs(nowMs).modifyTimeMs(nowMs).build();
@@ -106,10 +117,43 @@ public final class Adoption {
         state.putPlacementIndex(job.key(), index);
     }
 
+    /** The same for allocations that have done their work. They hold nothing. */
+    public static void storeSucceeded(
+            StateTx state, JobVersion job, List<Succeeded> rows, long term, long index, long nowMs) {
+        long sequence = lastSequence(state, term);
+        Allocation.Origin origin = new Allocation.Origin(job.indexes().createIndex(), job.version(), 0);
+        History history = History.NONE.toBuilder()
+                .createTimeMs(nowMs)
+                .modifyTimeMs(nowMs)
+                .tasks(new History.Tasks(nowMs, true, 0))
+                .build();
+        for (Succeeded row : rows) {
+            TaskGroup group = job.spec().group(row.group()).orElseThrow();
+            state.putEndedAllocation(new Allocation(
+                    new AllocationId(term, ++sequence),
+                    new Allocation.Slot(job.key(), group.name(), row.ordinal()),
+                    row.nodeId(),
+                    origin,
+                    group.resources(),
+                    null,
+                    0,
+                    SUCCEEDED,
+                    index,
+                    index,
+                    Held.NONE,
+                    history));
+        }
+    }
+
+    private static long lastSequence(StateTx state, long term) {
+        AllocationId last = state.lastAllocationId();
+        return last == null || last.term() < term ? 0 : last.sequence();
+    }
+
     /** Why the jobs cannot all be adopted; null if they can. */
-    public static @Nullable Refusal check(StateReads state, List<Adopted> jobs) {
+    public static @Nullable Refusal check(StateReads state, List<Work> jobs) {
         Adoption adoption = new Adoption(state);
-        for (Adopted job : jobs) {
+        for (Work job : jobs) {
             Refusal refusal = adoption.ofJob(job.job());
             refusal = refusal == null ? adoption.ofRows(job) : refusal;
             if (refusal != null) {
@@ -134,21 +178,51 @@ public final class Adoption {
                     "job " + key + " is periodic, parameterized or of several regions; only other jobs can be adopted");
         }
         Refusal refusal = JobCommands.violation(state, job, valid);
-        return refusal != null ? refusal : Admission.check(state, job, Admission.Request.SUBMIT);
+        refusal = refusal != null ? refusal : Admission.check(state, job, Admission.Request.ADOPT);
+        refusal = refusal != null ? refusal : JobReferences.check(state, job, awaitable);
+        if (job.type().runsToCompletion() && state.follows(ApplyRule.ADOPTS_FINISHED_WORK)) {
+            awaitable.add(key);
+        }
+        return refusal;
     }
 
-    private @Nullable Refusal ofRows(Adopted adopted) {
-        Job job = adopted.job();
+    private @Nullable Refusal ofRows(Work work) {
+        if (!work.succeeded().isEmpty() && !state.follows(ApplyRule.ADOPTS_FINISHED_WORK)) {
+            return Refusal.of(RefusalCode.LEVEL_TOO_LOW, FINISHED_ACTION);
+        }
+        Job job = work.job();
         Set<List<Object>> names = new HashSet<>(); // look-up only
-        for (Running row : adopted.allocations()) {
-            boolean isNew =
-                    names.add(List.of(row.group(), row.ordinal(), job.type().isOnEveryNode() ? row.nodeId() : ""));
-            String violation = isNew ? ofRow(job, row) : "is listed twice; list it once";
+        for (Running row : work.running()) {
+            boolean isNew = names.add(nameOf(job, row.group(), row.ordinal(), row.nodeId()));
+            String violation = isNew ? ofRow(job, row) : LISTED_TWICE;
+            if (violation != null) {
+                return refusal(new Allocation.Slot(job.key(), row.group(), row.ordinal()).name() + " " + violation);
+            }
+        }
+        for (Succeeded row : work.succeeded()) {
+            boolean isNew = names.add(nameOf(job, row.group(), row.ordinal(), row.nodeId()));
+            String violation = isNew ? ofRow(job, row) : LISTED_TWICE;
             if (violation != null) {
                 return refusal(new Allocation.Slot(job.key(), row.group(), row.ordinal()).name() + " " + violation);
             }
         }
         return null;
+    }
+
+    private static List<Object> nameOf(Job job, String group, int ordinal, String nodeId) {
+        return List.of(group, ordinal, job.type().isOnEveryNode() ? nodeId : "");
+    }
+
+    private static @Nullable String ofRow(Job job, Succeeded row) {
+        TaskGroup group = job.group(row.group()).orElse(null);
+        if (!job.type().runsToCompletion()) {
+            return "is of a " + job.type().text() + " job, which does not run to an end; leave the work out";
+        } else if (group == null || row.ordinal() < 0 || row.ordinal() >= group.count()) {
+            return NOT_WANTED;
+        }
+        return row.nodeId().isEmpty() || row.nodeId().length() > CommandRules.NAME_MAX_CHARS
+                ? "needs the id of the node on which it ran, in 1 to " + CommandRules.NAME_MAX_CHARS + " characters"
+                : null;
     }
 
     private @Nullable String ofRow(Job job, Running row) {
@@ -159,7 +233,7 @@ public final class Adoption {
                 || row.ordinal() < 0
                 || row.ordinal() >= group.count()
                 || !GroupAmounts.areHeld(held, group, state.follows(ApplyRule.AMOUNTS_FOLLOW_PHASES))) {
-            return "is not what its job wants; correct its group or its ordinal";
+            return NOT_WANTED;
         } else if (node == null) {
             return "runs on node " + row.nodeId() + ", which is unknown; add the node, or leave the work out";
         }

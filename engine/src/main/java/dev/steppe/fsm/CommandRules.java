@@ -29,7 +29,7 @@ public final class CommandRules {
     /** Most rows of one report, and most nodes named in one request. */
     private static final int ROWS_MAX = 10_000;
     /** Longest identifier in a request, in characters. */
-    private static final int NAME_MAX_CHARS = 128;
+    static final int NAME_MAX_CHARS = 128;
 
     private CommandRules() {}
 
@@ -106,7 +106,7 @@ public final class CommandRules {
         return parent == null ? null : parent.spec();
     }
 
-    static @Nullable Refusal adoption(Command.AdoptJobs command, ValidationContext context) {
+    static @Nullable Refusal adoption(Command.AdoptWork command, ValidationContext context) {
         Refusal refusal = rows("jobs", command.jobs().size());
         for (int i = 0; refusal == null && i < command.jobs().size(); i++) {
             refusal = submission(new Command.SubmitJob(command.jobs().get(i).job(), 0, 0), context);

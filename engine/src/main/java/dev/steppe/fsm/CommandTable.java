@@ -102,6 +102,10 @@ public final class CommandTable {
                     .appliedBy(GateCommands::settle),
             row(CommandFormats.ADOPT_JOBS, Role.OPERATOR)
                     .since(ApplyRule.ADOPTS_AND_MOVES, "adopt running work")
+                    .validatedBy((command, context) -> CommandRules.adoption(Command.AdoptWork.of(command), context))
+                    .appliedBy((entry, command) -> Adoption.apply(entry, Command.AdoptWork.of(command))),
+            row(CommandFormats.ADOPT_WORK, Role.OPERATOR)
+                    .since(ApplyRule.ADOPTS_FINISHED_WORK, Adoption.FINISHED_ACTION)
                     .validatedBy(CommandRules::adoption)
                     .appliedBy(Adoption::apply),
             // Evaluations, plans and allocations

@@ -17,6 +17,7 @@ import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,11 @@ public final class JobReferences {
 
     /** Why the region does not accept {@code job}; null if it does. */
     public static @Nullable Refusal check(StateReads state, Job job) {
+        return check(state, job, Set.of());
+    }
+
+    /** The same if the entry first stores the jobs {@code earlier}, which run to an end. */
+    static @Nullable Refusal check(StateReads state, Job job, Set<JobKey> earlier) {
         if (!SchedulingMeta.isUsedBy(job) || !state.follows(ApplyRule.AMOUNTS_HAVE_NAMES)) {
             return null;
         }
@@ -45,7 +51,7 @@ public final class JobReferences {
                 }
             }
         }
-        return JobGate.isRenewedBy(state, job) ? checkDependencies(state, job) : null;
+        return JobGate.isRenewedBy(state, job) ? checkDependencies(state, job, earlier) : null;
     }
 
     /**
@@ -64,9 +70,12 @@ public final class JobReferences {
                 || KnownAmounts.nodeWith(state, name) != null;
     }
 
-    private static @Nullable Refusal checkDependencies(StateReads state, Job job) {
+    private static @Nullable Refusal checkDependencies(StateReads state, Job job, Set<JobKey> earlier) {
         for (String id : Dependency.allOf(job)) {
             JobKey key = new JobKey(job.key().namespace(), id);
+            if (earlier.contains(key)) {
+                continue;
+            }
             JobVersion other = state.job(key);
             if (other == null) {
                 return Refusal.of(RefusalCode.DEPENDENCY_UNKNOWN, job.key(), key);

@@ -47,6 +47,8 @@ public record RequestedJob(Job spec, Opaque source) {
         } else if (command instanceof Command.ScaleWithEvent scale) {
             return allOf(scale.scaling(), state);
         } else if (command instanceof Command.AdoptJobs adopt) {
+            return allOf(Command.AdoptWork.of(adopt), state);
+        } else if (command instanceof Command.AdoptWork adopt) {
             return adopt.jobs().stream()
                     .map(adopted -> new RequestedJob(adopted.job(), Opaque.NONE))
                     .toList();

@@ -1,7 +1,7 @@
 package dev.steppe.offline;
 
-import dev.steppe.command.Command.AdoptJobs.Adopted;
 import dev.steppe.command.Command.AdoptJobs.Running;
+import dev.steppe.command.Command.AdoptWork.Work;
 import dev.steppe.fsm.Adoption;
 import dev.steppe.fsm.JobReferences;
 import dev.steppe.keyvalue.KnownAmounts;
@@ -89,10 +89,12 @@ public final class OfflineRegion {
         return store.view();
     }
 
-    /** Adds work that runs already. */
+    /** Adds work that runs or has succeeded already. */
     public void adopt(List<Assignment> running) {
-        for (Adopted adopted : RunningWork.of(running, view())) {
-            Adoption.store(store.tx(), put(adopted.job()), adopted.allocations(), TERM, nextIndex(), 0);
+        for (Work work : RunningWork.of(running, view())) {
+            JobVersion job = put(work.job());
+            Adoption.store(store.tx(), job, work.running(), TERM, nextIndex(), 0);
+            Adoption.storeSucceeded(store.tx(), job, work.succeeded(), TERM, nextIndex(), 0);
         }
         commit();
     }

@@ -95,15 +95,16 @@ final class Repacking implements Packing.Rules {
         long[] needs = dimensions.of(group);
         Packing.Item item = new Packing.Item(needs, dimensions.sizeOf(needs), job.priority(), hasRules);
         GroupFeasibility feasibility = trial.feasibilityOf(sample);
-        BitSet running = new BitSet();
-        for (AllocationCursor row = view.cursorOfJob(job.key());
-                row.hasLive(live -> live.group().equals(group.name())); ) {
-            running.set(row.ordinal());
+        BitSet taken = new BitSet(); // by work that runs or has succeeded
+        for (AllocationCursor row = view.cursorOfJob(job.key()); row.next(); ) {
+            if (row.group().equals(group.name())) {
+                taken.set(row.ordinal());
+            }
         }
         boolean mayGrow = group.limits().isEmpty(); // The search does not count limits.
-        for (int ordinal = running.nextClearBit(0);
+        for (int ordinal = taken.nextClearBit(0);
                 ordinal < group.count();
-                ordinal = running.nextClearBit(ordinal + 1)) {
+                ordinal = taken.nextClearBit(ordinal + 1)) {
             Work work = new Work(sample.version(), group, ordinal);
             String nodeId = nodeIds.get(work.slot());
             if (nodeId != null || mayGrow) {

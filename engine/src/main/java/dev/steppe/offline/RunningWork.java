@@ -1,11 +1,13 @@
 package dev.steppe.offline;
 
 import dev.steppe.capacity.Occupancy;
-import dev.steppe.command.Command.AdoptJobs.Adopted;
 import dev.steppe.command.Command.AdoptJobs.Running;
+import dev.steppe.command.Command.AdoptWork.Succeeded;
+import dev.steppe.command.Command.AdoptWork.Work;
 import dev.steppe.feasible.ConditionParser;
 import dev.steppe.feasible.SubmissionRules;
 import dev.steppe.fsm.Adoption;
+import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -21,13 +23,18 @@ import dev.steppe.planner.FeasibleNodeReader;
 import dev.steppe.rank.score.GroupRequest;
 import dev.steppe.rank.score.GroupRequestCache;
 import dev.steppe.rank.score.NodeOffer;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.PriorityQueue;
+import java.util.Set;
 
 /** Turns the {@link Assignment}s of a program into jobs with allocations that fit a view. Used once. */
 public final class RunningWork {
@@ -41,11 +48,11 @@ public final class RunningWork {
     }
 
     /**
-     * The jobs in the order of their first assignments.
+     * The jobs in the order of their first assignments, but each after those that it awaits.
      *
      * @throws IllegalArgumentException with the first reason why the view cannot take all of them
      */
-    public static List<Adopted> of(List<Assignment> assignments, StateView view) {
+    public static List<Work> of(List<Assignment> assignments, StateView view) {
         RunningWork work = new RunningWork(view);
         for (Assignment given : assignments) { // No part that is stated is given to other work.
             NodeRow node = given.held().hasParts() ? view.node(given.nodeId()) : null;
@@ -54,19 +61,23 @@ public final class RunningWork {
             }
         }
         ValidJobs valid = new ValidJobs();
-        Map<JobKey, Adopted> jobs = new LinkedHashMap<>();
+        Map<JobKey, Work> jobs = new LinkedHashMap<>();
         for (Assignment each : assignments) {
-            Adopted adopted = jobs.computeIfAbsent(
-                    each.job().key(), unused -> new Adopted(checked(each.job(), valid), new ArrayList<>()));
+            Work adopted = jobs.computeIfAbsent(
+                    each.job().key(), unused -> new Work(checked(each.job(), valid), new ArrayList<>(), new ArrayList<>()));
             if (!Objects.equals(adopted.job(), each.job())) {
                 throw RefusedArgument.of(
                         RefusalCode.NOT_ADOPTABLE,
                         "job " + each.job().key() + " runs with two specifications; give all its assignments the same");
             }
-            adopted.allocations()
-                    .add(new Running(each.group().name(), each.slot().ordinal(), each.nodeId(), work.heldBy(each)));
+            Allocation.Slot slot = each.slot();
+            if (each.hasSucceeded()) {
+                adopted.succeeded().add(new Succeeded(slot.group(), slot.ordinal(), each.nodeId()));
+            } else {
+                adopted.running().add(new Running(slot.group(), slot.ordinal(), each.nodeId(), work.heldBy(each)));
+            }
         }
-        List<Adopted> all = List.copyOf(jobs.values());
+        List<Work> all = inDependencyOrder(List.copyOf(jobs.values()));
         Refusal refusal = Adoption.check(view, all);
         if (refusal != null) {
             throw new RefusedArgument(refusal);
@@ -74,9 +85,79 @@ public final class RunningWork {
         return all;
     }
 
-    /** The assignments that the view does not have yet, so that a request may be repeated. */
-    public static List<Assignment> without(StateView view, List<Assignment> assignments) {
-        return assignments.stream().filter(each -> !isStored(each, view)).toList();
+    /**
+     * The same for an engine, which commits them in groups. What the view has already is left out, so that a request may
+     * be repeated. A job that lacks allocations comes last, or they could take the room of work that is still to be
+     * adopted.
+     */
+    public static List<Work> leftOf(List<Assignment> assignments, StateView view) {
+        Map<JobKey, Set<Succeeded>> done = new HashMap<>(); // look-up only
+        List<Assignment> left = assignments.stream()
+                .filter(each -> !(each.hasSucceeded() ? isDone(each, view, done) : isStored(each, view)))
+                .toList();
+        return inDependencyOrder(of(left, view).stream()
+                .sorted(Comparator.comparing(work -> work.job().type().isOnEveryNode()
+                        || work.running().size() + work.succeeded().size() < work.job().totalCount()))
+                .toList());
+    }
+
+    /** Keeps the order, as far as each job comes after those of the list that it awaits. */
+    private static List<Work> inDependencyOrder(List<Work> jobs) {
+        Set<JobKey> listed = new HashSet<>(); // look-up only
+        jobs.forEach(work -> listed.add(work.job().key()));
+        Map<JobKey, List<Integer>> dependents = new HashMap<>(); // look-up only
+        int[] openCounts = new int[jobs.size()];
+        PriorityQueue<Integer> ready = new PriorityQueue<>();
+        for (int position = 0; position < jobs.size(); position++) {
+            Job job = jobs.get(position).job();
+            for (String id : Dependency.allOf(job)) {
+                JobKey awaited = new JobKey(job.key().namespace(), id);
+                if (listed.contains(awaited)) {
+                    dependents.computeIfAbsent(awaited, unused -> new ArrayList<>()).add(position);
+                    openCounts[position]++;
+                }
+            }
+            if (openCounts[position] == 0) {
+                ready.add(position);
+            }
+        }
+        List<Work> ordered = new ArrayList<>();
+        while (!ready.isEmpty()) {
+            Work next = jobs.get(ready.remove());
+            ordered.add(next);
+            for (int dependent : dependents.getOrDefault(next.job().key(), List.of())) {
+                if (--openCounts[dependent] == 0) {
+                    ready.add(dependent);
+                }
+            }
+        }
+        for (int position = 0; position < jobs.size(); position++) {
+            if (openCounts[position] > 0) {
+                throw RefusedArgument.of(
+                        RefusalCode.NOT_ADOPTABLE,
+                        "job " + jobs.get(position).job().key() + " is in or behind a cycle; remove a dependency");
+            }
+        }
+        return ordered;
+    }
+
+    /** {@code done} is a cache. */
+    private static boolean isDone(Assignment work, StateView view, Map<JobKey, Set<Succeeded>> done) {
+        JobVersion job = view.job(work.job().key());
+        return job != null
+                && job.spec().equals(work.job())
+                && done.computeIfAbsent(job.key(), unused -> succeededOf(job, view))
+                        .contains(new Succeeded(work.group().name(), work.slot().ordinal(), work.nodeId()));
+    }
+
+    private static Set<Succeeded> succeededOf(JobVersion job, StateView view) {
+        Set<Succeeded> rows = new HashSet<>(); // look-up only
+        for (AllocationCursor row = view.cursorOfJob(job.key()); row.next(); ) {
+            if (row.origin().isOf(job) && row.status().endedAs(Allocation.Outcome.SUCCEEDED)) {
+                rows.add(new Succeeded(row.group(), row.ordinal(), row.nodeId()));
+            }
+        }
+        return rows;
     }
 
     private static boolean isStored(Assignment running, StateView view) {

@@ -21,7 +21,7 @@ import dev.steppe.api.WorkerRequest;
 import dev.steppe.api.WorkerResponse;
 import dev.steppe.base.Required;
 import dev.steppe.command.Command;
-import dev.steppe.command.Command.AdoptJobs.Adopted;
+import dev.steppe.command.Command.AdoptWork.Work;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.fsm.TokenRules;
 import dev.steppe.gateway.GatewayMessage;
@@ -52,6 +52,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Assignment;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.JobState;
 import dev.steppe.model.placement.Move;
@@ -74,7 +75,6 @@ import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import dev.steppe.transport.tcp.NettyTraces;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -567,33 +567,32 @@ final class EmbeddedEngine implements Engine {
     @Override
     public CompletableFuture<EngineAnswer> adopt(List<Assignment> running) {
         List<Assignment> all = Required.list("running", running);
-        return asOperator(view -> {
-            // A job that lacks allocations comes last, or they could take the room of work that is still to be adopted.
-            List<Adopted> jobs = RunningWork.of(RunningWork.without(view, all), view).stream()
-                    .sorted(Comparator.comparing(each -> each.job().type().isOnEveryNode()
-                            || each.allocations().size() < each.job().totalCount()))
-                    .toList();
-            return adoptFrom(jobs, 0);
-        });
+        return asOperator(view -> adoptFrom(RunningWork.leftOf(all, view), 0));
     }
 
-    private CompletableFuture<EngineAnswer> adoptFrom(List<Adopted> jobs, int start) {
+    private CompletableFuture<EngineAnswer> adoptFrom(List<Work> jobs, int start) {
         int end = start;
         for (long bytes = 0; end < jobs.size(); end++) {
-            bytes += HeapSize.of(jobs.get(end).job())
-                    + jobs.get(end).allocations().stream()
-                            .mapToLong(row -> PlanSize.ofPlace(row.held(), false)
-                                    + row.nodeId().length()
-                                    + row.group().length())
-                            .sum();
+            bytes += sizeOf(jobs.get(end));
             if (bytes > ADOPTED_MAX_BYTES && end > start) {
                 break;
             }
         }
         int next = end;
         CompletableFuture<EngineAnswer> answer =
-                proposeChecked(new Command.AdoptJobs(jobs.subList(start, end), wallClock.time()));
+                proposeChecked(new Command.AdoptWork(jobs.subList(start, end), wallClock.time()).atLowestLevel());
         return end == jobs.size() ? answer : then(answer, () -> adoptFrom(jobs, next));
+    }
+
+    private static long sizeOf(Work work) {
+        long bytes = HeapSize.of(work.job());
+        for (Command.AdoptJobs.Running row : work.running()) {
+            bytes += PlanSize.ofPlace(row.held(), false) + row.nodeId().length() + row.group().length();
+        }
+        for (Command.AdoptWork.Succeeded row : work.succeeded()) {
+            bytes += PlanSize.ofPlace(Held.NONE, false) + row.nodeId().length() + row.group().length();
+        }
+        return bytes;
     }
 
     @Override

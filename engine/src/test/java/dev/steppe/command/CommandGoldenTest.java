@@ -208,6 +208,12 @@ final class CommandGoldenTest {
                         List.of(new Command.AdoptJobs.Adopted(
                                 job(), List.of(new Command.AdoptJobs.Running("web", 2, "node-1", amounts)))),
                         61_000),
+                new Command.AdoptWork(
+                        List.of(new Command.AdoptWork.Work(
+                                job(),
+                                List.of(new Command.AdoptJobs.Running("web", 2, "node-1", amounts)),
+                                List.of(new Command.AdoptWork.Succeeded("web", 1, "node-0")))),
+                        61_000),
                 new Command.ChangeMoves(
                         Command.ChangeMoves.Step.BEGIN, List.of(new Command.ChangeMoves.Change(id, "node-2"))));
     }

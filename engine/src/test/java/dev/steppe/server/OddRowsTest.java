@@ -215,6 +215,10 @@ final class OddRowsTest {
                 new Command.SettleDependencies(List.of(key)),
                 new Command.ChangeMoves(
                         Command.ChangeMoves.Step.QUEUE, List.of(new Command.ChangeMoves.Change(id, "n2"))),
+                new Command.AdoptWork(
+                        List.of(new Command.AdoptWork.Work(
+                                plain, List.of(), List.of(new Command.AdoptWork.Succeeded("web", 0, "gone")))),
+                        START_MS),
                 new Command.AdoptJobs(
                         List.of(new Command.AdoptJobs.Adopted(
                                 plain, List.of(new Command.AdoptJobs.Running("web", 0, "n1", Held.NONE)))),

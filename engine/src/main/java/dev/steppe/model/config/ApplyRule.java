@@ -343,6 +343,11 @@ public enum ApplyRule {
     /** An amount may be declared, and stays known when its last node leaves. Before, a present node must have it. */
     AMOUNTS_STAY_KNOWN(4),
     /**
+     * Adopted work may have succeeded, and an adopted job may name an earlier one of its entry as a dependency. Before,
+     * it must run, and the dependency must be stored.
+     */
+    ADOPTS_FINISHED_WORK(4),
+    /**
      * A worker may report that an allocation has timed out, was interrupted or is lost, and a later stop does not
      * change an outcome. Before, such a report has only the effect of its client status.
      */

@@ -1,6 +1,7 @@
 package dev.steppe.model.placement;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonValue;
 import dev.steppe.base.Required;
 import dev.steppe.model.job.Job;
@@ -14,8 +15,10 @@ public final class Assignment {
     private final int ordinal;
     private final String nodeId;
     private final Held held;
+    private final boolean hasSucceeded;
 
-    private Assignment(Job job, TaskGroup group, int ordinal, String nodeId, Held held) {
+    private Assignment(Job job, TaskGroup group, int ordinal, String nodeId, Held held, boolean hasSucceeded) {
+        this.hasSucceeded = hasSucceeded;
         this.job = job;
         this.group = group;
         this.ordinal = ordinal;
@@ -32,17 +35,37 @@ public final class Assignment {
         TaskGroup found = Required.value("job", job)
                 .group(Required.value("group", group))
                 .orElseThrow(() -> new IllegalArgumentException("job " + job.key() + " has no group " + group));
-        return new Assignment(job, found, ordinal, nodeId, Held.NONE);
+        return new Assignment(job, found, ordinal, nodeId, Held.NONE, false);
     }
 
-    /** The same with the ports, cores and devices that it uses. Without them, running work is given free ones. */
+    /**
+     * The same with the ports, cores and devices that it uses. Without them, running work is given free ones.
+     *
+     * @throws IllegalArgumentException if it has succeeded, and would hold something
+     */
     public Assignment withHeld(Held newHeld) {
-        return new Assignment(job, group, ordinal, nodeId, newHeld);
+        if (hasSucceeded && !Required.value("held", newHeld).equals(Held.NONE)) {
+            throw new IllegalArgumentException(slot().name() + " has succeeded, so it holds nothing");
+        }
+        return new Assignment(job, group, ordinal, nodeId, newHeld, hasSucceeded);
+    }
+
+    /**
+     * The same work of a batch or sysbatch job, done: it is not run again, and holds nothing. Its node need not exist any
+     * more.
+     */
+    public Assignment succeeded() {
+        return new Assignment(job, group, ordinal, nodeId, Held.NONE, true);
+    }
+
+    /** Whether it is {@linkplain #succeeded() done}; otherwise it runs. */
+    public boolean hasSucceeded() {
+        return hasSucceeded;
     }
 
     /** The same work on another node, without its ports, cores and devices. */
     public Assignment on(String newNodeId) {
-        return new Assignment(job, group, ordinal, newNodeId, Held.NONE);
+        return new Assignment(job, group, ordinal, newNodeId, Held.NONE, hasSucceeded);
     }
 
     public Job job() {
@@ -72,6 +95,7 @@ public final class Assignment {
                 && slot().equals(that.slot())
                 && nodeId.equals(that.nodeId)
                 && held.equals(that.held)
+                && hasSucceeded == that.hasSucceeded
                 && job.equals(that.job);
     }
 
@@ -83,18 +107,19 @@ public final class Assignment {
     /** In words: {@code web.server[2] on n1}. */
     @Override
     public String toString() {
-        return slot().name() + " on " + nodeId;
+        return slot().name() + (hasSucceeded ? " succeeded on " : " on ") + nodeId;
     }
 
-    record Json(Job job, String group, int ordinal, String nodeId, Held held) {}
+    record Json(Job job, String group, int ordinal, String nodeId, Held held, @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean succeeded) {}
 
     @JsonValue
     Json toJson() {
-        return new Json(job, group.name(), ordinal, nodeId, held);
+        return new Json(job, group.name(), ordinal, nodeId, held, hasSucceeded);
     }
 
     @JsonCreator
     static Assignment fromJson(Json json) {
-        return of(json.job(), json.group(), json.ordinal(), json.nodeId()).withHeld(json.held());
+        Assignment running = of(json.job(), json.group(), json.ordinal(), json.nodeId());
+        return (json.succeeded() ? running.succeeded() : running).withHeld(json.held());
     }
 }
