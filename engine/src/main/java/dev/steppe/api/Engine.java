@@ -35,11 +35,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * A scheduler, durable in its directory; alone, or one of several that keep the same state
  * ({@link EngineConfig#withCluster}), where each takes every request. Methods may be called from any thread and do not
- * block, except reads after the opening ({@link #view()}) and, rarely, {@link #heartbeat}. With {@link EngineThreads#INVOKED} the engine works only inside {@link #doWork()}, which one thread calls.
- * Futures are completed on a thread of the engine, or on the thread that drives it: run dependents that block,
- * including {@link #close()}, on an executor of your own, such as that of {@link EngineConfig#withCallbacks}. Where a
- * dependent cannot wait for another future of this engine, {@code join} and {@code get} throw
- * {@code IllegalStateException}. A null argument is refused with a {@code NullPointerException} that names it.
+ * block, except reads after the opening ({@link #view()}) and, rarely, {@link #heartbeat}. With
+ * {@link EngineThreads#INVOKED} the engine works only inside {@link #doWork()}, which one thread calls. Futures are
+ * completed on a thread of the engine, or on the thread that drives it: run dependents that block, including
+ * {@link #close()}, on an executor of your own, such as that of {@link EngineConfig#withCallbacks}. Where a dependent
+ * cannot wait for another future of this engine, {@code join} and {@code get} throw {@code IllegalStateException}. A
+ * null argument is refused with a {@code NullPointerException} that names it.
  *
  * <p>A fault ends this engine and nothing else in the process: a disk that fails, a directory that was deleted, an
  * error in the engine. From then on it writes and acknowledges nothing. Open requests are answered with the reason, as
@@ -434,10 +435,10 @@ public interface Engine extends WorkControl, AutoCloseable {
     boolean collect();
 
     /**
-     * Runs one duty cycle, or as many as replay the log after a restart; returns the amount of work done, 0 after the end. Only for {@link EngineThreads#INVOKED},
-     * always from the same thread, otherwise refused with {@code IllegalStateException}. An interrupt of that thread
-     * does no harm and is still set afterwards. The call that meets a fault also ends the engine and calls
-     * {@link EngineConfig#onFault()}.
+     * Runs one duty cycle, or as many as replay the log after a restart; returns the amount of work done, 0 after the
+     * end. Only for {@link EngineThreads#INVOKED}, always from the same thread, otherwise refused with
+     * {@code IllegalStateException}. An interrupt of that thread does no harm and is still set afterwards. The call
+     * that meets a fault also ends the engine and calls {@link EngineConfig#onFault()}.
      */
     int doWork();
 

@@ -1,6 +1,8 @@
 package dev.steppe.api;
 
-/** Thrown by {@link EngineAnswer#orElseThrow()}. After {@link EngineAnswer.Unknown} the request may have been applied. */
+/**
+ * Thrown by {@link EngineAnswer#orElseThrow()}. After {@link EngineAnswer.Unknown} the request may have been applied.
+ */
 public final class NotAcceptedException extends IllegalStateException {
     private static final long serialVersionUID = 1;
 

@@ -107,9 +107,8 @@ public interface WorkControl {
 
     /**
      * Creates jobs whose allocations run already on registered nodes, and count as healthy, or have
-     * {@linkplain Assignment#succeeded() succeeded}. The jobs await no dependency. If any allocation does not
-     * fit, none is adopted. They are committed in groups: after {@code Busy} or {@code Unknown}, send the same list
-     * again.
+     * {@linkplain Assignment#succeeded() succeeded}. The jobs await no dependency. If any allocation does not fit, none
+     * is adopted. They are committed in groups: after {@code Busy} or {@code Unknown}, send the same list again.
      */
     default CompletableFuture<EngineAnswer> adopt(List<Assignment> running) {
         throw notSupported();

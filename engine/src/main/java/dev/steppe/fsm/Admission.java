@@ -42,7 +42,10 @@ public final class Admission {
         boolean isUniform = state.follows(ApplyRule.JOBS_PASS_ADMISSION);
         boolean isStaged = request == Request.STAGE && state.follows(ApplyRule.REGIONS_REFUSE_VERSIONS);
         if (state.config().rejectsJobs()
-                && (request == Request.SUBMIT || request == Request.ADOPT || isStaged || (isUniform && request != Request.LAUNCH))) {
+                && (request == Request.SUBMIT
+                        || request == Request.ADOPT
+                        || isStaged
+                        || (isUniform && request != Request.LAUNCH))) {
             return Refusal.of(RefusalCode.JOBS_REJECTED);
         }
         boolean isStrict = Namespaces.areDeclared(state);

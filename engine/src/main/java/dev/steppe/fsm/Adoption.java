@@ -38,8 +38,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores work that runs or has succeeded already ({@code engine/docs/embed/planning.md#adopt-running-work}). Running work must fit its nodes and
- * the region's limits; it may break its constraints, which a rebalancing repairs. An instance checks one request.
+ * Stores work that runs or has succeeded already ({@code engine/docs/embed/planning.md#adopt-running-work}). Running
+ * work must fit its nodes and the region's limits; it may break its constraints, which a rebalancing repairs. An
+ * instance checks one request.
  */
 public final class Adoption {
     /** Completes "this region cannot … yet". */

@@ -45,7 +45,9 @@ final class SettingCommands {
         return entry.done();
     }
 
-    /** Records the nodes' amounts, and where the sweep begins, which leaves the jobs of earlier releases as they are. */
+    /**
+     * Records the nodes' amounts, and where the sweep begins, which leaves the jobs of earlier releases as they are.
+     */
     static void raise(StateTx state, int level, long index) {
         boolean wasSwept = state.follows(ApplyRule.LEADERS_SWEEP_JOBS);
         boolean knewAmounts = state.follows(ApplyRule.AMOUNTS_STAY_KNOWN);

@@ -102,9 +102,7 @@ final class Repacking implements Packing.Rules {
             }
         }
         boolean mayGrow = group.limits().isEmpty(); // The search does not count limits.
-        for (int ordinal = taken.nextClearBit(0);
-                ordinal < group.count();
-                ordinal = taken.nextClearBit(ordinal + 1)) {
+        for (int ordinal = taken.nextClearBit(0); ordinal < group.count(); ordinal = taken.nextClearBit(ordinal + 1)) {
             Work work = new Work(sample.version(), group, ordinal);
             String nodeId = nodeIds.get(work.slot());
             if (nodeId != null || mayGrow) {

@@ -64,7 +64,8 @@ public final class RunningWork {
         Map<JobKey, Work> jobs = new LinkedHashMap<>();
         for (Assignment each : assignments) {
             Work adopted = jobs.computeIfAbsent(
-                    each.job().key(), unused -> new Work(checked(each.job(), valid), new ArrayList<>(), new ArrayList<>()));
+                    each.job().key(),
+                    unused -> new Work(checked(each.job(), valid), new ArrayList<>(), new ArrayList<>()));
             if (!Objects.equals(adopted.job(), each.job())) {
                 throw RefusedArgument.of(
                         RefusalCode.NOT_ADOPTABLE,
@@ -86,8 +87,8 @@ public final class RunningWork {
     }
 
     /**
-     * The same for an engine, which commits them in groups. What the view has already is left out, so that a request may
-     * be repeated. A job that lacks allocations comes last, or they could take the room of work that is still to be
+     * The same for an engine, which commits them in groups. What the view has already is left out, so that a request
+     * may be repeated. A job that lacks allocations comes last, or they could take the room of work that is still to be
      * adopted.
      */
     public static List<Work> leftOf(List<Assignment> assignments, StateView view) {
@@ -97,7 +98,8 @@ public final class RunningWork {
                 .toList();
         return inDependencyOrder(of(left, view).stream()
                 .sorted(Comparator.comparing(work -> work.job().type().isOnEveryNode()
-                        || work.running().size() + work.succeeded().size() < work.job().totalCount()))
+                        || work.running().size() + work.succeeded().size()
+                                < work.job().totalCount()))
                 .toList());
     }
 
@@ -113,7 +115,9 @@ public final class RunningWork {
             for (String id : Dependency.allOf(job)) {
                 JobKey awaited = new JobKey(job.key().namespace(), id);
                 if (listed.contains(awaited)) {
-                    dependents.computeIfAbsent(awaited, unused -> new ArrayList<>()).add(position);
+                    dependents
+                            .computeIfAbsent(awaited, unused -> new ArrayList<>())
+                            .add(position);
                     openCounts[position]++;
                 }
             }

@@ -587,10 +587,14 @@ final class EmbeddedEngine implements Engine {
     private static long sizeOf(Work work) {
         long bytes = HeapSize.of(work.job());
         for (Command.AdoptJobs.Running row : work.running()) {
-            bytes += PlanSize.ofPlace(row.held(), false) + row.nodeId().length() + row.group().length();
+            bytes += PlanSize.ofPlace(row.held(), false)
+                    + row.nodeId().length()
+                    + row.group().length();
         }
         for (Command.AdoptWork.Succeeded row : work.succeeded()) {
-            bytes += PlanSize.ofPlace(Held.NONE, false) + row.nodeId().length() + row.group().length();
+            bytes += PlanSize.ofPlace(Held.NONE, false)
+                    + row.nodeId().length()
+                    + row.group().length();
         }
         return bytes;
     }
@@ -756,7 +760,8 @@ final class EmbeddedEngine implements Engine {
         Required.value("id", id);
         Rights rights = sender.rights(recovery.view());
         return server.findCollected(id)
-                .filter(row -> rights.allows(Capability.READ_JOB, row.slot().job().namespace()));
+                .filter(row ->
+                        rights.allows(Capability.READ_JOB, row.slot().job().namespace()));
     }
 
     @Override

@@ -65,7 +65,9 @@ final class Recovery {
         return viewNow();
     }
 
-    /** Blocks until the recovery is done, or is not to be expected. An interrupt does not end the wait, and stays set. */
+    /**
+     * Blocks until the recovery is done, or is not to be expected. An interrupt does not end the wait, and stays set.
+     */
     void await() {
         boolean wasInterrupted = false;
         while (!isDone() && server.isRunning() && !server.needsCurrentThread() && isExpected()) {

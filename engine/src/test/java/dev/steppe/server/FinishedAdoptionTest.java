@@ -36,7 +36,10 @@ final class FinishedAdoptionTest {
     }
 
     private static List<Integer> liveOrdinals(ManualEngine manual, String job) {
-        return manual.live(job).stream().map(row -> row.slot().ordinal()).sorted().toList();
+        return manual.live(job).stream()
+                .map(row -> row.slot().ordinal())
+                .sorted()
+                .toList();
     }
 
     @Test
@@ -52,7 +55,9 @@ final class FinishedAdoptionTest {
                     batch("index", 1, task()).afterSuccessOf("fetch"),
                     batch("encode", 1, task()).afterSuccessOf("render"));
 
-            assertEquals(Outcome.SUCCEEDED, manual.done(manual.engine.finished(FETCH.key())).outcome());
+            assertEquals(
+                    Outcome.SUCCEEDED,
+                    manual.done(manual.engine.finished(FETCH.key())).outcome());
             assertEquals(List.of(), liveOrdinals(manual, "fetch"));
             assertEquals(List.of(0), liveOrdinals(manual, "index"));
             assertEquals(List.of(), liveOrdinals(manual, "encode"));
@@ -91,7 +96,8 @@ final class FinishedAdoptionTest {
         try (ManualEngine manual = new ManualEngine()) {
             manual.register(node("a"), node("b"));
 
-            manual.must(manual.engine.adopt(List.of(done(patch, 0), done(patch, 0).on("a"))));
+            manual.must(
+                    manual.engine.adopt(List.of(done(patch, 0), done(patch, 0).on("a"))));
 
             assertEquals(List.of("b"), manual.nodesOf("patch"));
             manual.complete("patch");
@@ -106,7 +112,10 @@ final class FinishedAdoptionTest {
             assertRefused(manual, "web.g[0] is of a service job", done(service("web", 1, task()), 0));
             assertRefused(manual, "fetch.g[1] is not what its job wants", done(FETCH, 1));
             assertRefused(manual, "fetch.g[0] is listed twice", done(FETCH, 0), Assignment.of(FETCH, "g", 0, "a"));
-            assertRefused(manual, "fetch.g[0] needs the id of the node", done(FETCH, 0).on(""));
+            assertRefused(
+                    manual,
+                    "fetch.g[0] needs the id of the node",
+                    done(FETCH, 0).on(""));
             assertRefused(manual, "job default/render awaits job default/fetch", done(RENDER, 0));
             assertRefused(
                     manual,
@@ -152,6 +161,7 @@ final class FinishedAdoptionTest {
                 .assignments();
 
         assertEquals(
-                List.of(0, 2), placed.stream().map(each -> each.slot().ordinal()).toList());
+                List.of(0, 2),
+                placed.stream().map(each -> each.slot().ordinal()).toList());
     }
 }

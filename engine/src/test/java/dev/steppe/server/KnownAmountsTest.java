@@ -54,7 +54,8 @@ final class KnownAmountsTest {
 
             manual.submit(needing("train", "vram"));
 
-            assertTrue(manual.refusal(engine.submit(needing("misspelt", "varm"))).contains("which no node has"));
+            assertTrue(
+                    manual.refusal(engine.submit(needing("misspelt", "varm"))).contains("which no node has"));
             manual.must(engine.deleteAmount("vram"));
             assertTrue(manual.refusal(engine.submit(needing("later", "vram"))).contains("which no node has"));
             assertEquals(List.of("slots"), engine.view().amounts());

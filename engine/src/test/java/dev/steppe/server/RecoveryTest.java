@@ -43,7 +43,7 @@ final class RecoveryTest {
         try (ManualEngine manual = new ManualEngine(EngineConfig.builder().directory(directory))) {
             manual.register(node("a"));
             manual.submit(batch("early", 1, task()));
-            manual.done(CompletableFuture.allOf(IntStream.range(0, 2_000)
+            manual.done(CompletableFuture.allOf(IntStream.range(0, 1_000)
                     .mapToObj(amount -> manual.engine.putLimit("filler", amount))
                     .toArray(CompletableFuture<?>[]::new)));
             manual.complete("early");

@@ -119,7 +119,8 @@ public enum AmountMeta {
         return !mayHaveSettings(meta)
                 ? List.of()
                 : meta.entrySet().stream()
-                        .filter(entry -> isKey(entry.getKey()) && violation(entry).isEmpty())
+                        .filter(entry ->
+                                isKey(entry.getKey()) && violation(entry).isEmpty())
                         .map(entry -> entry.getKey().substring(prefix.length()))
                         .toList();
     }

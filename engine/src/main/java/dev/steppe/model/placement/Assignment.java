@@ -51,8 +51,8 @@ public final class Assignment {
     }
 
     /**
-     * The same work of a batch or sysbatch job, done: it is not run again, and holds nothing. Its node need not exist any
-     * more.
+     * The same work of a batch or sysbatch job, done: it is not run again, and holds nothing. Its node need not exist
+     * any more.
      */
     public Assignment succeeded() {
         return new Assignment(job, group, ordinal, nodeId, Held.NONE, true);
@@ -110,7 +110,13 @@ public final class Assignment {
         return slot().name() + (hasSucceeded ? " succeeded on " : " on ") + nodeId;
     }
 
-    record Json(Job job, String group, int ordinal, String nodeId, Held held, @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean succeeded) {}
+    record Json(
+            Job job,
+            String group,
+            int ordinal,
+            String nodeId,
+            Held held,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean succeeded) {}
 
     @JsonValue
     Json toJson() {

@@ -333,8 +333,7 @@ public enum RefusalCode {
             Category.INVALID_JOB,
             "group {group} of job {job} needs the amount \"{name}\", which no node has; correct the name, or declare"
                     + " it with Engine.declareAmount or steppe operator amount {name}"),
-    AMOUNT_IN_USE(
-            4, Category.WRONG_STATE, "node {node} has the amount \"{name}\"; remove it from all nodes first"),
+    AMOUNT_IN_USE(4, Category.WRONG_STATE, "node {node} has the amount \"{name}\"; remove it from all nodes first"),
     LIMIT_UNKNOWN(
             3,
             Category.INVALID_JOB,
