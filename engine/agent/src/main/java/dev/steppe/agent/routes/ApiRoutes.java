@@ -67,7 +67,6 @@ public final class ApiRoutes {
             IdentityServices identities) {
         HealthSources health = monitoring.health();
         ScheduledExecutorService executor = threads.feeds();
-        ScheduledExecutorService files = threads.files();
         CertificateWatch certificates = options.certificates();
         List<Route> routes = new ArrayList<>();
         routes.addAll(JobReads.routes());
@@ -82,8 +81,8 @@ public final class ApiRoutes {
         routes.addAll(QueueRoutes.routes());
         routes.addAll(AllocationRoutes.routes());
         routes.addAll(ServiceRoutes.routes());
-        routes.addAll(new TaskRoutes(files).routes());
-        routes.addAll(new FileRoutes(files).routes());
+        routes.addAll(new TaskRoutes(threads.files()).routes());
+        routes.addAll(new FileRoutes(threads.files()).routes());
         routes.addAll(new DiskRoutes().routes());
         routes.addAll(new ExecRoute().routes());
         routes.addAll(NodeRoutes.routes());
