@@ -44,7 +44,7 @@ final class ArchitectureTest extends ArchitectureContract {
                 state.table      | DETERMINISTIC | model.* capacity codec state.page
                 state            | DETERMINISTIC | model.* codec raft.api.machine state.page state.table
                 reconcile        | DETERMINISTIC | model.* state
-                keyvalue         | DETERMINISTIC | model.* command reconcile state
+                keyvalue         | DETERMINISTIC | model.* codec command reconcile state
                 state.proposal   | DETERMINISTIC | model.* state
                 feasible         | DETERMINISTIC | pattern model.* capacity state state.proposal state.table
                 verify           | DETERMINISTIC | model.* capacity feasible keyvalue reconcile state state.proposal

@@ -151,6 +151,10 @@ public interface Engine extends WorkControl, AutoCloseable {
     /**
      * Submits many jobs, each with the checks, the rights and the answer that it would have alone; the answers are in
      * the order of the jobs. Only a few hundred are under way at a time, so the list may have any length.
+     *
+     * <p>Jobs that await others of the list are submitted after those, whatever their position, and run again if one of
+     * those begins a new run. They are not submitted unless those were accepted. After {@code Busy} or {@code Unknown},
+     * submit the same list again ({@code engine/docs/jobs/dependencies.md#submitting-jobs-together}).
      */
     default CompletableFuture<List<EngineAnswer>> submitAll(List<Job> jobs) {
         return new Submissions(this, Required.list("jobs", jobs)).answers();

@@ -7,6 +7,7 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.DependencyStatus;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.MoveStatus;
 import dev.steppe.model.placement.Progress;
@@ -63,8 +64,22 @@ public interface EngineView {
         throw notSupported();
     }
 
-    /** How far the job has come; empty if it does not exist. Reads all its allocations. */
+    /** How far the job has come; empty if it does not exist. Reads all its allocations while it is unfinished. */
     default Optional<Progress> progress(JobKey job) {
+        throw notSupported();
+    }
+
+    /**
+     * The progress at the end of the job's last run, with its {@linkplain Progress#message() message}. That of a batch
+     * or sysbatch job outlives the job for {@code Retention.outcomeMs()}. Empty while the job is unfinished, and if
+     * nothing is known of it.
+     */
+    default Optional<Progress> outcome(JobKey job) {
+        throw notSupported();
+    }
+
+    /** Whether the job is held, which jobs it awaits, and why it was canceled; empty if it does not exist. */
+    default Optional<DependencyStatus> dependencies(JobKey job) {
         throw notSupported();
     }
 

@@ -28,10 +28,20 @@ public interface WorkControl {
 
     /**
      * The job's progress once its {@linkplain Progress#outcome() outcome} is decided. Call it after the submission was
-     * accepted. Completes exceptionally with {@code NoSuchElementException} if the job does not exist or is purged, and
-     * with {@code CancellationException} if the engine closes first.
+     * accepted. For a batch job that was purged or collected, the {@linkplain EngineView#outcome stored outcome}.
+     * Completes exceptionally with {@code NoSuchElementException} if neither exists, and with
+     * {@code CancellationException} if the engine closes first.
      */
     default CompletableFuture<Progress> finished(JobKey job) {
+        throw notSupported();
+    }
+
+    /**
+     * Resumes the pipeline of {@code job}: all jobs that dependencies connect with it. What has failed, timed out, or
+     * was drained, stopped or canceled runs again, in order and with fresh attempts. Jobs and allocations that have
+     * succeeded do not. One entry resumes all of them, or none ({@code engine/docs/jobs/dependencies.md}).
+     */
+    default CompletableFuture<Resumption> resumePipeline(JobKey job) {
         throw notSupported();
     }
 

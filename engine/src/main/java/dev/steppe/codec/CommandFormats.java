@@ -396,9 +396,7 @@ public final class CommandFormats {
             },
             in -> new Command.ScaleWithEvent(SCALING.take(in), BasicCodecs.OPAQUE.take(in)));
 
-    public static final CommandFormat<Command.SubmitPreserving> SUBMIT_PRESERVING = rare(
-            56,
-            Command.SubmitPreserving.class,
+    private static final ValueCodec<Command.SubmitPreserving> PRESERVING = ValueCodec.of(
             (command, out) -> {
                 SUBMISSION.put(command.submission(), out);
                 out.flag(command.preservation().counts())
@@ -407,6 +405,24 @@ public final class CommandFormats {
             },
             in -> new Command.SubmitPreserving(
                     SUBMISSION.take(in), new Preservation(in.flag(), in.flag()), in.number()));
+
+    public static final CommandFormat<Command.SubmitPreserving> SUBMIT_PRESERVING =
+            rare(56, Command.SubmitPreserving.class, PRESERVING::put, PRESERVING::take);
+
+    public static final CommandFormat<Command.SubmitStep> SUBMIT_STEP = rare(
+            70,
+            Command.SubmitStep.class,
+            (command, out) -> {
+                PRESERVING.put(command.submission(), out);
+                BasicCodecs.TEXTS.put(command.togetherIds(), out);
+            },
+            in -> new Command.SubmitStep(PRESERVING.take(in), BasicCodecs.TEXTS.take(in)));
+
+    public static final CommandFormat<Command.ResumePipeline> RESUME_PIPELINE =
+            rare(71, Command.ResumePipeline.class, WorkCodecs.RESUME::put, WorkCodecs.RESUME::take);
+
+    public static final CommandFormat<Command.ForgetOutcomes> FORGET_OUTCOMES =
+            rare(72, Command.ForgetOutcomes.class, WorkCodecs.FORGET::put, WorkCodecs.FORGET::take);
 
     public static final CommandFormat<Command.RecordScalingEvent> RECORD_SCALING_EVENT = rare(
             57,

@@ -21,6 +21,20 @@ final class WorkCodecs {
     static final ValueCodec<Command.SettleDependencies> SETTLE = ValueCodec.of(
             (command, out) -> KEYS.put(command.jobs(), out), in -> new Command.SettleDependencies(KEYS.take(in)));
 
+    static final ValueCodec<Command.ResumePipeline> RESUME = ValueCodec.of(
+            (command, out) -> {
+                BasicCodecs.JOB_KEY.put(command.job(), out);
+                out.var(command.submitTimeMs());
+            },
+            in -> new Command.ResumePipeline(BasicCodecs.JOB_KEY.take(in), in.var()));
+
+    static final ValueCodec<Command.ForgetOutcomes> FORGET = ValueCodec.of(
+            (command, out) -> {
+                KEYS.put(command.jobs(), out);
+                out.var(command.cutoffIndex());
+            },
+            in -> new Command.ForgetOutcomes(KEYS.take(in), in.var()));
+
     private static final ValueCodec<List<AdoptJobs.Running>> RUNNING = ValueCodec.<AdoptJobs.Running>of(
                     (row, out) -> PlacementCodecs.HELD.put(
                             row.held(), out.text(row.group()).var(row.ordinal()).text(row.nodeId())),

@@ -807,7 +807,30 @@ public sealed interface Command {
     @Internal
     record HoldJob(JobKey job, boolean isHeld) implements OfClient {}
 
-    /** Removes the dependencies of these jobs that are met, and cancels the jobs of which one has failed. */
+    /**
+     * Submits a job after the jobs {@code togetherIds}, which it awaits and which were submitted with it. It begins a
+     * new run, even if it is unchanged, if one of them has begun one since it met the dependency.
+     */
+    @Internal
+    record SubmitStep(SubmitPreserving submission, List<String> togetherIds) implements OfOperator {
+        /** The job that it submits. */
+        public Job job() {
+            return submission.submission().submission().job();
+        }
+    }
+
+    /** Runs again what has not succeeded among the jobs that dependencies connect with this one. */
+    @Internal
+    record ResumePipeline(JobKey job, long submitTimeMs) implements OfClient {}
+
+    /** Removes the outcomes of these jobs, if the job is gone and its run ended with {@code cutoffIndex} or before. */
+    @Internal
+    record ForgetOutcomes(List<JobKey> jobs, long cutoffIndex) implements Command {}
+
+    /**
+     * Creates the evaluations that are due for the gates of these jobs. Below level 4, removes their dependencies that
+     * are met, and cancels the jobs of which one has failed.
+     */
     @Internal
     record SettleDependencies(List<JobKey> jobs) implements Command {}
 

@@ -82,6 +82,7 @@ public final class Adoption {
                             command.submitTimeMs())
                     .withStable(job.hasDeployments(), entry.index());
             entry.state().putJob(row); // It runs, so it awaits no dependency.
+            Dependencies.adopt(entry, row);
             entry.createEvaluation(row, Evaluation.Trigger.JOB_REGISTER, 0, 0);
             store(entry.state(), row, adopted.running(), entry.term(), entry.index(), entry.nowMs());
             storeSucceeded(entry.state(), row, adopted.succeeded(), entry.term(), entry.index(), entry.nowMs());

@@ -40,6 +40,7 @@ final class CollectionCommands {
         for (JobKey key : new TreeSet<>(command.jobs())) {
             JobVersion current = state.job(key);
             if (current != null && jobs.isCollectable(current)) {
+                RunEnds.beforeRemoval(entry, current);
                 state.purgeJob(key);
             }
         }

@@ -59,7 +59,8 @@ public final class CommandTable {
                     .since(ApplyRule.DECIDES_DEPENDENT_WRITES, "do that")
                     .validatedBy((command, context) ->
                             CommandRules.submission(command.submission().submission(), context))
-                    .appliedWith(JobRecords::submitPreserving),
+                    .appliedWith((handlers, entry, command) ->
+                            JobRecords.submitPreserving(handlers, entry, command, List.of())),
             row(CommandFormats.RECORD_SCALING_EVENT, Role.OPERATOR)
                     .since(ApplyRule.DECIDES_DEPENDENT_WRITES, "do that")
                     .appliedBy(JobRecords::recordEvent),
@@ -97,6 +98,20 @@ public final class CommandTable {
                     .grantedBy(Capability.SUBMIT_JOB, command -> command.job().namespace())
                     .since(ApplyRule.JOBS_HAVE_GATES, "hold jobs")
                     .appliedBy(GateCommands::hold),
+            row(CommandFormats.SUBMIT_STEP, Role.OPERATOR)
+                    .grantedBy((command, rights, view) -> TokenRules.maySubmit(rights, command.job()))
+                    .since(ApplyRule.RUNS_HAVE_OUTCOMES, "submit the steps of a pipeline")
+                    .validatedBy((command, context) -> CommandRules.submission(
+                            command.submission().submission().submission(), context))
+                    .appliedWith((handlers, entry, command) ->
+                            JobRecords.submitPreserving(handlers, entry, command.submission(), command.togetherIds())),
+            row(CommandFormats.RESUME_PIPELINE, Role.JOB_OWNER)
+                    .grantedBy((command, rights, view) -> TokenRules.mayResume(rights, command.job(), view))
+                    .since(ApplyRule.RUNS_HAVE_OUTCOMES, "resume a pipeline")
+                    .appliedBy(Pipeline::resume),
+            row(CommandFormats.FORGET_OUTCOMES, Role.LEADER)
+                    .since(ApplyRule.RUNS_HAVE_OUTCOMES, "do that")
+                    .appliedBy(RunEnds::forget),
             row(CommandFormats.SETTLE_DEPENDENCIES, Role.LEADER)
                     .since(ApplyRule.JOBS_HAVE_GATES, "do that")
                     .appliedBy(GateCommands::settle),

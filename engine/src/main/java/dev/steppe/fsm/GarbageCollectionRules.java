@@ -2,7 +2,9 @@ package dev.steppe.fsm;
 
 import dev.steppe.feasible.StartOrder;
 import dev.steppe.keyvalue.BatchRun;
+import dev.steppe.keyvalue.DependencyRows;
 import dev.steppe.keyvalue.JobGate;
+import dev.steppe.keyvalue.ProgressReader;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
@@ -291,16 +293,22 @@ public final class GarbageCollectionRules {
         return current.indexes().jobModifyIndex() <= cutoffs.jobIndex()
                 && (current.stopped() || endsByItself)
                 && state.staged(key) == null
-                && !isAwaited(key)
+                && !isAwaited(current)
                 && state.jobVersions(key).stream().allMatch(row -> row.tag().isEmpty())
                 && summaryOf(key).isOver()
                 && summaryOf(key).lastIndex() <= cutoffs.jobIndex();
     }
 
     /** A job that is gone would count as failed for the jobs behind it. */
-    private boolean isAwaited(JobKey key) {
+    private boolean isAwaited(JobVersion job) {
+        if (state.follows(ApplyRule.RUNS_HAVE_OUTCOMES)) {
+            return state.hasGates()
+                    && !DependencyRows.of(state, job.key(), DependencyRows.Role.AWAITED_BY, 1)
+                            .isEmpty()
+                    && !JobGate.isDecisive(ProgressReader.outcomeOf(state, job));
+        }
         awaited = awaited == null ? JobGate.awaitedIn(state) : awaited;
-        return awaited.contains(key);
+        return awaited.contains(job.key());
     }
 
     /** Whether a node may be collected: it is down, without live allocations, and has no registered volume. */

@@ -3,6 +3,7 @@ package dev.steppe.fsm;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.keyvalue.JobGate;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -11,6 +12,7 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Progress;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.state.StateReads;
+import dev.steppe.state.StateTx;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -29,7 +31,7 @@ final class GateCommands {
         }
         JobGate gate = JobGate.of(entry.state(), job.key());
         if (gate.isHeld() != command.isHeld()) {
-            put(entry, job.key(), gate.held(command.isHeld()));
+            put(entry.state(), job.key(), gate.held(command.isHeld()), entry.index());
             entry.createEvaluation(job, Evaluation.Trigger.QUEUED_ALLOCS, 0, 0);
         }
         return entry.doneForJob(job.key());
@@ -45,7 +47,35 @@ final class GateCommands {
         return KeyValue.refusal(JobGate.TABLE.storedKey(job.key()));
     }
 
+    /** Creates an evaluation of a job that was released or canceled; marks it as due if the entry has no id left. */
+    static void evaluate(EntryTx entry, JobVersion job, Evaluation.Trigger trigger) {
+        if (entry.evaluationsLeft() > 0) {
+            entry.createEvaluation(job, trigger, 0, 0);
+        } else {
+            put(entry.state(), job.key(), JobGate.of(entry.state(), job.key()).due(true), entry.index());
+        }
+    }
+
     static CommandOutcome settle(EntryTx entry, Command.SettleDependencies command) {
+        if (!entry.state().follows(ApplyRule.RUNS_HAVE_OUTCOMES)) {
+            return settleLists(entry, command);
+        }
+        for (JobKey key : command.jobs()) {
+            JobVersion job = entry.state().job(key);
+            JobGate gate = JobGate.of(entry.state(), key);
+            if (job != null && gate.isDue()) {
+                put(entry.state(), key, gate.due(false), entry.index());
+                evaluate(
+                        entry,
+                        job,
+                        job.stopped() ? Evaluation.Trigger.JOB_DEREGISTER : Evaluation.Trigger.QUEUED_ALLOCS);
+                entry.state().noteRun(key); // The raise of the level has left it to this entry to cancel the job.
+            }
+        }
+        return entry.done();
+    }
+
+    private static CommandOutcome settleLists(EntryTx entry, Command.SettleDependencies command) {
         Map<JobKey, Progress.Outcome> outcomes = new HashMap<>(); // look-up only
         for (JobKey key : command.jobs()) {
             JobVersion job = entry.state().job(key);
@@ -54,7 +84,7 @@ final class GateCommands {
                 continue;
             }
             JobGate after = before.settled(entry.state(), key.namespace(), outcomes);
-            put(entry, key, after);
+            put(entry.state(), key, after, entry.index());
             if (!after.failed().isEmpty()) {
                 JobCommands.stop(entry, key);
             } else if (!after.awaitsJobs()) {
@@ -65,15 +95,15 @@ final class GateCommands {
     }
 
     /** Stores the gate of a job, if it has changed. */
-    static void put(EntryTx entry, JobKey job, JobGate gate) {
-        if (gate.equals(JobGate.of(entry.state(), job))) {
+    static void put(StateTx state, JobKey job, JobGate gate, long index) {
+        if (gate.equals(JobGate.of(state, job))) {
             return;
         }
         String key = JobGate.TABLE.storedKey(job);
         if (gate.equals(JobGate.OPEN)) {
-            entry.state().dropKeyValue(key, entry.index());
+            state.dropKeyValue(key, index);
         } else {
-            entry.state().putKeyValue(key, JobGate.TABLE.values().encode(gate), entry.index());
+            state.putKeyValue(key, JobGate.TABLE.values().encode(gate), index);
         }
     }
 }

@@ -3,6 +3,7 @@ package dev.steppe.fsm;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.fsm.EntryTx.EvaluationRequest;
+import dev.steppe.keyvalue.BatchRun;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.ImpossibleConditions;
@@ -16,6 +17,7 @@ import dev.steppe.model.job.ValidJobs;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.placement.History.Transition;
+import dev.steppe.model.placement.Plan;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.StatusReason;
@@ -23,6 +25,7 @@ import dev.steppe.state.NewJobs;
 import dev.steppe.state.StateReads;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +46,11 @@ final class JobCommands {
 
     /** Registers a job, or a new version of it. */
     CommandOutcome submit(EntryTx entry, Command.SubmitJob command) {
+        return submit(entry, command, List.of());
+    }
+
+    /** The same for a step; for {@code togetherIds} see {@link Command.SubmitStep}. */
+    CommandOutcome submit(EntryTx entry, Command.SubmitJob command, List<String> togetherIds) {
         Job job = command.job();
         CommandOutcome refusal = invalid(entry, job, valid);
         if (refusal == null) {
@@ -60,7 +68,29 @@ final class JobCommands {
             return entry.refused(unadmitted);
         }
         refusal = conflict(entry, job.key(), command.checkIndex());
-        return refusal != null ? refusal : register(entry, job, -1, command.submitTimeMs(), Trigger.JOB_REGISTER);
+        if (refusal != null) {
+            return refusal;
+        }
+        JobVersion current = togetherIds.isEmpty() ? null : entry.state().job(job.key());
+        if (current != null && Steps.hasOutdatedInput(entry.state(), current, togetherIds)) {
+            return repeat(entry, job, command.submitTimeMs());
+        } else if (current != null
+                && current.specHash() == specHash.applyAsLong(job)
+                && Steps.staysCanceled(entry.state(), current)) {
+            return registered(entry, current, entry.createEvaluation(current, Trigger.JOB_REGISTER, 0, 0));
+        }
+        return register(entry, job, -1, command.submitTimeMs(), Trigger.JOB_REGISTER);
+    }
+
+    /** Begins a run of all groups. Stops what still runs, which a planner would update in place if it is unchanged. */
+    private CommandOutcome repeat(EntryTx entry, Job job, long submitTimeMs) {
+        for (Allocation live : entry.state().cursorOfJob(job.key()).liveRecords()) {
+            Plan.Stop stop = new Plan.Stop(live.id(), false, Plan.StopReason.UPDATED);
+            AllocationRows.stop(entry, AllocationRows.named(entry, live.id()), stop, 0);
+        }
+        JobVersion row = nextVersion(entry, job, -1, specHash.applyAsLong(job), submitTimeMs);
+        JobRecords.putCurrent(entry, row, new BatchRun(row.version()), Set.of());
+        return registered(entry, row, entry.createEvaluation(row, Trigger.JOB_REGISTER, 0, 0));
     }
 
     /** Registers several jobs. */
@@ -103,18 +133,23 @@ final class JobCommands {
             newJobs.create(job, hash, submitTimeMs, evalId, trigger);
             return new CommandOutcome.JobRegistered(entry.index(), 0, evalId, entry.index());
         }
-        JobVersion current = entry.state().job(job.key());
-        JobVersion row = current;
+        JobVersion row = entry.state().job(job.key());
         if (row == null || !isUnchanged(row, hash)) {
-            long version = entry.nextVersion(job.key());
-            DeploymentTransitions.dropStaged(entry, job.key(), StatusReason.SUPERSEDED);
-            row = JobRows.submittedAt(
-                    JobRows.next(current, job, version, specVersion < 0 ? version : specVersion, hash, entry.index()),
-                    submitTimeMs);
+            row = nextVersion(entry, job, specVersion, hash, submitTimeMs);
             JobRecords.putCurrent(entry, row);
         }
         long evalId = entry.createEvaluation(row, trigger, 0, 0);
         return registered(entry, row, evalId);
+    }
+
+    /** The row of the job's next version, which the caller must store; it supersedes a staged version. */
+    static JobVersion nextVersion(EntryTx entry, Job job, long specVersion, long hash, long submitTimeMs) {
+        JobVersion current = entry.state().job(job.key());
+        long version = entry.nextVersion(job.key());
+        DeploymentTransitions.dropStaged(entry, job.key(), StatusReason.SUPERSEDED);
+        return JobRows.submittedAt(
+                JobRows.next(current, job, version, specVersion < 0 ? version : specVersion, hash, entry.index()),
+                submitTimeMs);
     }
 
     /** Registers {@code job}, which is made of the version {@code origin} and keeps its source. */
@@ -192,9 +227,12 @@ final class JobCommands {
         if (current == null) {
             return entry.done();
         }
+        RunEnds.beforeRemoval(entry, current);
         entry.state().purgeJob(key);
         JobRecords.dropOrphans(entry, key);
-        return registered(entry, current, evaluate(entry, current, Trigger.JOB_DEREGISTER, command.priority()));
+        long evalId = evaluate(entry, current, Trigger.JOB_DEREGISTER, command.priority());
+        Dependencies.release(entry, key);
+        return registered(entry, current, evalId);
     }
 
     /**
@@ -226,6 +264,7 @@ final class JobCommands {
     static @Nullable Refusal violation(StateReads state, Job job, ValidJobs valid) {
         JobRules.Bounds bounds =
                 state.follows(ApplyRule.JOBS_HAVE_WIDE_BOUNDS) ? JobRules.Bounds.WIDE : JobRules.Bounds.NARROW;
+        bounds = state.follows(ApplyRule.RUNS_HAVE_OUTCOMES) ? JobRules.Bounds.WIDEST : bounds;
         List<JobProblem> problems = JobRules.check(job, ImpossibleConditions.NONE, valid, bounds);
         if (problems.isEmpty()) {
             return null;

@@ -19,6 +19,8 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.state.StateTx;
+import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,10 +31,15 @@ final class JobRecords {
 
     /** Submits the job; its source then belongs to the current version, also if that is unchanged. */
     static CommandOutcome submit(CommandHandlers handlers, EntryTx entry, Command.SubmitWithSource command) {
+        return submit(handlers, entry, command, List.of());
+    }
+
+    private static CommandOutcome submit(
+            CommandHandlers handlers, EntryTx entry, Command.SubmitWithSource command, List<String> togetherIds) {
         if (!commitsTogether(entry)) {
             return entry.refused(RefusalCode.LEVEL_TOO_LOW, "do that");
         }
-        CommandOutcome outcome = handlers.jobs.submit(entry, command.submission());
+        CommandOutcome outcome = handlers.jobs.submit(entry, command.submission(), togetherIds);
         if (outcome instanceof CommandOutcome.JobRegistered registered) {
             putSource(entry, command.submission().job().key(), registered.version(), command.source());
         }
@@ -48,11 +55,16 @@ final class JobRecords {
     /** Submits the job with its source; the evaluation gets its priority before any view shows it. */
     static CommandOutcome submitWithPriority(
             CommandHandlers handlers, EntryTx entry, Command.SubmitWithPriority command) {
+        return submitWithPriority(handlers, entry, command, List.of());
+    }
+
+    private static CommandOutcome submitWithPriority(
+            CommandHandlers handlers, EntryTx entry, Command.SubmitWithPriority command, List<String> togetherIds) {
         Refusal refusal = CommandRules.priority(command.evalPriority());
         if (refusal != null) {
             return entry.refused(refusal);
         }
-        CommandOutcome outcome = submit(handlers, entry, command.submission());
+        CommandOutcome outcome = submit(handlers, entry, command.submission(), togetherIds);
         Evaluation created = outcome instanceof CommandOutcome.JobRegistered registered
                 ? entry.state().evaluation(registered.evalId())
                 : null;
@@ -64,7 +76,9 @@ final class JobRecords {
         return outcome;
     }
 
-    static CommandOutcome submitPreserving(CommandHandlers handlers, EntryTx entry, Command.SubmitPreserving command) {
+    /** For {@code togetherIds} see {@link Command.SubmitStep}. */
+    static CommandOutcome submitPreserving(
+            CommandHandlers handlers, EntryTx entry, Command.SubmitPreserving command, List<String> togetherIds) {
         if (!entry.state().follows(ApplyRule.DECIDES_DEPENDENT_WRITES)) {
             return entry.refused(RefusalCode.LEVEL_TOO_LOW, "do that");
         }
@@ -75,9 +89,12 @@ final class JobRecords {
                 new Command.SubmitJob(job, given.checkIndex(), given.submitTimeMs()),
                 command.submission().source());
         return command.evalPriority() == 0
-                ? submit(handlers, entry, submission)
+                ? submit(handlers, entry, submission, togetherIds)
                 : submitWithPriority(
-                        handlers, entry, new Command.SubmitWithPriority(submission, command.evalPriority()));
+                        handlers,
+                        entry,
+                        new Command.SubmitWithPriority(submission, command.evalPriority()),
+                        togetherIds);
     }
 
     static CommandOutcome stage(CommandHandlers handlers, EntryTx entry, Command.StageWithSource command) {
@@ -169,6 +186,11 @@ final class JobRecords {
 
     /** Stores a version whose specification becomes the current one, with its run, its gate and its scaling indexes. */
     static void putCurrent(EntryTx entry, JobVersion row) {
+        putCurrent(entry, row, BatchRun.with(entry.state(), row), Set.of());
+    }
+
+    /** The same in a given run; {@code resumed} are the jobs that the entry runs again. */
+    static void putCurrent(EntryTx entry, JobVersion row, BatchRun run, Set<JobKey> resumed) {
         StateTx state = entry.state();
         JobVersion before = state.follows(ApplyRule.KEEPS_SCALING_INDEXES) ? state.job(row.key()) : null;
         if (before != null && (isScalable(before) || isScalable(row))) {
@@ -180,14 +202,22 @@ final class JobRecords {
                 put(entry, ScalingIndexes.TABLE.storedKey(row.key()), value);
             }
         }
-        BatchRun run = BatchRun.with(state, row);
-        if (run.isRecorded()) {
+        boolean hasOutcomes = state.follows(ApplyRule.RUNS_HAVE_OUTCOMES);
+        boolean isSameRow = hasOutcomes && before != null && run.equals(BatchRun.of(state, before));
+        if (run.isRecorded() && !isSameRow) {
             put(
                     entry,
                     BatchRun.TABLE.storedKey(row.key()),
                     BatchRun.TABLE.values().encode(run));
         }
-        GateCommands.put(entry, row.key(), JobGate.after(state, row));
+        if (hasOutcomes) {
+            Dependencies.bind(entry, row, before == null || run.firstVersion() > before.version(), resumed);
+            if (before != null) {
+                RunEnds.reopen(entry, before);
+            }
+        } else {
+            GateCommands.put(state, row.key(), JobGate.after(state, row), entry.index());
+        }
         state.putJob(row);
     }
 

@@ -1,8 +1,12 @@
 package dev.steppe.fsm;
 
+import dev.steppe.keyvalue.Binding;
+import dev.steppe.keyvalue.DependencyRows;
+import dev.steppe.keyvalue.DependencyRows.Role;
 import dev.steppe.keyvalue.JobGate;
 import dev.steppe.keyvalue.KnownAmounts;
 import dev.steppe.keyvalue.RegionLimits;
+import dev.steppe.keyvalue.RunOutcomes;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.Job;
@@ -19,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,20 +76,32 @@ public final class JobReferences {
     }
 
     private static @Nullable Refusal checkDependencies(StateReads state, Job job, Set<JobKey> earlier) {
+        boolean hasOutcomes = state.follows(ApplyRule.RUNS_HAVE_OUTCOMES);
+        Map<JobKey, Dependency> met = hasOutcomes ? Binding.metBy(state, job.key()) : Map.of();
         for (String id : Dependency.allOf(job)) {
             JobKey key = new JobKey(job.key().namespace(), id);
             if (earlier.contains(key)) {
                 continue;
             }
             JobVersion other = state.job(key);
-            if (other == null) {
+            if (other == null && !met.containsKey(key) && Binding.isUnknown(state, key)) {
                 return Refusal.of(RefusalCode.DEPENDENCY_UNKNOWN, job.key(), key);
-            } else if (!other.spec().type().runsToCompletion()
-                    || other.spec().lineage().isParent()) {
+            } else if (other != null && !RunOutcomes.isFor(other)) {
                 return Refusal.of(RefusalCode.DEPENDENCY_NEVER_ENDS, job.key(), key);
             }
         }
-        return state.job(job.key()) == null ? null : checkCycle(state, job); // No job awaits a new one.
+        boolean mayCloseCycle = hasOutcomes ? mayCloseCycle(state, job) : state.job(job.key()) != null;
+        return mayCloseCycle ? checkCycle(state, job) : null;
+    }
+
+    /** The search reads all jobs before this one, so it is spared unless the job is named and names another one. */
+    private static boolean mayCloseCycle(StateReads state, Job job) {
+        JobVersion current = state.job(job.key());
+        List<String> before = current == null ? List.of() : Dependency.allOf(current.spec());
+        return !before.equals(Dependency.allOf(job))
+                && Stream.of(Role.AWAITED_BY, Role.FOLLOWED_BY)
+                        .flatMap(role -> DependencyRows.of(state, job.key(), role).stream())
+                        .anyMatch(link -> state.job(link.other()) != null);
     }
 
     private static @Nullable Refusal checkCycle(StateReads state, Job job) {
@@ -95,7 +112,7 @@ public final class JobReferences {
             Job next = open.removeFirst();
             for (String id : Dependency.allOf(next)) {
                 JobVersion other = state.job(new JobKey(job.key().namespace(), id));
-                if (other != null && awaitedBy.putIfAbsent(id, next.key().id()) == null) {
+                if (awaitedBy.putIfAbsent(id, next.key().id()) == null && other != null) {
                     open.add(other.spec());
                 }
             }
@@ -104,9 +121,14 @@ public final class JobReferences {
         for (String id = awaitedBy.get(own); id != null; id = id.equals(own) ? null : awaitedBy.get(id)) {
             cycle.addFirst(id);
         }
-        String path = cycle.stream().limit(NAMED_MAX).collect(Collectors.joining(" -> "))
-                + (cycle.size() > NAMED_MAX ? " -> ... -> " : " -> ")
-                + own;
-        return cycle.isEmpty() ? null : Refusal.of(RefusalCode.DEPENDENCY_CYCLE, path);
+        return cycle.isEmpty() ? null : cycleOf(List.copyOf(cycle));
+    }
+
+    /** The refusal of jobs of which each awaits the next, and the last the first. */
+    public static Refusal cycleOf(List<String> ids) {
+        String path = ids.stream().limit(NAMED_MAX).collect(Collectors.joining(" -> "))
+                + (ids.size() > NAMED_MAX ? " -> ... -> " : " -> ")
+                + ids.get(0);
+        return Refusal.of(RefusalCode.DEPENDENCY_CYCLE, path);
     }
 }

@@ -35,6 +35,8 @@ public record RequestedJob(Job spec, Opaque source) {
             return only(
                     current == null ? given : submit.preservation().apply(current.spec(), given),
                     submit.submission().source());
+        } else if (command instanceof Command.SubmitStep step) {
+            return allOf(step.submission(), state);
         } else if (command instanceof Command.StageJob stage) {
             return only(stage.spec(), Opaque.NONE);
         } else if (command instanceof Command.StageWithSource stage) {

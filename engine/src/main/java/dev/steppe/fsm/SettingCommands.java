@@ -46,12 +46,17 @@ final class SettingCommands {
     }
 
     /**
-     * Records the nodes' amounts, and where the sweep begins, which leaves the jobs of earlier releases as they are.
+     * Converts the gates. Records the nodes' amounts, and where the sweep begins, which leaves the jobs of earlier
+     * releases as they are.
      */
     static void raise(StateTx state, int level, long index) {
         boolean wasSwept = state.follows(ApplyRule.LEADERS_SWEEP_JOBS);
         boolean knewAmounts = state.follows(ApplyRule.AMOUNTS_STAY_KNOWN);
+        boolean hadOutcomes = state.follows(ApplyRule.RUNS_HAVE_OUTCOMES);
         state.putLevel(level);
+        if (!hadOutcomes && state.follows(ApplyRule.RUNS_HAVE_OUTCOMES)) {
+            Dependencies.migrate(state, index);
+        }
         for (int ordinal = 0; !knewAmounts && ordinal < state.nodeCount(); ordinal++) {
             KnownAmounts.record(state, state.nodeAt(ordinal).node(), index);
         }

@@ -12,6 +12,7 @@ import dev.steppe.model.acl.Capability;
 import dev.steppe.model.acl.Rights;
 import dev.steppe.model.job.Interpolation;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Multiregion;
 import dev.steppe.model.job.TaskGroup;
@@ -32,6 +33,12 @@ public final class TokenRules {
         return rights.allows(Capability.REGISTER_JOB, job.key().namespace())
                 && mayMount(rights, job)
                 && (job.multiregion() == null || isGlobal(rights));
+    }
+
+    /** Whether the rights cover the submission of each job that resuming the pipeline of {@code job} would run. */
+    public static boolean mayResume(Rights rights, JobKey job, StateView view) {
+        return rights.allows(Capability.REGISTER_JOB, job.namespace())
+                && new Pipeline(view, job).undone().stream().allMatch(step -> mayMount(rights, step.spec()));
     }
 
     /** Whether the rights are those of a global token, or ACLs are off. */

@@ -1,5 +1,6 @@
 package dev.steppe.keyvalue;
 
+import dev.steppe.keyvalue.DependencyRows.Link;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.Job;
@@ -7,6 +8,8 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.keyvalue.KeyValue;
+import dev.steppe.model.placement.DependencyStatus;
+import dev.steppe.model.placement.DependencyStatus.Awaited;
 import dev.steppe.model.placement.Progress.Outcome;
 import dev.steppe.state.StateReads;
 import dev.steppe.state.VerifyView;
@@ -21,15 +24,25 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * What keeps a job from starting allocations ({@code engine/docs/jobs/dependencies.md}). A dependency leaves the row
- * once it is met, so it stays met when the other job runs again or is collected.
+ * What keeps a job from starting allocations ({@code engine/docs/jobs/dependencies.md}). The row counts the job's open
+ * {@link DependencyRows}, so its size does not depend on their number. Below level 4 it lists them instead.
  *
- * @param successes the ids of the jobs that still have to succeed
- * @param ends those that only have to end
- * @param sinceIndex the entry from which they are awaited; a job that was created later is another job
+ * @param successes the ids of jobs that still have to succeed: all below level 4, otherwise those that are
+ *     {@linkplain #listing listed}
+ * @param ends the same for those that only have to end
+ * @param sinceIndex below level 4, the entry from which they are awaited; a job that was created later is another job
  * @param failed the id of the job because of which this one was canceled; empty if it was not
+ * @param openCount how many dependencies are not met; 0 below level 4
+ * @param isDue whether the job was released or canceled by an entry that could not create its evaluation
  */
-public record JobGate(boolean isHeld, List<String> successes, List<String> ends, long sinceIndex, String failed) {
+public record JobGate(
+        boolean isHeld,
+        List<String> successes,
+        List<String> ends,
+        long sinceIndex,
+        String failed,
+        int openCount,
+        boolean isDue) {
     /** Of a job without a row. */
     public static final JobGate OPEN = new JobGate(false, List.of(), List.of(), 0, "");
 
@@ -37,20 +50,7 @@ public record JobGate(boolean isHeld, List<String> successes, List<String> ends,
     public static final KeyValueTable<JobKey, JobGate> TABLE = new KeyValueTable<>(
             VerifyView.GATE_PREFIX,
             ScalingHistory.TABLE.keys(),
-            RowCodec.json(
-                    1,
-                    gate -> new JsonFields()
-                            .put("Held", gate.isHeld)
-                            .putUnlessEmpty("Successes", gate.successes)
-                            .putUnlessEmpty("Ends", gate.ends)
-                            .put("SinceIndex", gate.sinceIndex)
-                            .put("Failed", gate.failed),
-                    fields -> new JobGate(
-                            fields.flag("Held"),
-                            fields.texts("Successes"),
-                            fields.texts("Ends"),
-                            fields.number("SinceIndex"),
-                            fields.text("Failed"))),
+            RowCodec.json(1, JobGate::toFields, JobGate::ofFields),
             (state, job, row) -> !ScalingHistory.isOwned(state, job, row));
 
     private static final int NAMED_MAX = 10;
@@ -60,6 +60,34 @@ public record JobGate(boolean isHeld, List<String> successes, List<String> ends,
         successes = List.copyOf(successes);
         ends = List.copyOf(ends);
         sinceIndex = successes.isEmpty() && ends.isEmpty() ? 0 : sinceIndex;
+    }
+
+    /** A gate that lists all its dependencies. */
+    public JobGate(boolean isHeld, List<String> successes, List<String> ends, long sinceIndex, String failed) {
+        this(isHeld, successes, ends, sinceIndex, failed, 0, false);
+    }
+
+    private JsonFields toFields() {
+        JsonFields fields = new JsonFields()
+                .put("Held", isHeld)
+                .putUnlessEmpty("Successes", successes)
+                .putUnlessEmpty("Ends", ends)
+                .put("SinceIndex", sinceIndex)
+                .put("Failed", failed);
+        return openCount == 0 && !isDue
+                ? fields
+                : fields.put("OpenCount", openCount).put("Due", isDue);
+    }
+
+    private static JobGate ofFields(JsonFields fields) {
+        return new JobGate(
+                fields.flag("Held"),
+                fields.texts("Successes"),
+                fields.texts("Ends"),
+                fields.number("SinceIndex"),
+                fields.text("Failed"),
+                fields.intNumber("OpenCount"),
+                fields.flag("Due"));
     }
 
     /** The gate of the job. A row that cannot be read holds it, until a release replaces the row. */
@@ -86,7 +114,7 @@ public record JobGate(boolean isHeld, List<String> successes, List<String> ends,
                 || !Dependency.END.of(current.spec()).equals(Dependency.END.of(next));
     }
 
-    /** The gate once {@code next} has become the current version of its job. */
+    /** The gate once {@code next} has become the current version of its job; from level 4 on only for dry runs. */
     public static JobGate after(StateReads state, JobVersion next) {
         JobGate before = of(state, next.key());
         Job job = next.spec();
@@ -95,6 +123,8 @@ public record JobGate(boolean isHeld, List<String> successes, List<String> ends,
                 || !state.follows(ApplyRule.JOBS_HAVE_GATES)
                 || !isRenewedBy(state, job)) {
             return before;
+        } else if (state.follows(ApplyRule.RUNS_HAVE_OUTCOMES)) {
+            return before.listingAllOf(state, job);
         }
         JobGate all = new JobGate(
                 before.isHeld,
@@ -106,14 +136,55 @@ public record JobGate(boolean isHeld, List<String> successes, List<String> ends,
         return left.failed.isEmpty() ? left : all; // A later entry cancels the job.
     }
 
-    /** The jobs that others await. Look-up only. */
+    private JobGate listingAllOf(StateReads state, Job next) {
+        JobVersion current = state.job(next.key());
+        boolean isNewRun = current == null || !BatchRun.continues(state, current, next);
+        List<Link> open = Binding.allOf(state, next, isNewRun, Set.of()).stream()
+                .filter(binding -> binding.verdict() != Binding.Verdict.MET)
+                .map(binding -> new Link(binding.awaited(), binding.kind(), 0))
+                .toList();
+        return new JobGate(isHeld, idsOf(open, Dependency.SUCCESS), idsOf(open, Dependency.END), 0, "");
+    }
+
+    /** This gate of {@code job} with the first of the dependencies that it counts. Not to be stored. */
+    private JobGate listing(StateReads state, JobKey job, int limit) {
+        if (openCount == 0) {
+            return this;
+        }
+        List<Link> open = DependencyRows.of(state, job, DependencyRows.Role.AWAITS, limit);
+        return new JobGate(
+                isHeld, idsOf(open, Dependency.SUCCESS), idsOf(open, Dependency.END), 0, failed, openCount, isDue);
+    }
+
+    private static List<String> idsOf(List<Link> links, Dependency kind) {
+        return links.stream()
+                .filter(link -> link.kind() == kind)
+                .map(link -> link.other().id())
+                .toList();
+    }
+
+    /** This gate of {@code job} for programs. Its cost is bounded from level 4 on. */
+    public DependencyStatus status(StateReads state, JobKey job) {
+        return new DependencyStatus(isHeld, awaitedCount(), first(state, job, DependencyStatus.LISTED_MAX), failed);
+    }
+
+    private List<Awaited> first(StateReads state, JobKey job, int limit) {
+        JobGate listed = listing(state, job, limit);
+        return Stream.concat(
+                        listed.successes.stream().map(id -> new Awaited(id, Dependency.SUCCESS)),
+                        listed.ends.stream().map(id -> new Awaited(id, Dependency.END)))
+                .limit(limit)
+                .toList();
+    }
+
+    /** Below level 4, the jobs that others await. Look-up only. */
     public static Set<JobKey> awaitedIn(StateReads state) {
         Set<JobKey> awaited = new HashSet<>();
         TABLE.keys(state).forEach(key -> awaited.addAll(of(state, key).awaited(key.namespace())));
         return awaited;
     }
 
-    /** The jobs that a job of this namespace still awaits. */
+    /** The listed jobs, for a job of this namespace. */
     public List<JobKey> awaited(String namespace) {
         return Stream.concat(successes.stream(), ends.stream())
                 .map(id -> new JobKey(namespace, id))
@@ -121,7 +192,11 @@ public record JobGate(boolean isHeld, List<String> successes, List<String> ends,
     }
 
     public boolean awaitsJobs() {
-        return !successes.isEmpty() || !ends.isEmpty();
+        return awaitedCount() > 0;
+    }
+
+    private int awaitedCount() {
+        return Math.max(openCount, successes.size() + ends.size());
     }
 
     /** Whether the job must start no allocation. */
@@ -130,7 +205,16 @@ public record JobGate(boolean isHeld, List<String> successes, List<String> ends,
     }
 
     public JobGate held(boolean isHeldNow) {
-        return new JobGate(isHeldNow, successes, ends, sinceIndex, failed);
+        return new JobGate(isHeldNow, successes, ends, sinceIndex, failed, openCount, isDue);
+    }
+
+    /** The gate of level 4 with this count, and with this reason of a cancellation. */
+    public JobGate counting(int newOpenCount, String newFailed) {
+        return new JobGate(isHeld, List.of(), List.of(), 0, newFailed, newOpenCount, isDue);
+    }
+
+    public JobGate due(boolean isDueNow) {
+        return new JobGate(isHeld, successes, ends, sinceIndex, failed, openCount, isDueNow);
     }
 
     /** Whether a job with this outcome decides the dependencies on it. */
@@ -138,7 +222,10 @@ public record JobGate(boolean isHeld, List<String> successes, List<String> ends,
         return outcome != Outcome.UNFINISHED && outcome != Outcome.DRAINED;
     }
 
-    /** Without the dependencies that are met; without any if one has {@link #failed}. {@code outcomes} is a cache. */
+    /**
+     * Below level 4: without the dependencies that are met; without any if one has {@link #failed}. {@code outcomes} is
+     * a cache.
+     */
     public JobGate settled(StateReads state, String namespace, Map<JobKey, Outcome> outcomes) {
         Function<String, Outcome> outcomeOf = id -> {
             JobVersion other = state.job(new JobKey(namespace, id));
@@ -160,15 +247,13 @@ public record JobGate(boolean isHeld, List<String> successes, List<String> ends,
                 failed);
     }
 
-    /** For people; each completes "the job waits for". */
-    public List<String> reasons() {
+    /** This gate of {@code job} for people; each reason completes "the job waits for". */
+    public List<String> reasons(StateReads state, JobKey job) {
         List<String> reasons = new ArrayList<>(isHeld ? List.of("its release") : List.of());
-        Stream.concat(
-                        successes.stream().map(id -> "the success of job " + id),
-                        ends.stream().map(id -> "the end of job " + id))
-                .limit(NAMED_MAX)
-                .forEach(reasons::add);
-        int moreCount = successes.size() + ends.size() - NAMED_MAX;
+        for (Awaited each : first(state, job, NAMED_MAX)) {
+            reasons.add((each.kind() == Dependency.SUCCESS ? "the success of job " : "the end of job ") + each.jobId());
+        }
+        int moreCount = awaitedCount() - NAMED_MAX;
         if (moreCount > 0) {
             reasons.add(moreCount + " more");
         }

@@ -55,11 +55,11 @@ public final class KeyCodec<K> {
         }
     }
 
-    private static String escaped(String name) {
+    static String escaped(String name) {
         return name.replace("%", "%25").replace("/", "%2F");
     }
 
-    private static String unescaped(String name) {
+    static String unescaped(String name) {
         return name.replace("%2F", "/").replace("%25", "%");
     }
 }

@@ -1,8 +1,10 @@
 package dev.steppe.keyvalue;
 
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
@@ -54,8 +56,21 @@ public final class ProgressReader {
         run = BatchRun.of(state, job);
     }
 
-    /** Reads every allocation of the job, whose current version is {@code job}. */
+    /** The stored end of the run of {@code job}, a current version; or else what {@link #derivedOf} finds. */
     public static Progress of(StateReads state, JobVersion job) {
+        Progress stored = storedOf(state, job);
+        boolean mayBeCut = stored != null
+                && !job.stopped()
+                && Math.max(stored.failed().size(), stored.drained().size()) >= RunOutcomes.LISTED_MAX;
+        return stored == null || mayBeCut ? derivedOf(state, job) : stored;
+    }
+
+    private static @Nullable Progress storedOf(StateReads state, JobVersion job) {
+        return RunOutcomes.valueOf(RunOutcomes.row(state, job.key(), job));
+    }
+
+    /** Reads every allocation of the job, and ignores a stored outcome. */
+    public static Progress derivedOf(StateReads state, JobVersion job) {
         ProgressReader reader = new ProgressReader(state, job);
         for (AllocationCursor row = state.cursorOfJob(job.key()); row.next(); ) {
             reader.read(row);
@@ -65,10 +80,43 @@ public final class ProgressReader {
 
     /** The outcome alone. Reads no allocation while the job runs or is in the queue. */
     public static Outcome outcomeOf(StateReads state, JobVersion job) {
-        return state.cursorOfJob(job.key()).nextLive(0)
-                        || (!job.stopped() && state.blockedEvaluationOf(job.key()) != null)
-                ? Outcome.UNFINISHED
-                : of(state, job).outcome();
+        Progress end = storedOf(state, job);
+        end = end == null ? endOf(state, job) : end;
+        return end == null ? Outcome.UNFINISHED : end.outcome();
+    }
+
+    /** What {@link #derivedOf} finds; null if the job is unfinished, which mostly takes no reading of allocations. */
+    public static @Nullable Progress endOf(StateReads state, JobVersion job) {
+        AllocationCursor rows = state.cursorOfJob(job.key());
+        boolean isUnderWay = rows.nextLive(0)
+                || (job.stopped()
+                        ? state.follows(ApplyRule.RUNS_HAVE_OUTCOMES) && isAnyShuttingDown(rows)
+                        : lacksAllocations(job, rows) || state.blockedEvaluationOf(job.key()) != null);
+        Progress progress = isUnderWay ? null : derivedOf(state, job);
+        return progress == null || progress.outcome() == Outcome.UNFINISHED ? null : progress;
+    }
+
+    /** Searches from both ends, so that ends which are reported in order do not make a stop quadratic. */
+    private static boolean isAnyShuttingDown(AllocationCursor rows) {
+        for (int i = 0; i < rows.count(); i++) {
+            rows.moveTo(i % 2 == 0 ? rows.count() - 1 - i / 2 : i / 2);
+            if (rows.isShuttingDown()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether some name has never had an allocation. Only a gang ends nevertheless. */
+    private static boolean lacksAllocations(JobVersion job, AllocationCursor rows) {
+        List<TaskGroup> groups = job.spec().groups();
+        long nameCount = 0;
+        for (int i = 0; i < groups.size(); i++) {
+            nameCount += groups.get(i).count();
+        }
+        return nameCount > rows.count()
+                && !job.spec().type().isOnEveryNode()
+                && !job.spec().isGang();
     }
 
     private void read(AllocationCursor row) {
@@ -124,7 +172,7 @@ public final class ProgressReader {
         Outcome outcome = gate.failed().isEmpty()
                 ? outcome(gate, waitingCount > 0, !failed.isEmpty(), !drained.isEmpty())
                 : Outcome.CANCELED;
-        return new Progress(
+        Progress progress = new Progress(
                 outcome,
                 waitingCount,
                 runningCount,
@@ -132,6 +180,28 @@ public final class ProgressReader {
                 List.copyOf(failed),
                 List.copyOf(drained),
                 gate.failed());
+        return outcome == Outcome.UNFINISHED || outcome == Outcome.SUCCEEDED
+                ? progress
+                : progress.with(outcome, messageOf(progress));
+    }
+
+    /** Apply stores these texts, so another wording needs a level. */
+    private String messageOf(Progress end) {
+        if (end.outcome() == Outcome.CANCELED) {
+            return "it was canceled, because job " + end.failedDependency() + " did not succeed";
+        } else if (end.outcome() == Outcome.STOPPED) {
+            return "it was stopped before it had succeeded";
+        }
+        AllocationId id = (end.outcome() == Outcome.FAILED ? end.failed() : end.drained()).get(0);
+        Allocation row = Objects.requireNonNull(state.allocation(id));
+        if (end.outcome() == Outcome.DRAINED) {
+            return "a drain has ended " + row.slot().name();
+        }
+        KeyValue reported = Tables.REPORT_MESSAGES.stored(state, id);
+        return reported != null
+                ? reported.value().text()
+                : row.slot().name() + " has ended as "
+                        + row.outcome().orElseThrow().text();
     }
 
     private boolean hasFailedForGood(Allocation last, TaskGroup group) {

@@ -50,6 +50,11 @@ public final class RowCodec<V> {
                 });
     }
 
+    /** A format of the table's own; {@code decoder} refuses bytes as {@link #decode} does. */
+    static <V> RowCodec<V> binary(Function<V, Opaque> encoder, Function<Opaque, V> decoder) {
+        return new RowCodec<>(encoder, decoder);
+    }
+
     /** The bytes to store. */
     public Opaque encode(V value) {
         return encoder.apply(value);

@@ -26,8 +26,9 @@ import java.util.List;
  *   <li>{@code submission/NAMESPACE/JOB/VERSION}: {@code JobSource}. Owned by the version.
  *   <li>{@code scaling-indexes/NAMESPACE/JOB/}: {@code ScalingIndexes}. Owned by the job.
  *   <li>{@code batch-run/NAMESPACE/JOB/}: {@code BatchRun}. Owned by the job.
- *   <li>{@code job-gate/NAMESPACE/JOB/}: {@code JobGate}: its hold, and the jobs that it still awaits. Owned by the
- *       job.
+ *   <li>{@code job-gate/NAMESPACE/JOB/}: {@code JobGate}: its hold, and how many jobs it awaits. Owned by the job.
+ *   <li>{@code job-outcome/NAMESPACE/JOB/}: see {@link RunOutcomes}. Outlives the job for its own retention.
+ *   <li>{@code dependency/NAMESPACE/JOB/ROLE/OTHER}: see {@link DependencyRows}. Deleted by apply.
  *   <li>{@code skipped-launch/NAMESPACE/JOB/}: {@code SkippedLaunch}. Owned by the job.
  *   <li>{@code amount/NAME}: empty; the amount was declared, or a node has had it.
  *   <li>{@code limit/NAME}: the amount of a limit of the region.
@@ -143,6 +144,8 @@ public final class Tables {
             ScalingIndexes.TABLE,
             BatchRun.TABLE,
             JobGate.TABLE,
+            RunOutcomes.TABLE,
+            DependencyRows.TABLE,
             SkippedLaunch.TABLE,
             StoredMove.TABLE,
             KnownAmounts.TABLE,

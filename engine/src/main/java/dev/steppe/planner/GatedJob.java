@@ -48,14 +48,14 @@ public final class GatedJob {
     }
 
     /** Adds the placements that are put off to the attempt for {@link #withoutStarts}. */
-    static PlanAttempt waiting(PlanAttempt rest, ReconcileResult wanted, JobGate gate, Evaluation evaluation) {
+    static PlanAttempt waiting(PlanAttempt rest, ReconcileResult wanted, List<String> awaited, Evaluation evaluation) {
         if (wanted.placements().isEmpty()) {
             return rest;
         }
         SortedMap<String, Integer> counts = new TreeMap<>();
         wanted.placements().forEach(placement -> counts.merge(placement.group(), placement.count(), Integer::sum));
         SortedMap<String, Integer> reasons = new TreeMap<>();
-        gate.reasons().forEach(reason -> reasons.put("waits for " + reason, 0));
+        awaited.forEach(reason -> reasons.put("waits for " + reason, 0));
         List<GroupFailure> failures = new ArrayList<>();
         counts.forEach(
                 (group, count) -> failures.add(new GroupFailure(group, count, 0, 0, 0, new TreeMap<>(), reasons)));

@@ -346,7 +346,7 @@ public final class Planner {
             JobGate gate = submitted == null ? JobGate.of(view, evaluation.job()) : JobGate.after(view, submitted);
             if (gate.isClosed()) {
                 PlanAttempt rest = plan(job, GatedJob.withoutStarts(wanted), unused -> {}, null);
-                return GatedJob.waiting(rest, wanted, gate, evaluation);
+                return GatedJob.waiting(rest, wanted, gate.reasons(view, evaluation.job()), evaluation);
             }
             groupOrder =
                     job != null && job.spec().isGang() ? new GroupOrder(wanted.placements(), this, packsGangs) : null;

@@ -238,7 +238,7 @@ public final class QueueReport {
 
     private List<String> reasonsOfGate(JobKey job) {
         JobGate gate = JobGate.of(view, job);
-        return gate.isClosed() ? gate.reasons() : List.of("another attempt");
+        return gate.isClosed() ? gate.reasons(view, job) : List.of("another attempt");
     }
 
     /** As they are now: a blocked evaluation keeps the reasons of its first attempt. */

@@ -15,6 +15,7 @@ import dev.steppe.api.Launch;
 import dev.steppe.api.PendingStop;
 import dev.steppe.api.Placements;
 import dev.steppe.api.RegionMember;
+import dev.steppe.api.Resumption;
 import dev.steppe.api.StateChange;
 import dev.steppe.api.Subscription;
 import dev.steppe.api.WorkerRequest;
@@ -23,6 +24,7 @@ import dev.steppe.base.Required;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.AdoptWork.Work;
 import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.fsm.Pipeline;
 import dev.steppe.fsm.TokenRules;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.MemberChange;
@@ -38,11 +40,13 @@ import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.NodePool;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.config.SchedulerConfig;
+import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.HeapSize;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Opaque;
+import dev.steppe.model.job.Preservation;
 import dev.steppe.model.node.DrainSpec;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
@@ -63,6 +67,7 @@ import dev.steppe.model.placement.QueueStatus;
 import dev.steppe.model.placement.RebalanceGoal;
 import dev.steppe.model.quota.QuotaLimit;
 import dev.steppe.model.quota.QuotaStatus;
+import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.refusal.RefusedArgument;
 import dev.steppe.model.rollout.Deployment;
@@ -240,6 +245,67 @@ final class EmbeddedEngine implements Engine {
         amounts.check(job);
         long submitTimeMs = wallClock.time();
         return sender.send(requestId -> new GatewayMessage.Submit(requestId, job, checkIndex, submitTimeMs));
+    }
+
+    @Override
+    public CompletableFuture<List<EngineAnswer>> submitAll(List<Job> jobs) {
+        List<Job> all = Required.list("jobs", jobs);
+        if (all.stream().allMatch(job -> Dependency.allOf(job).isEmpty())) {
+            return Engine.super.submitAll(all);
+        }
+        return JointSubmission.submit(all.stream().map(JointSubmission.Step::of).toList(), new StepSender(all));
+    }
+
+    /** Sends the jobs of one {@link #submitAll}. */
+    private final class StepSender implements JointSubmission.Sender<EngineAnswer> {
+        private final List<Job> jobs;
+
+        StepSender(List<Job> jobs) {
+            this.jobs = jobs;
+        }
+
+        @Override
+        public CompletableFuture<EngineAnswer> submit(int position, List<String> togetherIds) {
+            Job job = jobs.get(position);
+            // This view has the entries that accepted the awaited jobs, so it is not behind the region's level.
+            if (togetherIds.isEmpty() || !server.view().follows(ApplyRule.RUNS_HAVE_OUTCOMES)) {
+                return submitIf(job, Command.ANY_INDEX);
+            }
+            amounts.check(job);
+            var submission = new Command.SubmitWithSource(
+                    new Command.SubmitJob(job, Command.ANY_INDEX, wallClock.time()), Opaque.NONE);
+            return propose(new Command.SubmitStep(
+                    new Command.SubmitPreserving(submission, new Preservation(false, false), 0), togetherIds));
+        }
+
+        @Override
+        public boolean isAccepted(EngineAnswer response) {
+            return response instanceof EngineAnswer.Accepted;
+        }
+
+        @Override
+        public boolean isRefused(EngineAnswer response) {
+            return response instanceof EngineAnswer.Refused;
+        }
+
+        @Override
+        public EngineAnswer refuse(int position, Refusal refusal) {
+            return EngineAnswer.Refused.of(refusal);
+        }
+    }
+
+    @Override
+    public CompletableFuture<Resumption> resumePipeline(JobKey job) {
+        Command resume = new Command.ResumePipeline(Required.value("job", job), wallClock.time());
+        // The level is checked here, as the leader of an older build could not decode the request.
+        return leader.onceCurrent(view -> view.follows(ApplyRule.RUNS_HAVE_OUTCOMES)
+                        ? propose(resume)
+                        : refused(RefusalCode.LEVEL_TOO_LOW, "resume a pipeline"))
+                .thenApply(answer -> new Resumption(
+                        answer,
+                        answer instanceof EngineAnswer.Accepted accepted
+                                ? Pipeline.resumedBy(server.view(), accepted.index())
+                                : List.of()));
     }
 
     @Override

@@ -3,9 +3,11 @@ package dev.steppe.server;
 import dev.steppe.api.EngineView;
 import dev.steppe.base.Required;
 import dev.steppe.feasible.StartOrder;
+import dev.steppe.keyvalue.JobGate;
 import dev.steppe.keyvalue.KnownAmounts;
 import dev.steppe.keyvalue.ProgressReader;
 import dev.steppe.keyvalue.RegionLimits;
+import dev.steppe.keyvalue.RunOutcomes;
 import dev.steppe.keyvalue.StoredMove;
 import dev.steppe.keyvalue.Tables;
 import dev.steppe.model.config.NodePool;
@@ -15,6 +17,7 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.DependencyStatus;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.MoveStatus;
 import dev.steppe.model.placement.Progress;
@@ -144,6 +147,16 @@ record EngineViewOf(StateView state) implements EngineView {
     @Override
     public Optional<Progress> progress(JobKey job) {
         return job(job).map(current -> ProgressReader.of(state, current));
+    }
+
+    @Override
+    public Optional<Progress> outcome(JobKey job) {
+        return Optional.ofNullable(RunOutcomes.last(state, Required.value("job", job)));
+    }
+
+    @Override
+    public Optional<DependencyStatus> dependencies(JobKey job) {
+        return job(job).map(current -> JobGate.of(state, job).status(state, job));
     }
 
     @Override

@@ -1,9 +1,8 @@
 package dev.steppe.server;
 
 import dev.steppe.api.StateChange;
-import dev.steppe.keyvalue.ProgressReader;
+import dev.steppe.keyvalue.RunOutcomes;
 import dev.steppe.model.job.JobKey;
-import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Progress;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
@@ -65,11 +64,10 @@ final class JobEnds {
     }
 
     private void check(JobKey key, StateView view) {
-        JobVersion job = view.job(key);
-        if (job != null && ProgressReader.outcomeOf(view, job) == Progress.Outcome.UNFINISHED) {
+        Progress progress = RunOutcomes.last(view, key);
+        if (progress == null && view.job(key) != null) {
             return;
         }
-        Progress progress = job == null ? null : ProgressReader.of(view, job);
         for (Waiting over : take(key, view.index())) {
             requests.close(over.requestId());
             requests.callbacks()

@@ -96,6 +96,9 @@ final class AllocationWriter {
         }
         table.replace(ordinal, changed);
         row.seek(table.rows(), ordinal);
+        if (row.isTerminal()) {
+            tx.noteRun(row.job());
+        }
         boolean hasEnded = wasLive && row.isTerminal();
         if (hasEnded || wasShuttingDown != row.isShuttingDown()) {
             tx.quotas.onAllocation(wasLive, row);

@@ -37,6 +37,9 @@ public final class NewJobs {
         int ordinal = tx.evaluations.appendPending(evalId, spec, trigger);
         tx.jobs.createFirst(spec, specHash, submitTimeMs, Evaluation.indexOf(evalId), ordinal);
         tx.onJobChange(spec.key());
+        if (spec.groups().get(0).count() == 0) {
+            tx.noteRun(spec.key()); // Only a job without work ends at its submission.
+        }
     }
 
     /**

@@ -18,7 +18,7 @@ public final class TableIndexes {
     /** The tables as readers know them. */
     public enum Table {
         JOBS(0),
-        /** With the states of their tasks. */
+        /** With the states of their tasks, and the outcomes of runs. */
         ALLOCATIONS(1),
         EVALUATIONS(2),
         DEPLOYMENTS(3),
@@ -26,7 +26,7 @@ public final class TableIndexes {
         NODES(4),
         /** Scheduler configuration, node pools and volumes. */
         SETTINGS(5),
-        /** Without the states of tasks. */
+        /** Without the states of tasks and the outcomes of runs. */
         KEY_VALUES(6);
 
         private static final int COUNT = 7;
@@ -99,7 +99,8 @@ public final class TableIndexes {
         }
 
         void onKey(String key) {
-            onChange(key.startsWith(TaskStateKeys.PREFIX) ? Table.ALLOCATIONS : Table.KEY_VALUES);
+            boolean isOfWork = key.startsWith(TaskStateKeys.PREFIX) || key.startsWith(VerifyView.OUTCOME_PREFIX);
+            onChange(isOfWork ? Table.ALLOCATIONS : Table.KEY_VALUES);
         }
 
         /** For a table with many writers, all of which keep its hash up to date. */

@@ -28,6 +28,9 @@ public interface VerifyView {
     @Internal
     String GATE_PREFIX = "job-gate/";
 
+    /** Begins the keys of the outcomes of runs. */
+    String OUTCOME_PREFIX = "job-outcome/";
+
     /** The evaluation, or null. */
     @Nullable
     Evaluation evaluation(long evalId);

@@ -68,6 +68,7 @@ final class AuthorizerTest {
             "MarkVersion",
             "EvaluateJob",
             "HoldJob",
+            "ResumePipeline",
             "DispatchJob",
             "DispatchNamed",
             "PromoteDeployment",

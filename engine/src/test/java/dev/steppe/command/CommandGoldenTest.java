@@ -203,6 +203,14 @@ final class CommandGoldenTest {
                         new Command.ReportWithMessages(new ReportAllocations("node-1", List.of(failed)), List.of("")),
                         List.of(id)),
                 new Command.HoldJob(SHOP, true),
+                new Command.SubmitStep(
+                        new Command.SubmitPreserving(
+                                new Command.SubmitWithSource(new SubmitJob(job(), 41, 61_000), Opaque.of("{}")),
+                                new Preservation(true, false),
+                                70),
+                        List.of("render")),
+                new Command.ResumePipeline(SHOP, 7),
+                new Command.ForgetOutcomes(List.of(SHOP), 12),
                 new Command.SettleDependencies(List.of(SHOP)),
                 new Command.AdoptJobs(
                         List.of(new Command.AdoptJobs.Adopted(

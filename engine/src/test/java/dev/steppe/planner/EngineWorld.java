@@ -51,6 +51,13 @@ public final class EngineWorld {
         return new EngineWorld(StateStore.ofEmptyLog().view());
     }
 
+    /** A region that is held at {@code level}. */
+    public static EngineWorld atLevel(int level) {
+        EngineWorld world = atLevel0();
+        world.apply(new Command.RaiseLevel(level));
+        return world;
+    }
+
     /** Applies one command in the next entry, ten milliseconds later, and publishes the view. */
     public CommandOutcome apply(Command command) {
         index++;

@@ -147,9 +147,11 @@ final class WorkerContractTest {
         manual.report(engine.view().stoppingOn("a"), AllocationReport::complete);
         assertEquals(Progress.Outcome.STOPPED, manual.done(stopped).outcome());
         manual.must(engine.stop(JobKey.of("purged"), true));
+        assertEquals("it was removed before it had ended", manual.done(purged).message());
+        manual.must(engine.stop(WORK, true));
         assertEquals(
-                "job default/purged does not exist",
-                assertThrows(CompletionException.class, () -> manual.done(purged))
+                "job default/work does not exist",
+                assertThrows(CompletionException.class, () -> manual.done(engine.finished(WORK)))
                         .getCause()
                         .getMessage());
         engine.close();

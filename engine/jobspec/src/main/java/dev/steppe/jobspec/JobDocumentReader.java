@@ -198,7 +198,7 @@ public final class JobDocumentReader {
         }
         Job job = template.instanceAsSpelled(
                 new JobKey(template.key().namespace(), id), name.isEmpty() ? id : name, meta);
-        boolean isValid = JobRules.hasValidOwnFields(job, JobRules.Bounds.WIDE)
+        boolean isValid = JobRules.hasValidOwnFields(job, JobRules.Bounds.WIDEST)
                 && SubmissionRules.checkMeta(job).isEmpty();
         return isValid ? job : null;
     }

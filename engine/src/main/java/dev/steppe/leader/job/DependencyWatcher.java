@@ -3,6 +3,7 @@ package dev.steppe.leader.job;
 import dev.steppe.command.Command;
 import dev.steppe.keyvalue.JobGate;
 import dev.steppe.keyvalue.ProgressReader;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Progress;
@@ -20,8 +21,9 @@ import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
 /**
- * Notices that a job has ended which others await, and has apply settle their dependencies
- * ({@code engine/docs/jobs/dependencies.md}). Reads no journal of allocations while no job awaits another. Time is log
+ * Proposes the evaluations of released or canceled jobs for which their entry had no ids left. Below level 4, notices
+ * that a job has ended which others await, and has apply settle their dependencies
+ * ({@code engine/docs/jobs/dependencies.md}). Reads no journal of allocations while no gate lists a job. Time is log
  * time. Owned by the leader agent.
  */
 public final class DependencyWatcher {
@@ -89,7 +91,11 @@ public final class DependencyWatcher {
                     other, (key, waiters) -> waiters.remove(job) && waiters.isEmpty() ? null : waiters);
         }
         proposed.remove(job);
-        List<JobKey> awaited = JobGate.of(view, job).awaited(job.namespace());
+        JobGate gate = JobGate.of(view, job);
+        if (gate.isDue()) {
+            due.add(job);
+        }
+        List<JobKey> awaited = gate.awaited(job.namespace());
         if (!awaited.isEmpty()) {
             awaitedBy.put(job, awaited);
             awaited.forEach(other ->
@@ -134,6 +140,9 @@ public final class DependencyWatcher {
     private static boolean isOutdated(JobKey key, StateView view, Map<JobKey, Progress.Outcome> outcomes) {
         JobVersion job = view.job(key);
         JobGate gate = JobGate.of(view, key);
+        if (view.follows(ApplyRule.RUNS_HAVE_OUTCOMES)) {
+            return gate.isDue();
+        }
         return job != null
                 && !job.stopped()
                 && !gate.settled(view, key.namespace(), outcomes).equals(gate);

@@ -5,9 +5,12 @@ import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.fsm.GarbageCollectionRules;
 import dev.steppe.keyvalue.AclTables;
+import dev.steppe.keyvalue.DependencyRows;
 import dev.steppe.keyvalue.Receipts;
+import dev.steppe.keyvalue.RunOutcomes;
 import dev.steppe.keyvalue.Tables;
 import dev.steppe.leader.node.EphemeralDisks;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.keyvalue.KeyValue;
@@ -57,6 +60,10 @@ public final class GarbageCollector {
     private long expiredTokenMs = AclTables.EXPIRED_TOKEN_AGE_MS;
     private Stage stage = Stage.RESTING;
     private Cutoffs cutoffs = NOTHING;
+    /** Outcomes count as old in the current pass if their runs ended with this entry or before. */
+    private long outcomeCutoffIndex;
+    /** How far early passes have taken outcomes in this leadership. */
+    private long earlyOutcomeIndex;
     /** Null unless the current pass is early. */
     private EarlyCollection.@Nullable Pass earlyPass;
     /** Null unless the current pass is early and collects jobs. */
@@ -139,6 +146,7 @@ public final class GarbageCollector {
         view = null;
         stage = Stage.RESTING;
         isForced = false;
+        earlyOutcomeIndex = 0;
         awaitedSinceIndex = 0;
         batch.clear();
         nextMs = Long.MAX_VALUE;
@@ -181,6 +189,8 @@ public final class GarbageCollector {
             long index = pass.cutoffIndex();
             cutoffs = new Cutoffs(index, index, pass.isOfPurgedJobs() ? 0 : index, index, 0);
             if (!pass.isOfPurgedJobs()) {
+                earlyOutcomeIndex = index;
+                outcomeCutoffIndex = Math.max(outcomeCutoffIndex, index);
                 finished = new FinishedJobs();
                 stage = Stage.DEPENDENCIES;
             }
@@ -227,6 +237,8 @@ public final class GarbageCollector {
     private void begin(StateView current, long nowMs) {
         Retention rule = isForced ? retention.forced() : retention;
         cutoffs = rule.cutoffs(current.past(), current.index(), current.logTimeMs(), nowMs);
+        Past.Mark last = new Past.Mark(current.index(), current.logTimeMs());
+        outcomeCutoffIndex = Math.max(earlyOutcomeIndex, current.past().indexAt(nowMs - rule.outcomeMs(), last));
         earlyPass = null;
         finished = null;
         isPassForced = isForced;
@@ -242,6 +254,10 @@ public final class GarbageCollector {
         proposals.accept(new Command.Collect(
                 cutoffs, batch.jobs, batch.allocations, batch.evaluations, batch.deployments, batch.nodes));
         batch.clear();
+        awaitMark(current, nowMs);
+    }
+
+    private void awaitMark(StateView current, long nowMs) {
         hasProposed = true;
         awaitedSinceIndex = current.index();
         awaitedUntilMs = nowMs + WAIT_MAX_MS;
@@ -300,8 +316,14 @@ public final class GarbageCollector {
         long expiredBeforeMs = wallMs - (isPassForced ? 0 : expiredTokenMs);
         List<KeyValue> page = current.keyValues("", lastKey, LOOKS_MAX_COUNT);
         List<Write> deletions = new ArrayList<>();
+        List<JobKey> forgotten = new ArrayList<>();
         for (KeyValue row : page) {
-            if (Tables.isOrphan(current, row)
+            if (row.key().startsWith(RunOutcomes.TABLE.prefix())) {
+                JobKey job = row.modifyIndex() <= outcomeCutoffIndex ? RunOutcomes.TABLE.keyOf(row.key()) : null;
+                if (job != null && current.job(job) == null && current.follows(ApplyRule.RUNS_HAVE_OUTCOMES)) {
+                    forgotten.add(job);
+                }
+            } else if (isOrphan(current, row)
                     || isAbandonedUpload(row, current, nowMs)
                     || AclTables.isExpired(row, expiredBeforeMs)
                     || Receipts.isExpired(row, wallMs)) {
@@ -311,6 +333,10 @@ public final class GarbageCollector {
         }
         if (!deletions.isEmpty()) {
             proposals.accept(new Command.WriteKeyValues(deletions));
+        }
+        if (!forgotten.isEmpty()) {
+            proposals.accept(new Command.ForgetOutcomes(forgotten, outcomeCutoffIndex));
+            awaitMark(current, nowMs);
         }
         lastKey = page.isEmpty() ? "" : page.get(page.size() - 1).key();
         return page.isEmpty();
@@ -336,6 +362,7 @@ public final class GarbageCollector {
                 List<JobVersion> versions = rows.jobVersionsAt(ordinal);
                 if (!versions.isEmpty()
                         && rules.isCollectable(versions.get(0))
+                        && !mayBeResumed(versions.get(0), current)
                         && (finished == null || finished.isHistory(current, versions, early.foundFullIndex()))) {
                     batch.jobs.add(rows.jobKeyAt(ordinal));
                 }
@@ -347,6 +374,7 @@ public final class GarbageCollector {
                 }
                 Allocation row = stored.record();
                 if ((rules.isCollectable(row)
+                                && !isKeptForResuming(row, current)
                                 && !rules.isCountedFailure(row)
                                 && !EphemeralDisks.isAwaited(row, current))
                         || rules.hasEndedInSilence(row)) {
@@ -372,6 +400,24 @@ public final class GarbageCollector {
                 }
             }
         }
+    }
+
+    /** The keys of dependencies, which may be many and which apply removes, are not parsed. */
+    private static boolean isOrphan(StateView current, KeyValue row) {
+        return !row.key().startsWith(DependencyRows.TABLE.prefix()) && Tables.isOrphan(current, row);
+    }
+
+    /** Whether it is a step of a pipeline, and has ended without success within the retention of outcomes. */
+    private boolean mayBeResumed(JobVersion job, StateView current) {
+        KeyValue row =
+                DependencyRows.isInPipeline(current, job.key()) ? RunOutcomes.row(current, job.key(), job) : null;
+        return row != null && row.modifyIndex() > outcomeCutoffIndex && !RunOutcomes.isSuccess(row);
+    }
+
+    /** Resuming a stopped job must not repeat the work that has succeeded. */
+    private boolean isKeptForResuming(Allocation row, StateView current) {
+        JobVersion job = row.hasSucceeded() ? current.job(row.slot().job()) : null;
+        return job != null && job.stopped() && mayBeResumed(job, current);
     }
 
     /** Whether an early pass leaves a row of the job. Those of a stopped batch job record which work is done. */

@@ -367,7 +367,13 @@ public enum ApplyRule {
      * place there does not ask again for the drivers, devices and networks that the allocation uses, nor for the
      * attributes of Consul and drivers that it was placed by. Before, whatever a probe missed was lost.
      */
-    UNCONFIRMED_LOSSES_EVICT_NOTHING(4);
+    UNCONFIRMED_LOSSES_EVICT_NOTHING(4),
+    /**
+     * The entry that ends a run stores its outcome, and releases or cancels its dependents; each dependency has rows of
+     * its own, and their list may exceed 64 KiB. Before, outcomes are derived, a gate lists what it awaits, and a later
+     * entry settles it.
+     */
+    RUNS_HAVE_OUTCOMES(4);
 
     /** The newest level that this build supports; its leader raises the region to it. */
     public static final int NEWEST_LEVEL = 4;

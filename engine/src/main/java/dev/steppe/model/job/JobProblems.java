@@ -21,7 +21,7 @@ final class JobProblems {
 
     /** Whether the job is checked within {@link JobRules.Bounds#WIDE}. */
     boolean isWide() {
-        return bounds == JobRules.Bounds.WIDE;
+        return bounds != JobRules.Bounds.NARROW;
     }
 
     /** The first 100 problems found. */
@@ -88,14 +88,18 @@ final class JobProblems {
 
     /** Checks free text: well-formed, at most 64 KiB in UTF-8. */
     void text(FieldPath field, String text) {
+        text(field, text, JobRules.TEXT_MAX_BYTES);
+    }
+
+    private void text(FieldPath field, String text, int maxBytes) {
         long bytes = utf8Bytes(text);
         if (bytes < 0) {
             add(field, HALF_A_PAIR);
             return;
         }
         textBytes += bytes;
-        if (bytes > JobRules.TEXT_MAX_BYTES) {
-            add(field, "has " + bytes + " bytes; it may have at most " + JobRules.TEXT_MAX_BYTES);
+        if (bytes > maxBytes) {
+            add(field, "has " + bytes + " bytes; it may have at most " + maxBytes);
         }
     }
 
@@ -110,7 +114,10 @@ final class JobProblems {
                 add(field, "has an empty key; remove it");
             }
             text(field, entry.getKey());
-            text(field, entry.getValue());
+            boolean isList = bounds == JobRules.Bounds.WIDEST
+                    && (entry.getKey().equals(Dependency.SUCCESS.metaKey())
+                            || entry.getKey().equals(Dependency.END.metaKey()));
+            text(field, entry.getValue(), isList ? JobRules.TEXTS_MAX_BYTES : JobRules.TEXT_MAX_BYTES);
         }
     }
 

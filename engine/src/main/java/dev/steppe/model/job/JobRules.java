@@ -67,7 +67,9 @@ public final class JobRules {
          * As in Nomad: jobs, groups, tasks, ports and volumes may have nearly any name, the two times of a migration
          * may be equal, and a scaling block may allow more than a group can have.
          */
-        WIDE
+        WIDE,
+        /** The same, and only the size of the whole job bounds a list of dependencies. */
+        WIDEST
     }
 
     private JobRules(Job job, ImpossibleConditions review, Bounds bounds) {
@@ -91,7 +93,7 @@ public final class JobRules {
      * same {@code conditions} each time.
      */
     public static List<JobProblem> check(Job job, ImpossibleConditions conditions, ValidJobs valid) {
-        return check(job, conditions, valid, Bounds.WIDE);
+        return check(job, conditions, valid, Bounds.WIDEST);
     }
 
     /** The same within {@code bounds}, which may only widen between calls with the same {@code valid}. */

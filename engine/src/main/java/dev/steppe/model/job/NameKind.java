@@ -49,6 +49,6 @@ enum NameKind {
     }
 
     private boolean isWide(JobRules.Bounds bounds) {
-        return canBeWide && bounds == JobRules.Bounds.WIDE;
+        return canBeWide && bounds != JobRules.Bounds.NARROW;
     }
 }

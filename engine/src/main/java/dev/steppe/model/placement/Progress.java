@@ -5,6 +5,8 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import dev.steppe.base.Internal;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How far the work of a job has come. Each name that the job wants, such as {@code shot.frames[7]}, counts once,
@@ -18,6 +20,7 @@ public final class Progress {
     private final List<AllocationId> failed;
     private final List<AllocationId> drained;
     private final String failedDependency;
+    private final String message;
 
     /** Whether the job has ended, and how. A service ends only when it is stopped. Later releases may add constants. */
     public enum Outcome {
@@ -27,7 +30,7 @@ public final class Progress {
         FAILED,
         /** All that is left was ended by the deadline of a drain. The jobs behind it go on waiting for a retry. */
         DRAINED,
-        /** It was stopped before it had succeeded, and its allocations have ended. */
+        /** It was purged before its end; or stopped, and its allocations have ended since. */
         STOPPED,
         /** It never ran, because a job whose success it awaited did not succeed. */
         CANCELED
@@ -42,13 +45,25 @@ public final class Progress {
             List<AllocationId> failed,
             List<AllocationId> drained,
             String failedDependency) {
-        this.outcome = outcome;
-        this.waitingCount = waitingCount;
-        this.runningCount = runningCount;
-        this.succeededCount = succeededCount;
-        this.failed = List.copyOf(failed);
-        this.drained = List.copyOf(drained);
-        this.failedDependency = failedDependency;
+        this(new Json(outcome, waitingCount, runningCount, succeededCount, failed, drained, failedDependency, ""));
+    }
+
+    private Progress(Json fields) {
+        outcome = fields.outcome();
+        waitingCount = fields.waitingCount();
+        runningCount = fields.runningCount();
+        succeededCount = fields.succeededCount();
+        failed = List.copyOf(fields.failed());
+        drained = List.copyOf(fields.drained());
+        failedDependency = fields.failedDependency();
+        message = Objects.requireNonNullElse(fields.message(), "");
+    }
+
+    /** The same counts with another outcome and message. */
+    @Internal
+    public Progress with(Outcome newOutcome, String newMessage) {
+        return new Progress(new Json(
+                newOutcome, waitingCount, runningCount, succeededCount, failed, drained, failedDependency, newMessage));
     }
 
     public Outcome outcome() {
@@ -84,6 +99,14 @@ public final class Progress {
         return failedDependency;
     }
 
+    /**
+     * For people, why the job has not succeeded: what the worker reported for its first failed allocation, or else a
+     * sentence of the region. Empty while it is unfinished, and after a success.
+     */
+    public String message() {
+        return message;
+    }
+
     /** In words: {@code unfinished: 7 succeeded, 2 running, 1 waiting, 0 failed, 0 drained}. */
     @Override
     public String toString() {
@@ -100,22 +123,17 @@ public final class Progress {
             int succeededCount,
             List<AllocationId> failed,
             List<AllocationId> drained,
-            String failedDependency) {}
+            String failedDependency,
+            @Nullable String message) {}
 
     @JsonValue
     Json toJson() {
-        return new Json(outcome, waitingCount, runningCount, succeededCount, failed, drained, failedDependency);
+        return new Json(
+                outcome, waitingCount, runningCount, succeededCount, failed, drained, failedDependency, message);
     }
 
     @JsonCreator
     static Progress fromJson(Json json) {
-        return new Progress(
-                json.outcome(),
-                json.waitingCount(),
-                json.runningCount(),
-                json.succeededCount(),
-                json.failed(),
-                json.drained(),
-                json.failedDependency());
+        return new Progress(json);
     }
 }

@@ -348,6 +348,16 @@ public enum RefusalCode {
             "job {job} awaits job {other}, which does not run to an end; name a batch job or one of its children"),
     DEPENDENCY_CYCLE(
             3, Category.INVALID_JOB, "these jobs would await each other in a cycle: {jobs}; remove a dependency"),
+    DEPENDENCY_REFUSED(
+            4,
+            Category.INVALID_JOB,
+            "job {job} was not submitted, because it awaits job {other}, which was refused; correct that job, and"
+                    + " submit all of them again"),
+    NOT_RESUMABLE(4, Category.WRONG_STATE, "job {job} cannot be resumed: {reason}"),
+    STEP_GONE(
+            4,
+            Category.WRONG_STATE,
+            "job {job} has not succeeded, and was purged or collected; submit it again, and then resume the pipeline"),
     JOB_NOT_HOLDABLE(3, Category.WRONG_STATE, "job {job} cannot be held: {reason}"),
     SESSION_NOT_OPEN(4, Category.WRONG_STATE, "session {session} of node {node} is not open"),
     NOT_ADOPTABLE(3, Category.WRONG_STATE, "{violation}"),

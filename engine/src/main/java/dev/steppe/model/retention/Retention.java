@@ -1,5 +1,10 @@
 package dev.steppe.model.retention;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import java.util.Objects;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
 /**
  * How long rows are kept after their last change, in milliseconds of log time
  * ({@code engine/docs/operate/garbage-collection.md#what-may-go}). They are collected up to a sixteenth of that plus
@@ -11,10 +16,13 @@ package dev.steppe.model.retention;
  * @param jobMs finished jobs with all their rows
  * @param deploymentMs deployments
  * @param nodeMs nodes that are down
+ * @param outcomeMs the outcomes of jobs that are gone, and the jobs of a pipeline that did not succeed
  */
-public record Retention(long intervalMs, long evaluationMs, long batchMs, long jobMs, long deploymentMs, long nodeMs) {
+public record Retention(
+        long intervalMs, long evaluationMs, long batchMs, long jobMs, long deploymentMs, long nodeMs, long outcomeMs) {
     private static final long MINUTE_MS = 60_000;
     private static final long HOUR_MS = 60 * MINUTE_MS;
+    private static final long OUTCOME_MS = 72 * HOUR_MS;
 
     /** The defaults that operators expect. */
     public static final Retention DEFAULT =
@@ -22,11 +30,44 @@ public record Retention(long intervalMs, long evaluationMs, long batchMs, long j
 
     /** Refuses negative times. */
     public Retention {
-        long leastMs = Math.min(
-                Math.min(intervalMs, evaluationMs), Math.min(Math.min(batchMs, jobMs), Math.min(deploymentMs, nodeMs)));
+        long leastMs = LongStream.of(intervalMs, evaluationMs, batchMs, jobMs, deploymentMs, nodeMs, outcomeMs)
+                .min()
+                .orElseThrow();
         if (leastMs < 0) {
             throw new IllegalArgumentException("times of retention must not be negative: " + leastMs);
         }
+    }
+
+    /** Keeps outcomes for three days. */
+    public Retention(long intervalMs, long evaluationMs, long batchMs, long jobMs, long deploymentMs, long nodeMs) {
+        this(intervalMs, evaluationMs, batchMs, jobMs, deploymentMs, nodeMs, OUTCOME_MS);
+    }
+
+    /** The same with another time for outcomes. */
+    public Retention withOutcomeMs(long newOutcomeMs) {
+        return new Retention(intervalMs, evaluationMs, batchMs, jobMs, deploymentMs, nodeMs, newOutcomeMs);
+    }
+
+    /** The JSON of an earlier release has no time for outcomes, which must not read as 0. */
+    record Json(
+            long intervalMs,
+            long evaluationMs,
+            long batchMs,
+            long jobMs,
+            long deploymentMs,
+            long nodeMs,
+            @Nullable Long outcomeMs) {}
+
+    @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+    static Retention fromJson(Json json) {
+        return new Retention(
+                json.intervalMs(),
+                json.evaluationMs(),
+                json.batchMs(),
+                json.jobMs(),
+                json.deploymentMs(),
+                json.nodeMs(),
+                Objects.requireNonNullElse(json.outcomeMs(), OUTCOME_MS));
     }
 
     /** Never collects anything. */
@@ -34,9 +75,9 @@ public record Retention(long intervalMs, long evaluationMs, long batchMs, long j
         return new Retention(0, 0, 0, 0, 0, 0);
     }
 
-    /** Everything that nothing depends on is collected at the next run, regardless of its age. */
+    /** Everything that nothing depends on is collected at the next run, regardless of its age; outcomes stay. */
     public Retention forced() {
-        return new Retention(intervalMs, 0, 0, 0, 0, 0);
+        return new Retention(intervalMs, 0, 0, 0, 0, 0, outcomeMs);
     }
 
     /**

@@ -85,13 +85,10 @@ public final class EvaluationPages {
         table.replace(ordinal, object, cells, !row.status().isTerminal());
     }
 
-    /** Entry {@code index} completes the row at {@code ordinal}, which loses its failures and its blockage. */
-    public void complete(int ordinal, long snapshotIndex, long index) {
-        at(ordinal);
-        completeCurrent(ordinal, snapshotIndex, index);
-    }
-
-    /** The same for the row that {@link #at} has returned last, if the table was not written since. */
+    /**
+     * Entry {@code index} completes the row at {@code ordinal}, which loses its failures and its blockage. It must be
+     * the row that {@link #at} has returned last, and the table must not have been written since.
+     */
     public void completeCurrent(int ordinal, long snapshotIndex, long index) {
         hashSum -= hashOfCurrent();
         long id = reader.id();

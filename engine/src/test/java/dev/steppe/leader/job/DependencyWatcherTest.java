@@ -21,12 +21,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Jobs that await the success of job {@code first}, which runs. */
+/** Jobs that await the success of job {@code first}, which runs, in a region at level 3. */
 final class DependencyWatcherTest {
     private static final JobKey FIRST = JobKey.of("first");
     private static final List<Command> SETTLE = List.of(new Command.SettleDependencies(List.of(JobKey.of("second"))));
 
-    private final EngineWorld world = new EngineWorld();
+    private final EngineWorld world = EngineWorld.atLevel(3);
     private final DependencyWatcher watcher = new DependencyWatcher();
 
     @BeforeEach
@@ -138,6 +138,18 @@ final class DependencyWatcherTest {
         assertEquals(third, at(1_500));
         assertEquals(List.of(), at(3_499));
         assertEquals(third, at(3_500));
+    }
+
+    @Test
+    void proposesWhatWasDueAtTheRaiseOfTheLevelAndNothingElse() {
+        complete();
+        apply(new Command.RaiseLevel(4));
+        assertEquals(SETTLE, at(0));
+        apply(SETTLE.get(0));
+
+        apply(new Command.SubmitJob(batch("third").afterSuccessOf("second"), Command.ANY_INDEX, 0));
+        apply(new Command.PurgeJob(JobKey.of("second"), 0));
+        assertEquals(List.of(), at(9_000));
     }
 
     private void complete() {

@@ -3,10 +3,12 @@ package dev.steppe.leader.retention;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.keyvalue.RunOutcomes;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
@@ -176,6 +178,51 @@ final class CollectionPassTest {
         assertEquals(300_000, collector.nextDeadlineMs());
         collector.onCycle(startMs + 2_000);
         assertEquals(startMs + 2_000, collector.nextDeadlineMs());
+    }
+
+    @Test
+    void keepsOutcomesAndTheUndoneStepsOfAPipelineForThreeDays() {
+        run(batch("done"), ClientStatus.COMPLETE);
+        run(batch("cut").afterSuccessOf("done"), ClientStatus.RUNNING);
+        conclude(world.apply(new Command.SubmitJob(batch("canceled").afterSuccessOf("cut"), Command.ANY_INDEX, 0)));
+        conclude(world.apply(new Command.PurgeJob(JobKey.of("cut"), 0)));
+        collector.start(world.view(), world.nowMs());
+
+        passHours(71);
+        assertEquals(List.of("canceled", "cut", "done"), outcomes());
+        assertNotNull(world.view().job(JobKey.of("canceled")));
+        assertNull(world.view().job(JobKey.of("done")));
+
+        passHours(8);
+        assertEquals(List.of(), world.view().keyValues("", "", 9));
+        assertNull(world.view().job(JobKey.of("canceled")));
+    }
+
+    @Test
+    void takesTheOldestOutcomesFirstUnderPressure() {
+        for (int i = 10; i < 40; i++) {
+            run(batch("job-" + i), ClientStatus.COMPLETE);
+        }
+        collector.start(world.view(), world.nowMs());
+        passHours(26);
+        assertEquals(30, outcomes().size());
+
+        budgetBytes = world.view().sizeBytes() * 3 / 2 - 30;
+        collectEarly();
+
+        List<String> left = outcomes();
+        assertEquals(List.of(false, true), List.of(left.contains("job-10"), left.contains("job-39")));
+    }
+
+    private List<String> outcomes() {
+        return RunOutcomes.TABLE.keys(world.view()).stream().map(JobKey::id).toList();
+    }
+
+    private void passHours(int count) {
+        for (int hour = 0; hour < count; hour++) {
+            world.pass(3_600_000);
+            runPass();
+        }
     }
 
     /** Allocations, evaluations and deployments. */

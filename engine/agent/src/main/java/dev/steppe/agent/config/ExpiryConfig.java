@@ -56,7 +56,8 @@ public record ExpiryConfig(Retention retention, Heartbeats heartbeats, int archi
                 timeMs(server, "batch_eval_gc_threshold", 0, defaults.batchMs()),
                 timeMs(server, "job_gc_threshold", 0, defaults.jobMs()),
                 timeMs(server, "deployment_gc_threshold", 0, defaults.deploymentMs()),
-                timeMs(server, "node_gc_threshold", 0, defaults.nodeMs()));
+                timeMs(server, "node_gc_threshold", 0, defaults.nodeMs()),
+                timeMs(server, "outcome_gc_threshold", 0, defaults.outcomeMs()));
     }
 
     private static Heartbeats readHeartbeats(ConfigSection server) {

@@ -112,6 +112,10 @@ final class ServerSettingTopics {
                                     + " job exists."),
                     new Entry("server.deployment_gc_threshold", "How long ended deployments are kept."),
                     new Entry("server.node_gc_threshold", "How long nodes that are down are kept."),
+                    new Entry(
+                            "server.outcome_gc_threshold",
+                            "How long the outcome of a batch job outlives the end of its run, and how long a pipeline"
+                                    + " can be resumed."),
                     new Entry("server.acl_token_gc_threshold", "How long expired tokens are kept."),
                     new Entry(
                             "server.archive_max_mb",

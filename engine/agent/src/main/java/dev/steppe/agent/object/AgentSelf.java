@@ -56,6 +56,7 @@ public record AgentSelf(
             @JsonProperty("BatchEvalGCThreshold") String batchThreshold,
             @JsonProperty("DeploymentGCThreshold") String deploymentThreshold,
             @JsonProperty("NodeGCThreshold") String nodeThreshold,
+            @JsonProperty("OutcomeGCThreshold") String outcomeThreshold,
             @JsonProperty("ACLTokenGCThreshold") String tokenThreshold,
             @JsonProperty("MinHeartbeatTTL") long ttlMinNs,
             double maxHeartbeatsPerSecond,
@@ -63,7 +64,7 @@ public record AgentSelf(
             @JsonProperty("FailoverHeartbeatTTL") long failoverTtlNs,
             long archiveMaxMb) {
         /** Of an agent without a server. */
-        public static final Expiry NONE = new Expiry("", "", "", "", "", "", "", 0, 0, 0, 0, 0);
+        public static final Expiry NONE = new Expiry("", "", "", "", "", "", "", "", 0, 0, 0, 0, 0);
 
         /** As in Nomad, 0 stands for a setting of heartbeats that is not set. */
         public static Expiry of(Retention retention, ServerTuning tuning) {
@@ -76,6 +77,7 @@ public record AgentSelf(
                     DurationText.ofMillis(retention.batchMs()),
                     DurationText.ofMillis(retention.deploymentMs()),
                     DurationText.ofMillis(retention.nodeMs()),
+                    DurationText.ofMillis(retention.outcomeMs()),
                     DurationText.ofMillis(tuning.expiredTokenMs()),
                     TimeUnit.MILLISECONDS.toNanos(heartbeats.ttlMinMs()),
                     heartbeats.perSecondMax(),

@@ -38,6 +38,7 @@ final class ExpiryConfigTest {
                 job_gc_threshold          = "4s"
                 deployment_gc_threshold   = "5s"
                 node_gc_threshold         = "0s"
+                outcome_gc_threshold      = "9s"
                 acl_token_gc_threshold    = "6s"
                 min_heartbeat_ttl         = "7s"
                 max_heartbeats_per_second = 0.5
@@ -45,7 +46,7 @@ final class ExpiryConfigTest {
                 failover_heartbeat_ttl    = "1m"
                 """, Map.of());
         ExpiryConfig config = reading.config().server().expiry();
-        assertEquals(new Retention(1_000, 2_000, 3_000, 4_000, 5_000, 0), config.retention());
+        assertEquals(new Retention(1_000, 2_000, 3_000, 4_000, 5_000, 0, 9_000), config.retention());
         assertEquals(new Heartbeats(7_000, 0.5, 8_000, 60_000), config.heartbeats());
         assertEquals(6_000, config.tuning().expiredTokenMs());
         assertEquals(List.of(), reading.warnings());

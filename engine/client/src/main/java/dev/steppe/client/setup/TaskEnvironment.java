@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * has no value stays as it is written, since shells use the same signs.
  */
 public final class TaskEnvironment {
+    /** Only a list of dependencies may be longer. Linux starts no program with a variable of twice this size. */
+    private static final int META_MAX_CHARS = 65_536;
+
     /** The variable with the address of the socket on which a task reaches the API. */
     public static final String API_SOCKET = "NOMAD_UNIX_ADDR";
 
@@ -75,6 +78,9 @@ public final class TaskEnvironment {
         limits(limits);
         for (var meta : List.of(allocation.job().meta(), allocation.group().meta(), task.meta())) {
             meta.forEach((name, value) -> {
+                if (value.length() > META_MAX_CHARS) {
+                    return;
+                }
                 env.put("NOMAD_META_" + identifier(name), replaced(value));
                 env.put("NOMAD_META_" + identifier(name).toUpperCase(Locale.ROOT), replaced(value));
             });

@@ -2,7 +2,9 @@ package dev.steppe.sim.engine;
 
 import dev.steppe.check.InvariantViolated;
 import dev.steppe.fsm.MoveCommands;
+import dev.steppe.keyvalue.DependencyRows;
 import dev.steppe.keyvalue.JobGate;
+import dev.steppe.keyvalue.ProgressReader;
 import dev.steppe.keyvalue.StoredMove;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
@@ -231,14 +233,27 @@ final class RestPhase {
         return null;
     }
 
+    /** Derives the outcomes anew, so that an end which apply has overlooked shows. */
+    private static boolean isOutdated(StateView view, JobKey key, JobGate gate) {
+        if (!view.follows(ApplyRule.RUNS_HAVE_OUTCOMES)) {
+            return !gate.equals(gate.settled(view, key.namespace(), new HashMap<>()));
+        }
+        List<DependencyRows.Link> open = DependencyRows.of(view, key, DependencyRows.Role.AWAITS);
+        return gate.isDue()
+                || gate.openCount() != open.size()
+                || open.stream()
+                        .map(link -> view.job(link.other()))
+                        .anyMatch(other -> other == null
+                                || JobGate.isDecisive(
+                                        ProgressReader.derivedOf(view, other).outcome()));
+    }
+
     private static @Nullable Unrest unrestOfWork(StateView view) {
         for (JobKey key : JobGate.TABLE.keys(view)) {
             JobGate gate = JobGate.of(view, key);
             JobVersion job = view.job(key);
-            if (job != null
-                    && !job.stopped()
-                    && (gate.isHeld() || !gate.equals(gate.settled(view, key.namespace(), new HashMap<>())))) {
-                return new Unrest("PL25", key + " still waits for " + gate.reasons());
+            if (job != null && !job.stopped() && (gate.isHeld() || isOutdated(view, key, gate))) {
+                return new Unrest("PL25", key + " still waits for " + gate.reasons(view, key));
             }
         }
         for (Map.Entry<AllocationId, MoveStatus> move :

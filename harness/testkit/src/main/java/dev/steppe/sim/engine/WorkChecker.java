@@ -1,8 +1,13 @@
 package dev.steppe.sim.engine;
 
 import dev.steppe.command.Command;
+import dev.steppe.keyvalue.DependencyRows;
+import dev.steppe.keyvalue.DependencyRows.Role;
 import dev.steppe.keyvalue.JobGate;
 import dev.steppe.keyvalue.RegionLimits;
+import dev.steppe.keyvalue.RunOutcomes;
+import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -10,6 +15,7 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Move;
+import dev.steppe.model.placement.Progress;
 import dev.steppe.state.StateView;
 import dev.steppe.workload.Workload;
 import java.util.ArrayList;
@@ -44,11 +50,51 @@ final class WorkChecker {
         if (concernsLicences) {
             checkLicences(entry, findings);
         }
+        boolean hasOutcomes = before.follows(ApplyRule.RUNS_HAVE_OUTCOMES);
         for (String key : entry.after().journal().keys()) {
             JobKey job = JobGate.TABLE.keyOf(key);
-            if (job != null && entry.command() instanceof Command.SettleDependencies) {
+            DependencyRows.Key link = DependencyRows.TABLE.keyOf(key);
+            JobKey ended = RunOutcomes.TABLE.keyOf(key);
+            if (job != null && !hasOutcomes && entry.command() instanceof Command.SettleDependencies) {
                 checkSettled(entry, job, findings);
+            } else if (link != null && link.role() == Role.FOLLOWS && hasOutcomes) {
+                checkMet(entry, link, findings);
+            } else if (ended != null) {
+                checkEnded(entry.after(), ended, findings);
             }
+        }
+    }
+
+    /** A dependency that was open is met only by a job that has ended in the way that it needs. */
+    private static void checkMet(AppliedEntry entry, DependencyRows.Key met, Findings findings) {
+        StateView after = entry.after();
+        var open = new DependencyRows.Key(met.job(), Role.AWAITS, met.otherId());
+        var row = DependencyRows.TABLE.get(after, met);
+        JobVersion other = after.job(new JobKey(met.job().namespace(), met.otherId()));
+        if (row != null && other != null && DependencyRows.TABLE.stored(entry.before(), open) != null) {
+            findings.check(
+                    new JobDemand(after, other.key()).live().isEmpty(),
+                    "PL25",
+                    met.job() + " no longer awaits the running job",
+                    other.key());
+            findings.check(
+                    row.value() == Dependency.END || other.stopped() || hasSucceeded(after, other),
+                    "PL25",
+                    met.job() + " goes on without the success of",
+                    other.key());
+            findings.met(EngineMark.DEPENDENCY_MET);
+        }
+    }
+
+    /** The entry that stores an outcome leaves no job waiting for that run. */
+    private static void checkEnded(StateView view, JobKey ended, Findings findings) {
+        Progress end = RunOutcomes.valueOf(RunOutcomes.row(view, ended, view.job(ended)));
+        if (end == null || !JobGate.isDecisive(end.outcome())) {
+            return;
+        }
+        for (DependencyRows.Link link : DependencyRows.of(view, ended, Role.AWAITED_BY)) {
+            JobVersion waiter = view.job(link.other());
+            findings.check(waiter != null && waiter.stopped(), "PL25", link.other() + " outlasts the end of", ended);
         }
     }
 

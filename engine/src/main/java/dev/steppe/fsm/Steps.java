@@ -1,0 +1,55 @@
+package dev.steppe.fsm;
+
+import dev.steppe.keyvalue.BatchRun;
+import dev.steppe.keyvalue.Binding;
+import dev.steppe.keyvalue.DependencyRows;
+import dev.steppe.keyvalue.DependencyRows.Role;
+import dev.steppe.keyvalue.JobGate;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.keyvalue.KeyValue;
+import dev.steppe.state.StateReads;
+import java.util.List;
+
+/**
+ * Decides whether a step of a joint submission runs again
+ * ({@code engine/docs/jobs/dependencies.md#submitting-jobs-together}). A step arrives after the steps that it awaits,
+ * and the decision compares only stored indexes. So a submission needs no record, and repeating it completes it.
+ */
+final class Steps {
+    private Steps() {}
+
+    /**
+     * Whether one of the jobs {@code togetherIds} has begun a run since it met the dependency of {@code job} on it; or,
+     * if that dependency is new, since the run of {@code job} began.
+     */
+    static boolean hasOutdatedInput(StateReads state, JobVersion job, List<String> togetherIds) {
+        long ownIndex = beginIndexOf(state, job);
+        for (String id : togetherIds) {
+            JobVersion awaited =
+                    id.isEmpty() ? null : state.job(new JobKey(job.key().namespace(), id));
+            if (awaited != null && state.keyValue(Dependencies.keyOf(job.key(), Role.AWAITS, awaited.key())) == null) {
+                KeyValue met = state.keyValue(Dependencies.keyOf(job.key(), Role.FOLLOWS, awaited.key()));
+                if (beginIndexOf(state, awaited) > (met == null ? ownIndex : met.modifyIndex())) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** The entry that began the current run. The row of a run is not written again while the run lasts. */
+    private static long beginIndexOf(StateReads state, JobVersion job) {
+        KeyValue row = BatchRun.of(state, job).firstVersion() > 0 ? BatchRun.TABLE.stored(state, job.key()) : null;
+        return row == null ? job.indexes().createIndex() : row.modifyIndex();
+    }
+
+    /** Whether the job was canceled, and a new run would be too. That run would repeat the steps that await its end. */
+    static boolean staysCanceled(StateReads state, JobVersion job) {
+        return job.stopped()
+                && !JobGate.of(state, job.key()).failed().isEmpty()
+                && DependencyRows.of(state, job.key(), Role.AWAITS).stream()
+                        .anyMatch(
+                                link -> Binding.verdictOf(state, link.other(), link.kind()) == Binding.Verdict.FAILED);
+    }
+}
