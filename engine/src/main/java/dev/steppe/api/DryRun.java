@@ -135,7 +135,9 @@ public record DryRun(
         STOP,
         IGNORE,
         /** Allocations of less important jobs that are stopped to make room. */
-        PREEMPT;
+        PREEMPT,
+        /** Not replaced, because of the group's {@code maxLosses}; also counted as ignored or stopped. */
+        LOST_TOO_OFTEN;
 
         /** In words: {@code destructive update}. */
         @Override

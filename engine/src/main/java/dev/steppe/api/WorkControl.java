@@ -46,7 +46,8 @@ public interface WorkControl {
     }
 
     /**
-     * Replaces one allocation that has failed, or that a drain has ended, now and whatever its reschedule policy says.
+     * Replaces one allocation that has failed, was lost too often, or that a drain has ended, now and whatever its
+     * reschedule policy says.
      */
     default CompletableFuture<EngineAnswer> retry(AllocationId allocation) {
         throw notSupported();

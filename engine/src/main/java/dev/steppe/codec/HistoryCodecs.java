@@ -22,6 +22,9 @@ public final class HistoryCodecs {
     /** The reported states of tasks of several allocations. */
     static final ValueCodec<List<History.Tasks>> REPORTED = TASKS.rows();
 
+    /** In place of the code of a tracker's last attempt: a number of losses follows, and then that code. */
+    private static final int HAS_LOSSES = 63;
+
     private static final ValueCodec<List<History.Attempt>> ATTEMPTS = ValueCodec.<History.Attempt>of(
                     (attempt, out) -> {
                         out.var(attempt.atMs());
@@ -33,11 +36,7 @@ public final class HistoryCodecs {
             .rows();
 
     private static final ValueCodec<History.Tracker> TRACKER = ValueCodec.<History.Tracker>of(
-                    (tracker, out) -> {
-                        ATTEMPTS.put(tracker.attempts(), out);
-                        EnumCodec.LAST_ATTEMPT.put(tracker.last(), out);
-                    },
-                    in -> new History.Tracker(ATTEMPTS.take(in), EnumCodec.LAST_ATTEMPT.take(in)))
+                    HistoryCodecs::putTracker, HistoryCodecs::takeTracker)
             .unless(History.Tracker.NONE);
 
     private static final ValueCodec<List<History.ServerState>> STATES = ValueCodec.<History.ServerState>of(
@@ -82,6 +81,27 @@ public final class HistoryCodecs {
         return first.equals(History.Transition.NONE)
                 ? new History.Transition(in.flag(), in.flag(), in.flag(), in.flag(), true)
                 : first;
+    }
+
+    private static void putTracker(History.Tracker tracker, ValueWriter out) {
+        ATTEMPTS.put(tracker.attempts(), out);
+        if (tracker.lossCount() > 0) {
+            out.var(HAS_LOSSES).var(tracker.lossCount());
+        }
+        EnumCodec.LAST_ATTEMPT.put(tracker.last(), out);
+    }
+
+    private static History.Tracker takeTracker(WireReader in) throws MalformedBytes {
+        List<History.Attempt> attempts = ATTEMPTS.take(in);
+        int code = in.number();
+        if (code != HAS_LOSSES) {
+            return new History.Tracker(attempts, EnumCodec.LAST_ATTEMPT.constant(code));
+        }
+        int lossCount = in.number();
+        if (lossCount <= 0) {
+            throw MalformedBytes.unsupported("a tracker has " + lossCount + " losses");
+        }
+        return new History.Tracker(attempts, EnumCodec.LAST_ATTEMPT.take(in), lossCount);
     }
 
     private static History takeHistory(WireReader in) throws MalformedBytes {

@@ -1,9 +1,9 @@
 package dev.steppe.fsm;
 
-import dev.steppe.model.placement.StopCause;
 import dev.steppe.base.Invariant;
 import dev.steppe.keyvalue.StoredMove;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.node.Drains;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
@@ -12,6 +12,8 @@ import dev.steppe.model.placement.Allocation.DesiredStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.Plan;
+import dev.steppe.model.placement.StopCause;
+import dev.steppe.reconcile.Losses;
 import dev.steppe.state.AllocationEdit;
 import dev.steppe.state.table.AllocationDraft;
 import java.util.ArrayList;
@@ -51,7 +53,7 @@ final class AllocationRows {
         StopCause cause = causeOf(entry, row, stop.reason());
         AllocationDraft draft = row.draft(entry.index());
         if (isLostNow || followUpEvalId != 0) {
-            History history = row.history();
+            History history = isLostNow && !row.isServerTerminal() ? withLoss(entry, row) : row.history();
             draft.history(history.withStates(
                     isLostNow ? withServerState(entry, history, ClientStatus.LOST) : history.states(),
                     followUpEvalId == 0 ? history.followUpEvalId() : followUpEvalId));
@@ -85,7 +87,7 @@ final class AllocationRows {
 
     /** Stops a live allocation as lost, although its node is not down. */
     static void abandon(EntryTx entry, AllocationEdit row) {
-        History history = row.history();
+        History history = withLoss(entry, row);
         row.draft(entry.index())
                 .history(history.withStates(
                         withServerState(entry, history, ClientStatus.LOST), history.followUpEvalId()))
@@ -93,6 +95,17 @@ final class AllocationRows {
                 .status(Allocation.Status.of(
                         DesiredStatus.STOP, ClientStatus.LOST, row.status().health(), StopCause.ABANDONED));
         write(entry, row);
+    }
+
+    /** The history of a live allocation, with the loss counted that it is about to suffer. */
+    private static History withLoss(EntryTx entry, AllocationEdit row) {
+        History history = row.history();
+        JobVersion job = entry.state().follows(ApplyRule.LOSSES_ARE_BOUNDED)
+                ? entry.state().job(row.job())
+                : null;
+        return job == null || Losses.boundOf(job, row.group()) == 0
+                ? history
+                : history.withTracker(history.tracker().withLossCount(Losses.countAfterLoss(job, row.record())));
     }
 
     /** A drain that reaches its deadline may end before the plans that stop its last allocations. */

@@ -10,6 +10,7 @@ import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobRules;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.LossMeta;
 import dev.steppe.model.job.Multiregion;
 import dev.steppe.model.job.OrderedCopy;
 import dev.steppe.model.job.SchedulingMeta;
@@ -66,6 +67,9 @@ public final class CommandRules {
         if (refusal == null && !ApplyRule.AMOUNTS_STAY_KNOWN.holdsAt(level) && writes(command, KnownAmounts.TABLE)) {
             return Refusal.of(RefusalCode.LEVEL_TOO_LOW, "declare or delete amounts");
         }
+        if (refusal == null && !ApplyRule.LOSSES_ARE_BOUNDED.holdsAt(level) && boundsLosses(command, state)) {
+            return Refusal.of(RefusalCode.LEVEL_TOO_LOW, "bound losses");
+        }
         if (refusal != null || ApplyRule.AMOUNTS_HAVE_NAMES.holdsAt(level)) {
             return refusal;
         }
@@ -77,6 +81,16 @@ public final class CommandRules {
                     && (current == null || current.stopped() || !RequestedJob.isWithin(job.spec(), current));
         }
         return isUsed ? Refusal.of(RefusalCode.LEVEL_TOO_LOW, "use named amounts, limits or dependencies") : null;
+    }
+
+    private static boolean boundsLosses(Command command, StateReads state) {
+        for (RequestedJob job : RequestedJob.allOf(command, state)) {
+            JobVersion current = state.job(job.spec().key());
+            if (LossMeta.isUsedBy(job.spec()) && (current == null || !RequestedJob.isWithin(job.spec(), current))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static boolean writes(Command command, KeyValueTable<?, ?> table) {

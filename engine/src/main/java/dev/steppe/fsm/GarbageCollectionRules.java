@@ -22,6 +22,7 @@ import dev.steppe.model.retention.Cutoffs;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.volume.Volume;
+import dev.steppe.reconcile.Losses;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateReads;
 import java.util.HashMap;
@@ -98,7 +99,7 @@ public final class GarbageCollectionRules {
         boolean isDone =
                 runsToCompletion ? isObsolete(row, job) : isNeverRescheduled(row, group) && !isCountedCanary(row, job);
         boolean isCounted = state.follows(ApplyRule.COUNTED_FAILURES_STAY) && isCountedFailure(row);
-        if (!isDone || isCounted || awaitsReplacement(row) || hasLeftData(row)) {
+        if (!isDone || isCounted || Losses.isGivenUp(job, row) || awaitsReplacement(row) || hasLeftData(row)) {
             return false;
         }
         JobSummary summary = summaryOf(job.key());

@@ -21,6 +21,7 @@ import dev.steppe.model.placement.Plan;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.StatusReason;
+import dev.steppe.reconcile.Losses;
 import dev.steppe.reconcile.Rescheduling;
 import dev.steppe.state.AllocationEdit;
 import dev.steppe.state.table.AllocationDraft;
@@ -336,13 +337,15 @@ final class PlanEffect {
         return group;
     }
 
-    /** Links the predecessor to its replacement; returns the reschedule attempts that the replacement inherits. */
+    /** Links the predecessor to its replacement; returns the attempts and losses that the replacement inherits. */
     private History.Tracker follow(AllocationId previousId, AllocationId id, int row, TaskGroup group) {
         AllocationEdit edit = AllocationRows.named(entry, previousId);
+        boolean countsLosses = group.maxLosses() > 0 && entry.state().follows(ApplyRule.LOSSES_ARE_BOUNDED);
+        int lossCount = countsLosses ? Losses.inheritedFrom(current(), edit.record()) : 0;
         AllocationDraft draft = edit.draft(entry.index()).next(id);
         if (!places.rescheduled(row)) {
             edit.write();
-            return History.Tracker.NONE;
+            return History.Tracker.NONE.withLossCount(lossCount);
         }
         Allocation previous = edit.record();
         draft.tracker(withLast(previous.history(), History.Last.PLACED));
@@ -351,11 +354,13 @@ final class PlanEffect {
         JobVersion version = entry.state().jobVersion(plan.job(), origin.jobCreateIndex(), origin.jobVersion());
         TaskGroup own =
                 version == null ? group : version.spec().group(group.name()).orElse(group);
-        return Rescheduling.carriedOver(own.policies().reschedule(), previous, entry.nowMs());
+        return Rescheduling.carriedOver(own.policies().reschedule(), previous, entry.nowMs())
+                .withLossCount(lossCount);
     }
 
     private static History.Tracker withLast(History history, History.Last last) {
-        return new History.Tracker(history.tracker().attempts(), last);
+        return new History.Tracker(
+                history.tracker().attempts(), last, history.tracker().lossCount());
     }
 
     private Allocation.Origin origin(long version, boolean inDeployment, boolean isCanary) {

@@ -18,6 +18,7 @@ import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
+import dev.steppe.reconcile.Losses;
 import dev.steppe.state.AllocationCursor;
 import java.util.ArrayList;
 import java.util.List;
@@ -238,7 +239,8 @@ final class VersionCommands {
         if (command.forceReschedule()) {
             for (Allocation row : entry.state()
                     .cursorOfJob(key)
-                    .records(stored -> stored.status().client() == ClientStatus.FAILED)) {
+                    .records(stored ->
+                            stored.status().client() == ClientStatus.FAILED || Losses.isGivenUp(current, stored))) {
                 if (row.history().next() == null) {
                     Transition forced = row.history().transition().and(new Transition(false, false, true, false));
                     AllocationRows.putHistory(

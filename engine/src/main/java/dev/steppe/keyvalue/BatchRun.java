@@ -157,7 +157,8 @@ public record BatchRun(long firstVersion, SortedMap<String, Long> inherited) imp
     /** The groups of {@code next} that would do the work of {@code before}; none after a stop, which ends a run. */
     private static List<String> unchangedGroups(JobVersion before, Job next) {
         Job spec = before.spec();
-        if (before.stopped() || !(spec.opaque().equals(next.opaque()) || payload(spec).equals(payload(next)))) {
+        if (before.stopped()
+                || !(spec.opaque().equals(next.opaque()) || payload(spec).equals(payload(next)))) {
             return List.of();
         }
         return next.groups().stream()

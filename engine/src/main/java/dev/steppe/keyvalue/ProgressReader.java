@@ -12,6 +12,7 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.Progress;
 import dev.steppe.model.placement.Progress.Outcome;
+import dev.steppe.reconcile.Losses;
 import dev.steppe.reconcile.Rescheduling;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateReads;
@@ -196,6 +197,8 @@ public final class ProgressReader {
         Allocation row = Objects.requireNonNull(state.allocation(id));
         if (end.outcome() == Outcome.DRAINED) {
             return "a drain has ended " + row.slot().name();
+        } else if (Losses.isGivenUp(job, row)) {
+            return row.slot().name() + " was lost as often as max_losses allows";
         }
         KeyValue reported = Tables.REPORT_MESSAGES.stored(state, id);
         return reported != null
@@ -205,7 +208,9 @@ public final class ProgressReader {
     }
 
     private boolean hasFailedForGood(Allocation last, TaskGroup group) {
-        if (job.spec().type().isOnEveryNode()) {
+        if (Losses.isGivenUp(job, last)) {
+            return true;
+        } else if (job.spec().type().isOnEveryNode()) {
             return job.spec().type().runsToCompletion() || last.status().client() == ClientStatus.FAILED;
         }
         return !last.isServerTerminal()

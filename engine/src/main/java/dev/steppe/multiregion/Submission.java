@@ -6,6 +6,7 @@ import dev.steppe.model.job.Interpolation;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobProblem;
 import dev.steppe.model.job.JobRules;
+import dev.steppe.model.job.LossMeta;
 import dev.steppe.model.job.Multiregion;
 import dev.steppe.model.job.Multiregion.RegionSpec;
 import dev.steppe.model.job.SchedulingMeta;
@@ -193,6 +194,10 @@ final class Submission implements IntentOutbox.ResponseHandler {
             if (!ApplyRule.AMOUNTS_HAVE_NAMES.holdsAt(level) && SchedulingMeta.isUsedBy(submitted.job())) {
                 return "region " + region + " is at apply level " + level + ", and would ignore the job's named amounts"
                         + " and limits: upgrade all its servers and remove their max_level, or remove that meta";
+            }
+            if (!ApplyRule.LOSSES_ARE_BOUNDED.holdsAt(level) && LossMeta.isUsedBy(submitted.job())) {
+                return "region " + region + " is at apply level " + level + ", and would ignore the job's max_losses:"
+                        + " upgrade all its servers and remove their max_level, or remove that bound";
             }
         }
         return "";

@@ -39,8 +39,7 @@ final class EndedAllocationsCache {
                 || entry.jobModifyIndex() != jobModifyIndex
                 || !entry.run().equals(run)
                 || !entry.watch().advance(view, entry.ended()::contains)) {
-            entry = new Entry(
-                    jobModifyIndex, run, new AllocationWatch(job.key()), new EndedAllocations(job, run));
+            entry = new Entry(jobModifyIndex, run, new AllocationWatch(job.key()), new EndedAllocations(job, run));
             entry.watch().advance(view, position -> false);
             entries.put(job.key(), entry);
         }

@@ -1,6 +1,5 @@
 package dev.steppe.planner;
 
-import dev.steppe.model.placement.StopCause;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.MemberLoss;
@@ -13,6 +12,8 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Plan.StopReason;
+import dev.steppe.model.placement.StopCause;
+import dev.steppe.reconcile.Losses;
 import dev.steppe.reconcile.ReconcileInput;
 import dev.steppe.reconcile.ReconcileResult;
 import dev.steppe.reconcile.ReconcileResult.Placement;
@@ -184,19 +185,33 @@ final class GangReconciler {
                     && !placedNames.contains(row.slot());
         }
 
-        /** Whether a member has failed, and is not replaced now or ever. */
+        /** Whether a member has failed or was lost too often, and is not replaced now or ever. */
         boolean leavesFailedMember() {
             return rows.stream().anyMatch(this::isLeftFailed);
         }
 
         private boolean isLeftFailed(Allocation row) {
-            if (!hasFailed(row) || stops.containsKey(row.id()) || !isUnreplaced(row)) {
+            boolean isGivenUp = isGivenUp(row);
+            if (!(isGivenUp || (hasFailed(row) && !stops.containsKey(row.id()))) || !isUnreplaced(row)) {
                 return false;
             }
             // The reconciler stops a surplus, but only ignores what has ended beyond the count of a batch job.
             int count =
                     job.spec().group(row.slot().group()).map(TaskGroup::count).orElse(0);
-            return row.slot().ordinal() < count || !job.spec().type().runsToCompletion();
+            return row.slot().ordinal() < count
+                    || !(isGivenUp || job.spec().type().runsToCompletion());
+        }
+
+        /** Whether it has been lost too often, or will be by these changes. */
+        private boolean isGivenUp(Allocation row) {
+            if (row.isTerminal()) {
+                return Losses.isGivenUp(job, row);
+            }
+            Plan.Stop stop = stops.get(row.id());
+            return stop != null
+                    && stop.lost()
+                    && view.follows(ApplyRule.LOSSES_ARE_BOUNDED)
+                    && Losses.isLastLife(job, row);
         }
 
         /** Whether a follow-up will replace a member: after its reschedule delay, or once its client has stopped it. */
@@ -257,8 +272,11 @@ final class GangReconciler {
             if (replacement != null && replacement.stop() != null) {
                 return replacement.rescheduled();
             }
+            // No plan has stopped the member that its worker no longer has.
+            boolean isUnplanned = ended.status().desired() != DesiredStatus.STOP
+                    || ended.status().cause() == StopCause.ABANDONED;
             return isLeftFailed(ended)
-                    || (ended.status().desired() != DesiredStatus.STOP
+                    || (isUnplanned
                             && ended.modifyIndex() > oldest.createIndex()
                             && ended.equals(holders.get(ended.slot()))
                             && placedNames.contains(ended.slot()));

@@ -18,6 +18,7 @@ import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutMembership;
 import dev.steppe.reconcile.EndedAllocations;
+import dev.steppe.reconcile.Losses;
 import dev.steppe.reconcile.ReconcileResult.Placement;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
@@ -177,7 +178,11 @@ final class JobWaits {
         boolean isDelayed = followUp != null
                 && followUp.trigger() == Evaluation.Trigger.ALLOC_RESCHEDULE
                 && last.history().transition().migrate();
-        if (followUp != null && followUp.trigger() == Evaluation.Trigger.ALLOC_FAILURE && last.isServerTerminal()) {
+        if (Losses.isGivenUp(job, last)) {
+            add(Reason.LOST_TOO_OFTEN, group.name(), 1, 0);
+        } else if (followUp != null
+                && followUp.trigger() == Evaluation.Trigger.ALLOC_FAILURE
+                && last.isServerTerminal()) {
             add(Reason.CLIENT_STOP, group.name(), 1, followUp.waitUntilMs());
         } else if (isBatch && EndedAllocations.isDrained(job, Objects.requireNonNull(view.cursorAt(last.id())))) {
             add(Reason.DRAINED, group.name(), 1, 0);

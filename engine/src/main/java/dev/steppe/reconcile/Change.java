@@ -12,5 +12,7 @@ public enum Change {
     DISCONNECT,
     RECONNECT,
     STOP,
-    IGNORE
+    IGNORE,
+    /** Not replaced, because of {@code max_losses}; also counted as ignored or stopped. */
+    LOST_TOO_OFTEN
 }

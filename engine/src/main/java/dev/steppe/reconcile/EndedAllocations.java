@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>completed in this run without having been stopped;
- *   <li>has failed for good, or was stopped by a drain, under the current version.
+ *   <li>has failed for good, was lost too often, or was stopped by a drain, under the current version.
  * </ul>
  *
  * <p>Live allocations beyond the count are stopped. Ended ones are left as they are, and count again if the count
@@ -56,6 +56,9 @@ public final class EndedAllocations {
         final BitSet names = new BitSet();
 
         int allocationCount;
+
+        /** Those of them that were lost too often. */
+        int givenUpCount;
     }
 
     /** @param job null if it was purged */
@@ -121,6 +124,10 @@ public final class EndedAllocations {
         if (row.isServerTerminal()) {
             if (row.isLeftStopped() && (origin.isOf(current) || (isDoneInRun && firstOfRun < 0))) {
                 return keepName(group, row);
+            }
+            if (!isSuccessor && Losses.isGivenUp(current, row) && keepName(group, row)) {
+                of(group.name()).givenUpCount++;
+                return true;
             }
             boolean isPredecessor = row.status().client() == ClientStatus.LOST
                     || history.transition().migrate();

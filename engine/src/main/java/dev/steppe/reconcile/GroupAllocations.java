@@ -68,6 +68,7 @@ final class GroupAllocations extends GroupStep {
     boolean hasCurrent;
 
     private final BitSet members;
+    private final List<Allocation> givenUp = new ArrayList<>();
     private final RescheduleSplit split;
     private final boolean isBatch;
     private final boolean isCanarying;
@@ -89,6 +90,7 @@ final class GroupAllocations extends GroupStep {
         isCanarying = state != null && state.canaries().isWaiting();
         endedNames = allocations.ended.of(group.name()).names;
         count(Change.IGNORE, allocations.ended.of(group.name()).allocationCount);
+        count(Change.LOST_TOO_OFTEN, allocations.ended.of(group.name()).givenUpCount);
         slots = new AllocationSlots(group.count(), endedNames);
         this.members = members;
     }
@@ -123,13 +125,17 @@ final class GroupAllocations extends GroupStep {
         return serving;
     }
 
-    /** Stopped allocations do not count, unless a drain has stopped them for good. */
+    /** Stopped allocations do not count, unless a drain has stopped them for good, or they were lost too often. */
     private void sortOut(int position, BitSet relevant) {
         boolean isBeyondCount = allocations.ended.isBeyondCount(group, allocations.ordinal(position));
         if (allocations.isServerTerminal(position)) {
             boolean isDrained = isBatch && !isBeyondCount && EndedAllocations.isDrained(job, allocations.row(position));
             untainted.set(position, isDrained);
-            count(Change.IGNORE, isBatch && !isDrained ? 1 : 0);
+            if (allocations.ordinal(position) < group.count() && Losses.isGivenUp(job, allocations.row(position))) {
+                givenUp.add(allocations.record(position));
+            } else {
+                count(Change.IGNORE, isBatch && !isDrained ? 1 : 0);
+            }
         } else if (isBeyondCount || isUnstartable(position)) {
             stop(allocations.record(position), StopReason.NOT_NEEDED);
         } else {
@@ -283,6 +289,14 @@ final class GroupAllocations extends GroupStep {
                 slots.take(allocations.ordinal(position));
             }
         }
+        // A predecessor that has reconnected may run under the name again.
+        for (Allocation last : givenUp) {
+            if (!slots.isHeld(last.slot().ordinal())) {
+                slots.take(last.slot().ordinal());
+                untainted.set(allocations.positionOf(last.id()));
+                count(Change.LOST_TOO_OFTEN, 1);
+            }
+        }
         // Finished work is no surplus beside its drained replacement: a stop would have the next version repeat it.
         for (Allocation done : allocations.records(AllocationColumns.where(untainted, this::isDoneBesideReplacement))) {
             untainted.clear(allocations.positionOf(done.id()));
@@ -350,6 +364,7 @@ final class GroupAllocations extends GroupStep {
     }
 
     private void stopBeyondCount(List<Allocation> holders) {
+        holders.removeIf(holder -> Losses.isGivenUp(job, holder)); // No running allocation gives way to them.
         if (!isCanarying && !canaries.isEmpty()) {
             stopReplacedByCanaries(holders);
         }

@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  * allocations, then new allocations. A replacement that found no node remains a replacement in later passes, also that
  * of a migrating or {@code unknown} allocation. A canary is the predecessor only of a canary. A lost allocation that
  * its client may still run keeps its name and its share of the count, and delays no other placement. If its follow-up
- * ran early or was deleted, the next evaluation schedules another.
+ * ran early or was deleted, the next evaluation schedules another. A name that was {@linkplain Losses lost too often}
+ * keeps its share until a retry.
  *
  * <p>While a deployment is paused, has failed or awaits promotion, only lost, migrating and failed allocations are
  * replaced, and the current version gets no new allocations. The failed allocations of a failed deployment are not
@@ -242,7 +243,14 @@ final class GroupReconciler extends GroupStep {
         List<Allocation> lost = new ArrayList<>();
         for (Allocation allocation : sorted(members.lost)) {
             boolean waits = members.lostWaits.hasBegun(allocation);
-            if (allocation.history().next() == null && !waits && heldCount < countMax(allocation)) {
+            boolean isGivenUp = isLastLife(allocation);
+            if (isGivenUp && allocation.slot().ordinal() < group.count()) {
+                heldCount++;
+                count(Change.LOST_TOO_OFTEN, 1);
+            } else if (allocation.history().next() == null
+                    && !waits
+                    && !isGivenUp
+                    && heldCount < countMax(allocation)) {
                 heldCount++;
                 lost.add(allocation);
             } else if (allocation.history().next() == null) {

@@ -1,7 +1,9 @@
 package dev.steppe.reconcile;
 
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.placement.Allocation;
 import java.util.Objects;
 
 /** A part of the reconciliation of one group, with what all parts read and the draft that they add to. Used once. */
@@ -29,6 +31,13 @@ abstract class GroupStep {
 
     final boolean runsToCompletion() {
         return job.spec().type().runsToCompletion();
+    }
+
+    /** Whether the name of the live allocation would not be placed again after its loss. */
+    final boolean isLastLife(Allocation live) {
+        return group.maxLosses() > 0
+                && input.rules().test(ApplyRule.LOSSES_ARE_BOUNDED)
+                && Losses.isLastLife(job, live);
     }
 
     final void count(Change change, int amount) {

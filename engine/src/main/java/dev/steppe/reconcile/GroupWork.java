@@ -18,10 +18,7 @@ import java.util.TreeMap;
  * @param tasks by name, as their order has no effect
  */
 public record GroupWork(Opaque opaque, List<VolumeAsk> volumes, SortedMap<String, TaskWork> tasks) {
-    /** Meta with this prefix is a spelling of settings for the scheduler. */
-    private static final String SETTING_PREFIX = "steppe_";
-
-    /** @param meta as the task sees it, with that of its group and job */
+    /** What one task does; {@code meta} has its labels, and those of its group and job. */
     public record TaskWork(
             String driver,
             Opaque opaque,
@@ -39,16 +36,21 @@ public record GroupWork(Opaque opaque, List<VolumeAsk> volumes, SortedMap<String
     }
 
     private static GroupWork of(Job job, TaskGroup group) {
-        SortedMap<String, String> inherited = OrderedCopy.overlay(job.meta(), group.meta());
+        SortedMap<String, String> inherited = OrderedCopy.overlay(job.labels(), group.labels());
         SortedMap<String, TaskWork> tasks = new TreeMap<>();
         for (Task task : group.tasks()) {
-            SortedMap<String, String> meta = new TreeMap<>(OrderedCopy.overlay(inherited, task.meta()));
-            meta.keySet().removeIf(key -> key.startsWith(SETTING_PREFIX));
+            SortedMap<String, String> meta = OrderedCopy.overlay(inherited, task.labels());
             TaskLife life = task.life();
             tasks.put(
                     task.name(),
                     new TaskWork(
-                            task.driver(), task.opaque(), task.env(), meta, life.phase(), life.sidecar(), life.leader()));
+                            task.driver(),
+                            task.opaque(),
+                            task.env(),
+                            meta,
+                            life.phase(),
+                            life.sidecar(),
+                            life.leader()));
         }
         return new GroupWork(group.opaque(), group.needs().volumes(), tasks);
     }

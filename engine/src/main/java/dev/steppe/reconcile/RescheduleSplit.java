@@ -71,6 +71,9 @@ final class RescheduleSplit extends GroupStep {
         if (isUnknown && allocation.history().next() != null) {
             return Rescheduling.NEVER; // it was replaced when its node disconnected, and may still reconnect
         }
+        if ((disconnecting || isUnknown) && isLastLife(allocation)) {
+            return Rescheduling.NEVER; // it reconnects, or is lost for the last time
+        }
         if (disconnecting || (isUnknown && allocation.history().tracker().last() == History.Last.FOUND_NO_NODE)) {
             boolean isReplaced = policies.disconnect().replace()
                     && Rescheduling.hasAttemptLeft(policies.reschedule(), attempts, input.nowMs());

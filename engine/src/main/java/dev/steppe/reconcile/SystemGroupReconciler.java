@@ -181,7 +181,12 @@ final class SystemGroupReconciler extends GroupStep {
     /** Decides about a name without a live holder; {@code last} is null if it never had one. */
     private void fill(
             NodeRow node, int ordinal, @Nullable Allocation last, SpecDifference difference, NodeCheck check) {
-        if (last == null ? !context.isHalted() : !runsToCompletion() && isReplaced(last, node)) {
+        if (last != null && Losses.isGivenUp(job, last)) {
+            kept.add(last);
+            count(Change.LOST_TOO_OFTEN, 1);
+        } else if (last == null
+                ? !context.isHalted()
+                : runsToCompletion() ? isLostWork(last) : isReplaced(last, node)) {
             target(node, ordinal, last, check, missing);
         } else if (last != null) {
             if (runsToCompletion() ? runsAgain(last, difference) : !isCurrent(last)) {
@@ -190,6 +195,10 @@ final class SystemGroupReconciler extends GroupStep {
                 kept.add(last);
             }
         }
+    }
+
+    private boolean isLostWork(Allocation last) {
+        return last.status().endedAs(Allocation.Outcome.LOST) && input.rules().test(ApplyRule.LOSSES_ARE_BOUNDED);
     }
 
     /** Whether the current version of a sysbatch job repeats the work of an ended allocation, or retries it. */

@@ -76,6 +76,7 @@ import dev.steppe.model.volume.Volume;
 import dev.steppe.offline.RunningWork;
 import dev.steppe.raft.api.Member;
 import dev.steppe.rebalance.Rebalancer;
+import dev.steppe.reconcile.Losses;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import dev.steppe.transport.tcp.NettyTraces;
@@ -518,15 +519,22 @@ final class EmbeddedEngine implements Engine {
                             ? refused(RefusalCode.NOT_RETRYABLE, allocation, obstacle)
                             : proposeChecked(new Command.MarkAllocations(
                                     List.of(allocation),
-                                    row.isServerTerminal() ? RESCHEDULE : FORCE_RESCHEDULE,
+                                    row.isServerTerminal() && !isGivenUp(row, view) ? RESCHEDULE : FORCE_RESCHEDULE,
                                     Evaluation.Trigger.ALLOC_STOP));
                 }));
+    }
+
+    private static boolean isGivenUp(Allocation row, StateView view) {
+        JobVersion job = view.job(row.slot().job());
+        return job != null && Losses.isGivenUp(job, row);
     }
 
     private static @Nullable String obstacleToRetry(Allocation row, StateView view) {
         JobVersion job = view.job(row.slot().job());
         if (job == null || job.stopped()) {
             return "its job is stopped; submit the job again";
+        } else if (Losses.isGivenUp(job, row)) {
+            return null;
         } else if (job.spec().type().isOnEveryNode()) {
             return "its job runs on every node; evaluate the job instead";
         } else if (row.history().next() != null

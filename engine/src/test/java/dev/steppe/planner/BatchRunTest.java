@@ -209,13 +209,16 @@ final class BatchRunTest {
     }
 
     private static UnaryOperator<Job> inGroup(UnaryOperator<TaskGroup.Builder> change) {
-        return job -> job.withGroups(List.of(change.apply(job.groups().get(0).toBuilder()).build()));
+        return job -> job.withGroups(
+                List.of(change.apply(job.groups().get(0).toBuilder()).build()));
     }
 
     private static UnaryOperator<Job> inTask(UnaryOperator<Task.Builder> change) {
         return job -> {
             Task task = job.groups().get(0).tasks().get(0);
-            return inGroup(group -> group.tasks(List.of(change.apply(task.toBuilder()).build()))).apply(job);
+            return inGroup(group ->
+                            group.tasks(List.of(change.apply(task.toBuilder()).build())))
+                    .apply(job);
         };
     }
 
@@ -256,7 +259,9 @@ final class BatchRunTest {
                         each -> each.toBuilder().name("Report").build(),
                         each -> each.toBuilder().datacenters(List.of("dc1")).build(),
                         each -> each.withNodePool(Job.ALL_POOL),
-                        each -> each.toBuilder().opaque(Opaque.of("{\"UI\":{\"Description\":\"x\"}}")).build(),
+                        each -> each.toBuilder()
+                                .opaque(Opaque.of("{\"UI\":{\"Description\":\"x\"}}"))
+                                .build(),
                         inGroup(group -> group.policies(new GroupPolicies(
                                 policies.reschedule(), policies.migrate(), policies.disconnect(), 60_000, null))),
                         inGroup(group -> group.diskMb(200).meta(meta("steppe_score_disk", "true"))),
@@ -299,9 +304,12 @@ final class BatchRunTest {
         assertFalse(continues.test(inTask(task -> task.driver("docker"))));
         assertFalse(continues.test(
                 inGroup(group -> group.needs(new GroupNeeds(NetworkAsk.NONE, List.of(volume), false, false)))));
-        assertFalse(continues.test(each -> each.toBuilder().opaque(Opaque.of("{\"Payload\":\"eA==\"}")).build()));
-        assertFalse(continues.test(each -> each.toBuilder().opaque(Opaque.of("no JSON")).build()));
-        assertTrue(continues.test(each -> each.toBuilder().meta(meta("day", "2")).build()));
+        assertFalse(continues.test(each ->
+                each.toBuilder().opaque(Opaque.of("{\"Payload\":\"eA==\"}")).build()));
+        assertFalse(continues.test(
+                each -> each.toBuilder().opaque(Opaque.of("no JSON")).build()));
+        assertTrue(
+                continues.test(each -> each.toBuilder().meta(meta("day", "2")).build()));
         assertTrue(continues.test(each -> each.afterSuccessOf("other")));
     }
 
@@ -345,7 +353,11 @@ final class BatchRunTest {
     /** Submits the job, completes what it runs, and collects what may go; returns the groups that ran. */
     private List<String> groupsRunBy(Job job) {
         submit(job);
-        List<String> groups = live().stream().map(row -> row.slot().group()).distinct().sorted().toList();
+        List<String> groups = live().stream()
+                .map(row -> row.slot().group())
+                .distinct()
+                .sorted()
+                .toList();
         finish();
         collect();
         write(new Command.EvaluateJob(key, false));
@@ -377,7 +389,9 @@ final class BatchRunTest {
         groupsRunBy(film(JobType.BATCH, "a", "0").toBuilder().allAtOnce(true).build());
         assertEquals(
                 List.of("audio", "video"),
-                groupsRunBy(film(JobType.BATCH, "a", "1").toBuilder().allAtOnce(true).build()));
+                groupsRunBy(film(JobType.BATCH, "a", "1").toBuilder()
+                        .allAtOnce(true)
+                        .build()));
     }
 
     @Test

@@ -56,7 +56,9 @@ final class EndedAllocationsCacheTest {
                 .history(History.NONE.withTransition(force))
                 .modifyIndex(region.view().index() + 1)
                 .build();
-        assertNotSame(before, cache.of(region.version(job), new BatchRun(0), region.viewWith(tx -> tx.putAllocation(forced))));
+        assertNotSame(
+                before,
+                cache.of(region.version(job), new BatchRun(0), region.viewWith(tx -> tx.putAllocation(forced))));
 
         before = known(job, 0);
         assertNotSame(before, known(job, 1));

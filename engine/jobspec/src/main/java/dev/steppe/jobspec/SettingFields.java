@@ -6,6 +6,7 @@ import dev.steppe.model.job.Coordination;
 import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.LossMeta;
 import dev.steppe.model.job.MemberLoss;
 import dev.steppe.model.job.OrderedCopy;
 import dev.steppe.model.job.SchedulingMeta;
@@ -20,14 +21,15 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 
 /**
- * The fields for dependencies, member loss, scored disk, amounts and limits, which Nomad lacks. Its tools drop them and
- * earlier releases ignore them, so a job is shown and sent on with their spelling in {@code Meta}. A document may have
- * both forms of a setting if they agree.
+ * The fields for dependencies, member loss, scored disk, the bound on losses, amounts and limits, which Nomad lacks.
+ * Its tools drop them and earlier releases ignore them, so a job is shown and sent on with their spelling in
+ * {@code Meta}. A document may have both forms of a setting if they agree.
  */
 public final class SettingFields {
     private static final String AFTER = "After";
     private static final String ON_MEMBER_LOSS = "OnMemberLoss";
     private static final String SCORED = "Scored";
+    private static final String MAX_LOSSES = "MaxLosses";
     private static final String AMOUNTS = "Amounts";
     private static final String LIMITS = "Limits";
 
@@ -83,6 +85,12 @@ public final class SettingFields {
     /** The whole meta of a group with this {@code EphemeralDisk}. */
     static SortedMap<String, String> metaOfGroup(ObjectReader group, ObjectReader disk) {
         SortedMap<String, String> meta = group.textMap("Meta");
+        int maxLosses = group.integer(MAX_LOSSES, 0, 1);
+        if (maxLosses > LossMeta.MAX) {
+            group.problem(MAX_LOSSES, "is " + maxLosses + "; it must be at most " + LossMeta.MAX);
+        } else if (maxLosses > 0) {
+            meta = with(meta, LossMeta.KEY, Integer.toString(maxLosses), group, MAX_LOSSES);
+        }
         boolean isScored = disk.flag(SCORED, false);
         return disk.has(SCORED) ? with(meta, AmountMeta.SCORES_DISK, Boolean.toString(isScored), disk, SCORED) : meta;
     }
@@ -137,6 +145,9 @@ public final class SettingFields {
 
     private static Json.Obj spelledGroup(Json.Obj document, TaskGroup group) {
         Json.Obj spelled = withItems(document, "Tasks", group.tasks(), SettingFields::spelledTask);
+        if (spelled.field(MAX_LOSSES) != null) {
+            spelled = withMeta(without(spelled, MAX_LOSSES), group.meta());
+        }
         return movedToMeta(spelled, group.meta(), "EphemeralDisk", SCORED);
     }
 

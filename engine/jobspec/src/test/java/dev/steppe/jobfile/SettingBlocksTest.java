@@ -16,6 +16,7 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.MemberLoss;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.UnknownSettings;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -85,6 +86,27 @@ final class SettingBlocksTest {
             String sent = accepted(file).document();
             assertFalse(sent.matches("(?is).*\"(After|OnMemberLoss|Scored|Amounts|Limits)\".*"), sent);
             assertEquals(accepted(file).job(), received(new JobRequestReader(), sent));
+        }
+    }
+
+    @Test
+    void maxLossesIsAFieldOfTheGroupThatIsSentAsMeta() throws Exception {
+        JobFileReading.Accepted bounded = accepted(file("", "max_losses = 3", ""));
+        assertEquals(3, bounded.job().groups().get(0).maxLosses());
+        assertEquals(
+                bounded.job(),
+                accepted(file("", "meta { steppe_max_losses = 3 }", "")).job());
+        assertFalse(bounded.document().contains("MaxLosses"), bounded.document());
+        assertEquals(bounded.job(), received(new JobRequestReader(), bounded.document()));
+        assertEquals(List.of(), UnknownSettings.of(bounded.job()));
+        for (String wrong : List.of("0", "1000001", "3\nmeta { steppe_max_losses = 2 }")) {
+            JobFileReading.Refused refused =
+                    assertInstanceOf(JobFileReading.Refused.class, read(file("", "max_losses = " + wrong, "")));
+            assertEquals(
+                    List.of("group.g.max_losses"),
+                    refused.problems().stream()
+                            .map(problem -> problem.message().split(" ", 2)[0])
+                            .toList());
         }
     }
 

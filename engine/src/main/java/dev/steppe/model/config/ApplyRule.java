@@ -334,6 +334,11 @@ public enum ApplyRule {
      */
     ONLY_CHANGED_WORK_REPEATS(4),
     /**
+     * The losses of a name are counted if its group bounds them, and a sysbatch job replaces a lost allocation on a
+     * ready node. Before, such a bound has no effect, and lost sysbatch work is left undone.
+     */
+    LOSSES_ARE_BOUNDED(4),
+    /**
      * An allocation that is moved, or stopped on request, stores that reason. Before, its node is said to be drained.
      */
     MIGRATIONS_NAME_THEIR_CAUSE(4),

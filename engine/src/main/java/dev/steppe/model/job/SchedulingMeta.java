@@ -67,6 +67,9 @@ public final class SchedulingMeta {
     }
 
     private static String ofGroup(TaskGroup group) {
+        if (group.maxLosses() == 0 && group.meta().containsKey(LossMeta.KEY)) {
+            return "has an invalid " + LossMeta.KEY + ": write a whole number from 1 to " + LossMeta.MAX;
+        }
         String scoresDisk = group.meta().getOrDefault(AmountMeta.SCORES_DISK, "false");
         return scoresDisk.equals("true") || scoresDisk.equals("false")
                 ? misplaced(group.meta(), "group")
@@ -101,6 +104,6 @@ public final class SchedulingMeta {
         } else if (key.equals(Dependency.SUCCESS.metaKey()) || key.equals(Dependency.END.metaKey())) {
             return "job";
         }
-        return key.equals(AmountMeta.SCORES_DISK) ? "group" : "";
+        return key.equals(AmountMeta.SCORES_DISK) || key.equals(LossMeta.KEY) ? "group" : "";
     }
 }

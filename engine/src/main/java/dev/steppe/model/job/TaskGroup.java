@@ -23,10 +23,13 @@ import java.util.function.Function;
  * @param count how many allocations; in a multi-region job 0 means "the region's count"
  * @param update how it is updated to a new version
  * @param diskMb disk of each allocation, MiB
- * @param meta its {@link #labels}, and the spelling of {@code scoresDisk}, by which JSON carries that
+ * @param meta its {@link #labels}, and the spelling of {@code scoresDisk} and {@code maxLosses}, by which JSON carries
+ *     them
  * @param opaque fields that Steppe does not interpret; a change is a destructive update
  * @param loose fields that Steppe does not interpret and that can change in place, such as {@code Services}
  * @param scoresDisk whether disk counts in the fullness of a node, like CPU and memory
+ * @param maxLosses after so many losses of started work, a name is not placed again; 0 = unbounded
+ *     ({@code engine/docs/jobs/rescheduling.md#bounding-losses})
  */
 public record TaskGroup(
         String name,
@@ -41,10 +44,11 @@ public record TaskGroup(
         Preferences preferences,
         GroupPolicies policies,
         GroupNeeds needs,
-        @JsonIgnore boolean scoresDisk) {
+        @JsonIgnore boolean scoresDisk,
+        @JsonIgnore int maxLosses) {
     private static final Span[] SPANS = Span.values();
 
-    /** Takes ordered copies. If {@code meta} spells whether disk is scored, that overrides {@code scoresDisk}. */
+    /** Takes ordered copies. What {@code meta} spells overrides {@code scoresDisk} and {@code maxLosses}. */
     public TaskGroup(
             String name,
             int count,
@@ -58,7 +62,8 @@ public record TaskGroup(
             Preferences preferences,
             GroupPolicies policies,
             GroupNeeds needs,
-            boolean scoresDisk) {
+            boolean scoresDisk,
+            int maxLosses) {
         this.name = Required.value("TaskGroup.name", name);
         this.update = Required.value("TaskGroup.update", update);
         this.opaque = Required.value("TaskGroup.opaque", opaque);
@@ -70,13 +75,14 @@ public record TaskGroup(
         this.diskMb = diskMb;
         this.constraints = Required.list("TaskGroup.constraints", constraints);
         this.tasks = Required.list("TaskGroup.tasks", tasks);
-        SortedMap<String, String> given = Required.map("TaskGroup.meta", meta);
+        SortedMap<String, String> given = LossMeta.spelledIn(Required.map("TaskGroup.meta", meta), maxLosses);
+        this.maxLosses = LossMeta.in(given);
         String spelled = given.isEmpty() ? null : given.get(AmountMeta.SCORES_DISK);
         this.meta = spelled == null && scoresDisk ? OrderedCopy.with(given, AmountMeta.SCORES_DISK, "true") : given;
         this.scoresDisk = spelled == null ? scoresDisk : spelled.equals("true");
     }
 
-    /** A group whose disk is scored only if {@code meta} spells that. */
+    /** A group whose disk is scored, and whose losses are bounded, only if {@code meta} spells that. */
     public TaskGroup(
             String name,
             int count,
@@ -90,7 +96,21 @@ public record TaskGroup(
             Preferences preferences,
             GroupPolicies policies,
             GroupNeeds needs) {
-        this(name, count, constraints, tasks, update, diskMb, meta, opaque, loose, preferences, policies, needs, false);
+        this(
+                name,
+                count,
+                constraints,
+                tasks,
+                update,
+                diskMb,
+                meta,
+                opaque,
+                loose,
+                preferences,
+                policies,
+                needs,
+                false,
+                0);
     }
 
     /** A group with the default policies of its job's type, no preferences, and no requirements besides resources. */
@@ -257,12 +277,12 @@ public record TaskGroup(
         return largest;
     }
 
-    /** Its meta without the spelling of {@link #scoresDisk}. */
+    /** Its meta without the spelling of {@link #scoresDisk} and {@link #maxLosses}. */
     public SortedMap<String, String> labels() {
-        return labelsIn(meta);
+        return withoutScoredDisk(maxLosses == 0 ? meta : LossMeta.without(meta));
     }
 
-    private static SortedMap<String, String> labelsIn(SortedMap<String, String> meta) {
+    private static SortedMap<String, String> withoutScoredDisk(SortedMap<String, String> meta) {
         if (!AmountMeta.mayHaveSettings(meta)) {
             return meta;
         }
@@ -275,6 +295,11 @@ public record TaskGroup(
     /** The same group with so much disk, in MiB, which {@linkplain #scoresDisk counts in the score}. */
     public TaskGroup withScoredDisk(int newDiskMb) {
         return toBuilder().diskMb(newDiskMb).scoresDisk(true).build();
+    }
+
+    /** The same group with another {@link #maxLosses}. */
+    public TaskGroup withMaxLosses(int newMaxLosses) {
+        return toBuilder().maxLosses(newMaxLosses).build();
     }
 
     /** A builder that starts with the components of this record. */
@@ -297,6 +322,7 @@ public record TaskGroup(
         private GroupPolicies policies;
         private GroupNeeds needs;
         private boolean scoresDisk;
+        private int maxLosses;
 
         private Builder(TaskGroup start) {
             name = start.name;
@@ -312,6 +338,7 @@ public record TaskGroup(
             policies = start.policies;
             needs = start.needs;
             scoresDisk = start.scoresDisk;
+            maxLosses = start.maxLosses;
         }
 
         public Builder name(String value) {
@@ -344,7 +371,7 @@ public record TaskGroup(
             return this;
         }
 
-        /** Replaces the labels. A scored disk stays scored, unless {@code value} spells that anew. */
+        /** Replaces the labels. A scored disk and a bound on losses stay, unless {@code value} spells them anew. */
         public Builder meta(SortedMap<String, String> value) {
             meta = value;
             return this;
@@ -377,8 +404,15 @@ public record TaskGroup(
 
         /** Also replaces what the meta spells so far. */
         public Builder scoresDisk(boolean value) {
-            meta = Boolean.toString(!value).equals(meta.get(AmountMeta.SCORES_DISK)) ? labelsIn(meta) : meta;
+            meta = Boolean.toString(!value).equals(meta.get(AmountMeta.SCORES_DISK)) ? withoutScoredDisk(meta) : meta;
             scoresDisk = value;
+            return this;
+        }
+
+        /** Also replaces what the meta spells so far. */
+        public Builder maxLosses(int value) {
+            meta = LossMeta.in(meta) == value ? meta : LossMeta.without(meta);
+            maxLosses = value;
             return this;
         }
 
@@ -396,7 +430,8 @@ public record TaskGroup(
                     preferences,
                     policies,
                     needs,
-                    scoresDisk);
+                    scoresDisk,
+                    maxLosses);
         }
     }
 }

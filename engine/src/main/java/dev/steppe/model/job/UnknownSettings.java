@@ -19,7 +19,11 @@ public final class UnknownSettings {
     private static final int WARNINGS_MAX = 100;
     private static final int SHOWN_MAX_CHARS = 100;
     private static final List<String> FIXED_KEYS = List.of(
-            Dependency.SUCCESS.metaKey(), Dependency.END.metaKey(), MemberLoss.META_KEY, AmountMeta.SCORES_DISK);
+            Dependency.SUCCESS.metaKey(),
+            Dependency.END.metaKey(),
+            MemberLoss.META_KEY,
+            AmountMeta.SCORES_DISK,
+            LossMeta.KEY);
 
     private UnknownSettings() {}
 

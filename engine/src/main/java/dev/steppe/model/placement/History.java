@@ -1,5 +1,6 @@
 package dev.steppe.model.placement;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -87,14 +88,31 @@ public record History(
      *
      * @param attempts oldest first
      * @param last outcome of the last attempt
+     * @param lossCount how often it and its predecessors were lost; 0 unless its group has {@code maxLosses}
      */
-    public record Tracker(List<Attempt> attempts, Last last) {
+    public record Tracker(
+            List<Attempt> attempts,
+            Last last,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) int lossCount) {
         /** No attempts. */
         public static final Tracker NONE = new Tracker(List.of(), Last.NEVER);
 
         /** Takes an ordered copy. */
         public Tracker {
             attempts = List.copyOf(attempts);
+            if (lossCount < 0) {
+                throw new IllegalArgumentException("Tracker.lossCount must not be negative: " + lossCount);
+            }
+        }
+
+        /** Without losses. */
+        public Tracker(List<Attempt> attempts, Last last) {
+            this(attempts, last, 0);
+        }
+
+        /** The same with another number of losses. */
+        public Tracker withLossCount(int newLossCount) {
+            return newLossCount == lossCount ? this : new Tracker(attempts, last, newLossCount);
         }
     }
 

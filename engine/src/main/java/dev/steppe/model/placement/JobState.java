@@ -65,7 +65,8 @@ public final class JobState {
         LIMIT("a limit of the region"),
         /** The queue names them. */
         DEPENDENCIES("other jobs"),
-        RELEASE("an operator to release it");
+        RELEASE("an operator to release it"),
+        LOST_TOO_OFTEN("an operator: allocations were lost as often as max_losses allows");
 
         private final String description;
 

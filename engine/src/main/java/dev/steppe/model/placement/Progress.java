@@ -26,7 +26,7 @@ public final class Progress {
     public enum Outcome {
         UNFINISHED,
         SUCCEEDED,
-        /** Nothing runs or waits any more, and some work has used up its attempts. */
+        /** Nothing runs or waits any more, and some work has used up its attempts or losses. */
         FAILED,
         /** All that is left was ended by the deadline of a drain. The jobs behind it go on waiting for a retry. */
         DRAINED,
@@ -84,7 +84,10 @@ public final class Progress {
         return succeededCount;
     }
 
-    /** The last allocations of the names that have no attempt left, ordered by id. Only a retry runs them again. */
+    /**
+     * The last allocations of the names that have no attempt left or were lost too often, ordered by id. Only a retry
+     * runs them again.
+     */
     public List<AllocationId> failed() {
         return failed;
     }

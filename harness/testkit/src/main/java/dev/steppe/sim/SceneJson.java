@@ -175,7 +175,7 @@ final class SceneJson {
             JsonNode field = json.get(component.getName());
             Object absent = baseline == null ? EMPTY.get(component.getType()) : valueOf(component, baseline);
             if (isInMeta(component)) {
-                values.add(component.getType() == boolean.class ? Boolean.FALSE : null);
+                values.add(component.getType().isPrimitive() ? EMPTY.get(component.getType()) : null);
             } else if (field == null) {
                 require(absent != null || baseline != null, component.getName(), "given");
                 values.add(absent);

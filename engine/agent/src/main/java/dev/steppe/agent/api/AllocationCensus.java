@@ -1,6 +1,5 @@
 package dev.steppe.agent.api;
 
-import dev.steppe.model.placement.StopCause;
 import dev.steppe.agent.api.JobCondition.Kind;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
@@ -10,8 +9,10 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.StopCause;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.StatusReason;
+import dev.steppe.reconcile.Losses;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
@@ -54,6 +55,7 @@ final class AllocationCensus {
     /** What is wrong with an allocation. Those that tell most about the cause come first. */
     private enum Fault {
         FAILED("has failed", "have failed"),
+        LOST_TOO_OFTEN("was lost as often as max_losses allows", "were lost as often as max_losses allows"),
         RESTARTING("waits for the restart of a task", "wait for the restart of a task"),
         UNHEALTHY("is unhealthy", "are unhealthy"),
         EXITED("has exited", "have exited"),
@@ -282,7 +284,9 @@ final class AllocationCensus {
     }
 
     private @Nullable Fault faultOfEnded(AllocationCursor row) {
-        if (type == JobType.SYSTEM && !isReady(row.nodeId())) {
+        if (Losses.isGivenUp(job, row)) {
+            return Fault.LOST_TOO_OFTEN;
+        } else if (type == JobType.SYSTEM && !isReady(row.nodeId())) {
             return null; // The job is not meant to run there.
         } else if (row.isServerTerminal() && !row.origin().isOf(job)) {
             return null; // A later version has stopped it.

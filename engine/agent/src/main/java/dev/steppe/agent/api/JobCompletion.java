@@ -58,6 +58,7 @@ public enum JobCompletion {
             "resources.limits",
             "group.vault",
             "group.max_run_duration",
+            "group.max_losses",
             "network.port",
             "device.thousandths",
             "strategy.on_stall",

@@ -26,6 +26,7 @@ public final class PlanWriter {
     /** How each change is called in a count of a group. */
     private static final Map<Change, String> LABELS = Map.of(
             Change.IGNORE, "ignore",
+            Change.LOST_TOO_OFTEN, "lost too often",
             Change.PLACE, "create",
             Change.STOP, "destroy",
             Change.MIGRATE, "migrate",

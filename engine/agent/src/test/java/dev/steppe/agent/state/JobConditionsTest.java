@@ -225,6 +225,25 @@ final class JobConditionsTest {
     }
 
     @Test
+    void workThatWasLostTooOftenHasFailed() {
+        submitFile("""
+                job "poison" {
+                  type = "batch"
+                  group "g" {
+                    max_losses = 1
+                    task "t" {
+                      driver = "exec"
+                      config { command = "true" }
+                    }
+                  }
+                }
+                """);
+        report("poison", ClientStatus.RUNNING);
+        write(new Command.SetNodeStatus(List.of(live("poison").get(0).nodeId()), NodeStatus.DOWN));
+        assertIs(FAILED, "1 allocation was lost as often as max_losses allows.", "poison");
+    }
+
+    @Test
     void outageNamesTheAllocationThatWasLostLast() {
         submit("db", "service", 2, 600, NO_DEPLOYMENT);
         report("db", ClientStatus.RUNNING);

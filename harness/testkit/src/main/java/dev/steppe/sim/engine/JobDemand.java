@@ -136,7 +136,8 @@ final class JobDemand {
     private boolean staysDown(JobVersion current) {
         return MemberLoss.of(current.spec()) == MemberLoss.RESTART
                 && allocations.stream()
-                        .filter(row -> row.status().client() == ClientStatus.FAILED
+                        .filter(row -> (row.status().client() == ClientStatus.FAILED
+                                        || row.status().endedAs(Allocation.Outcome.LOST))
                                 && row.origin().isOf(current))
                         .anyMatch(row -> keepsItsName(row, Objects.requireNonNull(groupOf(row))));
     }
@@ -174,6 +175,9 @@ final class JobDemand {
 
     private boolean keepsItsName(Allocation row, TaskGroup group) {
         History history = row.history();
+        if (isLostTooOften(row, group)) {
+            return true;
+        }
         boolean hasFailedForGood = row.status().client() == ClientStatus.FAILED
                 && !row.isServerTerminal()
                 && history.next() == null
@@ -198,6 +202,18 @@ final class JobDemand {
                 && ((isCompleteInRun && !row.isServerTerminal())
                         || staysDrained
                         || (row.origin().isOf(job) && hasFailedForGood));
+    }
+
+    private boolean isLostTooOften(Allocation row, TaskGroup group) {
+        return job != null
+                && group.maxLosses() > 0
+                && row.history().tracker().lossCount() >= group.maxLosses()
+                && row.status().endedAs(Allocation.Outcome.LOST)
+                && row.origin().isOf(job)
+                && !row.origin().canary()
+                && row.slot().ordinal() < group.count()
+                && row.history().next() == null
+                && !row.history().transition().forceReschedule();
     }
 
     /** A node on which an allocation would fit that is due at log time {@code nowMs}; null if there is none. */
@@ -329,6 +345,7 @@ final class JobDemand {
                         .anyMatch(row -> row.status().endedAs(Allocation.Outcome.LOST)
                                 && row.origin().isOf(current)
                                 && row.history().next() == null
+                                && !isLostTooOften(row, group)
                                 && !mayStillRun(row, nowMs));
     }
 
@@ -404,7 +421,8 @@ final class JobDemand {
                         .filter(row -> row.nodeId().equals(nodeId))
                         .anyMatch(row -> type.runsToCompletion()
                                 ? !isOutdated(row, group)
-                                : row.status().client() == ClientStatus.FAILED && !isRequestedAgain(row));
+                                : isLostTooOften(row, group)
+                                        || (row.status().client() == ClientStatus.FAILED && !isRequestedAgain(row)));
     }
 
     private boolean isRequestedAgain(Allocation row) {
