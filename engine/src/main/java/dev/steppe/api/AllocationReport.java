@@ -82,7 +82,7 @@ public record AllocationReport(
     }
 
     /**
-     * It has ended with this outcome. {@code STOPPED} means that the worker has ended it early, and counts as a failed
+     * It has ended with that outcome. {@code STOPPED} means that the worker has ended it early, and counts as a failed
      * attempt. {@code LOST} means that the worker no longer has it; it is replaced like the work of a lost node.
      */
     public static AllocationReport ended(AllocationId id, Allocation.Outcome outcome) {

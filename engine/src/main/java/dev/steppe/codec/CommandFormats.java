@@ -195,6 +195,12 @@ public final class CommandFormats {
             },
             in -> new MarkAllocations(IDS.take(in), HistoryCodecs.TRANSITION.take(in), EnumCodec.TRIGGER.take(in)));
 
+    public static final CommandFormat<Command.TimeOutAllocations> TIME_OUT_ALLOCATIONS = rare(
+            75,
+            Command.TimeOutAllocations.class,
+            (command, out) -> IDS.put(command.ids(), out),
+            in -> new Command.TimeOutAllocations(IDS.take(in)));
+
     public static final CommandFormat<PromoteDeployment> PROMOTE_DEPLOYMENT = rare(
             9,
             PromoteDeployment.class,

@@ -491,6 +491,15 @@ public sealed interface Command {
         }
     }
 
+    /** Stops those of the allocations that run beyond their time limits. */
+    @Internal
+    record TimeOutAllocations(List<AllocationId> ids) implements Command {
+        /** Takes an ordered copy. */
+        public TimeOutAllocations {
+            ids = List.copyOf(ids);
+        }
+    }
+
     /** Promotes the canaries of these groups (empty = all), which must be healthy; the old version is then replaced. */
     record PromoteDeployment(long deploymentId, List<String> groups) implements OfClient {
         /** Takes an ordered copy. */
@@ -881,9 +890,19 @@ public sealed interface Command {
     /** Changes the moves of these allocations. */
     @Internal
     record ChangeMoves(Step operation, List<Change> changes) implements OfOperator {
-        /** {@code text} is the node to move to, or the reason to skip. */
+        /** {@code text} is how the log spells the argument of the step. */
         @Internal
-        public record Change(AllocationId id, String text) {}
+        public record Change(AllocationId id, String text) {
+            /** The target, in every step but {@link Step#SKIP}. */
+            public String toNodeId() {
+                return text;
+            }
+
+            /** In {@link Step#SKIP}: why, for people. */
+            public String skipReason() {
+                return text;
+            }
+        }
 
         /** What happens to each of the moves. */
         @Internal

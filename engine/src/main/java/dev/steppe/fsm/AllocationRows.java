@@ -47,6 +47,10 @@ final class AllocationRows {
 
     /** Stops the allocation for the reason of {@code stop}; {@code followUpEvalId}: 0 = none. */
     static void stop(EntryTx entry, AllocationEdit row, Plan.Stop stop, long followUpEvalId) {
+        if (row.isOverdue() && stop.lost()) {
+            TimeLimits.end(entry, row);
+            return;
+        }
         Allocation.Status before = row.status();
         // Its node is down, so that its client cannot report how it ended.
         boolean isLostNow = stop.lost() && !before.client().isTerminal();
@@ -138,6 +142,10 @@ final class AllocationRows {
      * Ends an allocation that is shutting down although its client has not reported its end, and frees what it holds.
      */
     static void endShutdown(EntryTx entry, AllocationEdit row, ClientStatus client) {
+        if (row.isOverdue()) {
+            TimeLimits.end(entry, row);
+            return;
+        }
         AllocationDraft draft = row.draft(entry.index());
         if (client == ClientStatus.LOST) {
             History history = row.history();

@@ -124,6 +124,9 @@ public final class CommandTable {
                     .validatedBy(CommandRules::adoption)
                     .appliedBy(Adoption::apply),
             // Evaluations, plans and allocations
+            row(CommandFormats.TIME_OUT_ALLOCATIONS, Role.LEADER)
+                    .since(ApplyRule.SERVERS_ENFORCE_TIME_LIMITS, "do that")
+                    .appliedBy(TimeLimits::apply),
             row(CommandFormats.CREATE_EVALUATIONS, Role.LEADER).appliedBy(EvaluationCommands::create),
             row(CommandFormats.CONCLUDE_EVALUATIONS, Role.LEADER).appliedBy(EvaluationCommands::conclude),
             row(CommandFormats.COMMIT_PLANS, Role.LEADER)

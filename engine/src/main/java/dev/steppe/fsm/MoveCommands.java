@@ -88,12 +88,14 @@ public final class MoveCommands {
             Allocation row = state.allocation(move.id());
             if (row == null) {
                 return Refusal.of(RefusalCode.ALLOCATION_UNKNOWN, move.id());
-            } else if (state.node(move.text()) == null) {
-                return Refusal.of(RefusalCode.NODE_UNKNOWN, move.text());
+            } else if (state.node(move.toNodeId()) == null) {
+                return Refusal.of(RefusalCode.NODE_UNKNOWN, move.toNodeId());
             }
             String obstacle = !ids.add(row.id())
                     ? "it is listed twice"
-                    : row.nodeId().equals(move.text()) ? "it is on that node already" : obstacle(state, row, isPaced);
+                    : row.nodeId().equals(move.toNodeId())
+                            ? "it is on that node already"
+                            : obstacle(state, row, isPaced);
             if (obstacle != null) {
                 return Refusal.of(RefusalCode.NOT_MOVABLE, row.slot().name(), obstacle);
             }
@@ -166,7 +168,7 @@ public final class MoveCommands {
                     moves.get(i).id(),
                     new StoredMove(
                             entry.index() * StoredMove.MOVES_MAX + i,
-                            moves.get(i).text(),
+                            moves.get(i).toNodeId(),
                             ""));
         }
     }
@@ -175,7 +177,7 @@ public final class MoveCommands {
         for (Change move : moves) {
             Allocation row = entry.state().allocation(move.id());
             StoredMove stored = waiting(entry.state(), move.id());
-            if (row != null && stored != null && stored.toNodeId().equals(move.text()) && mayLeave.test(row)) {
+            if (row != null && stored != null && stored.toNodeId().equals(move.toNodeId()) && mayLeave.test(row)) {
                 AllocationRows.request(entry, AllocationRows.named(entry, row.id()), MIGRATE);
                 entry.createEvaluation(
                         Objects.requireNonNull(entry.state().job(row.slot().job())),
@@ -191,7 +193,7 @@ public final class MoveCommands {
         for (Change move : moves) {
             StoredMove stored = waiting(entry.state(), move.id());
             if (stored != null) {
-                put(entry, move.id(), new StoredMove(stored.position(), stored.toNodeId(), move.text()));
+                put(entry, move.id(), new StoredMove(stored.position(), stored.toNodeId(), move.skipReason()));
             }
         }
         return entry.done();

@@ -36,7 +36,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes the verified parts of one plan ({@code engine/docs/reference/evaluations.md#lost-races}). Used once. */
 final class PlanEffect {
-
     private final EntryTx entry;
     private final Plan plan;
     private final PlanVerdict verdict;

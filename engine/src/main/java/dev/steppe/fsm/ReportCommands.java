@@ -1,7 +1,5 @@
 package dev.steppe.fsm;
 
-import dev.steppe.model.placement.Allocation.Outcome;
-import dev.steppe.model.placement.StopCause;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.feasible.PlacementConstraints;
@@ -17,10 +15,12 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.DesiredStatus;
 import dev.steppe.model.placement.Allocation.Health;
+import dev.steppe.model.placement.Allocation.Outcome;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.placement.History;
+import dev.steppe.model.placement.StopCause;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.AllocationEdit;
@@ -149,6 +149,9 @@ final class ReportCommands {
         if (wasLive && ending == Outcome.LOST) {
             abandon(row);
             return;
+        } else if (report.client().isTerminal() && row.isOverdue()) {
+            TimeLimits.end(entry, row);
+            return;
         }
         StopCause cause = !wasLive || ending == null
                 ? null
@@ -156,8 +159,9 @@ final class ReportCommands {
         boolean isFailedAttempt = cause == StopCause.TIME_LIMIT || (cause != null && !isService(row));
         ClientStatus client = client(before.client(), isFailedAttempt ? ClientStatus.FAILED : report.client());
         Health health = health(row, client, report.health());
-        History.Tasks tasks =
-                ending == null ? report.tasks() : new History.Tasks(report.tasks().finishedAtMs(), false, 0);
+        History.Tasks tasks = ending == null
+                ? report.tasks()
+                : new History.Tasks(report.tasks().finishedAtMs(), false, 0);
         boolean hasTasks = !before.client().isTerminal() && !report.tasks().equals(History.Tasks.UNHEARD);
         boolean isSame = client == before.client() && health == before.health();
         if (isSame && (!hasTasks || tasks.equals(row.tasks()))) {
@@ -167,7 +171,8 @@ final class ReportCommands {
             deltas.health(row, health);
         }
         AllocationDraft draft = row.draft(entry.index())
-                .status(Allocation.Status.of(before.desired(), client, health, cause == null ? before.description() : cause.spelling()));
+                .status(Allocation.Status.of(
+                        before.desired(), client, health, cause == null ? before.description() : cause.spelling()));
         if (hasTasks) {
             draft.tasks(tasks);
         }

@@ -18,7 +18,6 @@ import java.util.Objects;
  * ({@code engine/docs/operate/nodes.md#a-node-that-shrinks}).
  */
 final class ShrunkNode {
-
     private ShrunkNode() {}
 
     /** The node was {@code before}, and is stored anew. Its registration creates the evaluations. */

@@ -12,12 +12,14 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.Progress;
 import dev.steppe.model.placement.Progress.Outcome;
+import dev.steppe.model.placement.StopCause;
 import dev.steppe.reconcile.Losses;
 import dev.steppe.reconcile.Rescheduling;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateReads;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -32,6 +34,7 @@ public final class ProgressReader {
     private final StateReads state;
     private final JobVersion job;
     private final BatchRun run;
+    private final boolean isStrict;
     /** By group, and by node if the job runs on every node. */
     private final SortedMap<String, Names> byGroup = new TreeMap<>();
 
@@ -55,6 +58,7 @@ public final class ProgressReader {
         this.state = state;
         this.job = job;
         run = BatchRun.of(state, job);
+        isStrict = job.spec().type().runsToCompletion() && state.follows(ApplyRule.UNDONE_WORK_IS_NO_SUCCESS);
     }
 
     /** The stored end of the run of {@code job}, a current version; or else what {@link #derivedOf} finds. */
@@ -121,7 +125,8 @@ public final class ProgressReader {
     }
 
     private void read(AllocationCursor row) {
-        isAnyLive |= !row.isTerminal();
+        boolean isLive = !row.isTerminal() || row.isOverdue();
+        isAnyLive |= isLive;
         isAnyShuttingDown |= row.isShuttingDown();
         String key = job.spec().type().isOnEveryNode() ? row.nodeId() + " " + row.group() : row.group();
         Names names = byGroup.computeIfAbsent(
@@ -131,13 +136,58 @@ public final class ProgressReader {
             return;
         }
         names.vacant.remove(row.ordinal());
-        if (!row.isTerminal()) {
+        if (isLive) {
             names.running.set(row.ordinal());
         } else if (hasSucceeded(row)) {
             names.succeeded.set(row.ordinal());
-        } else if (row.origin().isOf(job) && row.history().next() == null) {
+        } else if ((row.origin().isOf(job) || isLeftOnItsNode(row))
+                && row.history().next() == null) {
             names.vacant.put(row.ordinal(), row.record());
         }
+    }
+
+    /** No other node does the work that an earlier version of this run has left undone on a node. */
+    private boolean isLeftOnItsNode(AllocationCursor row) {
+        return isStrict
+                && job.spec().type().isOnEveryNode()
+                && !job.stopped()
+                && run.includes(job, row)
+                && row.status().cause() != StopCause.NOT_NEEDED;
+    }
+
+    /** Whether a group was scaled to 0 before its work was done. */
+    private boolean isCutShort(TaskGroup group) {
+        if (group.count() > 0) {
+            return false;
+        }
+        Map<String, BitSet> done = new TreeMap<>(); // by node if the job runs on every node
+        int placedCount = 0;
+        for (AllocationCursor row = state.cursorOfJob(job.key()); row.next(); ) {
+            if (row.group().equals(group.name()) && run.includes(job, row)) {
+                String nodeId = job.spec().type().isOnEveryNode() ? row.nodeId() : "";
+                BitSet names = done.computeIfAbsent(nodeId, unused -> new BitSet());
+                names.set(row.ordinal(), names.get(row.ordinal()) || row.hasSucceeded());
+                placedCount = Math.max(placedCount, row.ordinal() + 1);
+            }
+        }
+        int formerCount = formerCount(group.name());
+        int wantedCount = formerCount > 0 ? formerCount : placedCount;
+        return done.isEmpty()
+                ? wantedCount > 0
+                : done.values().stream().anyMatch(names -> names.nextClearBit(0) < wantedCount);
+    }
+
+    /** Its latest count above 0 in the stored versions of this run, or of any run if the job has no work left. */
+    private int formerCount(String group) {
+        for (JobVersion version : state.jobVersions(job.key())) {
+            int count = version.spec().group(group).map(TaskGroup::count).orElse(0);
+            if (count > 0
+                    && (version.version() >= run.firstVersionOf(group)
+                            || job.spec().totalCount() == 0)) {
+                return count;
+            }
+        }
+        return 0;
     }
 
     /** A success that was stopped afterwards runs again. */
@@ -171,7 +221,7 @@ public final class ProgressReader {
                 : Math.max(0, job.spec().totalCount() - runningCount - succeededCount - failed.size() - drained.size());
         JobGate gate = JobGate.of(state, job.key());
         Outcome outcome = gate.failed().isEmpty()
-                ? outcome(gate, waitingCount > 0, !failed.isEmpty(), !drained.isEmpty())
+                ? outcome(gate, succeededCount > 0, waitingCount > 0, !failed.isEmpty(), !drained.isEmpty())
                 : Outcome.CANCELED;
         Progress progress = new Progress(
                 outcome,
@@ -192,6 +242,8 @@ public final class ProgressReader {
             return "it was canceled, because job " + end.failedDependency() + " did not succeed";
         } else if (end.outcome() == Outcome.STOPPED) {
             return "it was stopped before it had succeeded";
+        } else if (end.outcome() == Outcome.FAILED && end.failed().isEmpty()) {
+            return "no node has done its work";
         }
         AllocationId id = (end.outcome() == Outcome.FAILED ? end.failed() : end.drained()).get(0);
         Allocation row = Objects.requireNonNull(state.allocation(id));
@@ -228,7 +280,8 @@ public final class ProgressReader {
                         .sum();
     }
 
-    private Outcome outcome(JobGate gate, boolean isAnyWaiting, boolean isAnyFailed, boolean isAnyDrained) {
+    private Outcome outcome(
+            JobGate gate, boolean isAnyDone, boolean isAnyWaiting, boolean isAnyFailed, boolean isAnyDrained) {
         JobType type = job.spec().type();
         // A gang that has given up leaves the names of its other members vacant.
         boolean isDecided = type.isOnEveryNode()
@@ -241,10 +294,25 @@ public final class ProgressReader {
                 && !job.spec().lineage().isParent()
                 && !gate.awaitsJobs();
         if (isOver && !isAnyFailed && !isAnyDrained) {
-            return Outcome.SUCCEEDED;
+            return isStrict ? withoutFailure(isAnyDone) : Outcome.SUCCEEDED;
         } else if (job.stopped()) {
             return isAnyLive || isAnyShuttingDown ? Outcome.UNFINISHED : Outcome.STOPPED;
         }
         return !isOver ? Outcome.UNFINISHED : isAnyFailed ? Outcome.FAILED : Outcome.DRAINED;
+    }
+
+    /**
+     * The outcome if nothing runs, waits or has failed. A stopped sysbatch job has no count that shows what it lacks.
+     */
+    private Outcome withoutFailure(boolean isAnyDone) {
+        boolean isOnEveryNode = job.spec().type().isOnEveryNode();
+        boolean isStopped = isOnEveryNode && job.stopped();
+        for (int i = 0; !isStopped && i < job.spec().groups().size(); i++) {
+            isStopped = isCutShort(job.spec().groups().get(i));
+        }
+        if (isStopped) {
+            return isAnyShuttingDown ? Outcome.UNFINISHED : Outcome.STOPPED;
+        }
+        return isOnEveryNode && !isAnyDone && job.spec().totalCount() > 0 ? Outcome.FAILED : Outcome.SUCCEEDED;
     }
 }

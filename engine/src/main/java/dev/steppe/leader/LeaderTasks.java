@@ -6,6 +6,7 @@ import dev.steppe.fsm.CommandRules;
 import dev.steppe.leader.job.DependencyWatcher;
 import dev.steppe.leader.job.DeploymentWatcher;
 import dev.steppe.leader.job.PeriodicJobs;
+import dev.steppe.leader.job.TimeLimitWatcher;
 import dev.steppe.leader.node.HeartbeatMonitor;
 import dev.steppe.leader.node.NodeDrainer;
 import dev.steppe.leader.retention.GarbageCollector;
@@ -23,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The tasks of a leader within its own region: runs the {@link EvaluationDispatcher}, and follows the committed views
- * to watch deployments and nodes, drain nodes, move allocations, settle dependencies, start periodic jobs and collect
- * garbage. Owned by the leader agent; does nothing while this server does not lead.
+ * to watch deployments and nodes, drain nodes, move allocations, enforce time limits, settle dependencies, start
+ * periodic jobs and collect garbage. Owned by the leader agent; does nothing while this server does not lead.
  */
 final class LeaderTasks {
     private final Proposals proposals;
@@ -32,6 +33,7 @@ final class LeaderTasks {
     private final DeploymentWatcher deployments;
     private final NodeDrainer drainer = new NodeDrainer();
     private final DependencyWatcher dependencies = new DependencyWatcher();
+    private final TimeLimitWatcher timeLimits = new TimeLimitWatcher();
     private final MoveRunner moves;
     private final @Nullable HeartbeatMonitor heartbeats;
     private final PeriodicJobs periodic;
@@ -83,6 +85,7 @@ final class LeaderTasks {
         drainer.start(newView, nowMs, proposer);
         dependencies.start(newView);
         moves.start(newView);
+        timeLimits.start(newView);
         periodic.start(newView);
         garbageCollector.published(newView);
     }
@@ -94,6 +97,7 @@ final class LeaderTasks {
         drainer.stop();
         dependencies.stop();
         moves.stop();
+        timeLimits.stop();
         periodic.stop();
         garbageCollector.stop();
         if (heartbeats != null) {
@@ -108,6 +112,7 @@ final class LeaderTasks {
         drainer.published(newView, nowMs, proposer);
         dependencies.published(newView);
         moves.published(newView);
+        timeLimits.published(newView);
         periodic.published(newView);
         garbageCollector.published(newView);
         if (heartbeats != null) {
@@ -220,6 +225,7 @@ final class LeaderTasks {
         if (view != null) {
             dependencies.doWork(view, nowMs, proposer);
             moves.doWork(view, nowMs, proposer);
+            timeLimits.doWork(view, nowMs, proposer);
         }
         periodic.doWork(launcher);
         garbageCollector.onCycle(nowMs);

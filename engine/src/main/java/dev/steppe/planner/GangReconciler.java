@@ -117,7 +117,8 @@ final class GangReconciler {
         boolean isDrained = row.isServerTerminal()
                 && row.origin().isOf(job)
                 && row.history().transition().migrateDisablePlacement()
-                && !row.status().endedAs(Allocation.Outcome.LOST);
+                && !row.status().endedAs(Allocation.Outcome.LOST)
+                && !row.status().endedAs(Allocation.Outcome.TIMED_OUT);
         return row.history().next() == null
                 && (wasStoppedForRestart(row) || isDrained || (isDown && isOutdated && hasFailed(row)));
     }
@@ -223,7 +224,7 @@ final class GangReconciler {
                         : (delayed.contains(row.id()) || hasOpenFollowUp(row))
                                 && (isLeftFailed(row)
                                         || (row.status().client() == ClientStatus.LOST && isUnreplaced(row)));
-                if (isAwaited) {
+                if (isAwaited || (row.status().overdue() && row.origin().isOf(job))) {
                     return true;
                 }
             }

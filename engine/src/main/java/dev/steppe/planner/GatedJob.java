@@ -18,13 +18,13 @@ import java.util.TreeMap;
  * for nothing; the entry that opens the gate creates the next evaluation. Stateless.
  */
 public final class GatedJob {
-    private static final Blockage BLOCKAGE = new Blockage(new TreeMap<>(), false, List.of("job-gate"));
+    private static final Blockage BLOCKAGE = new Blockage(new TreeMap<>(), false, List.of(Blockage.GATE));
 
     private GatedJob() {}
 
     /** Whether the blocked evaluation waits for a gate, and not for capacity. */
     public static boolean isWaitOf(Evaluation blocked) {
-        return blocked.blockage().missing().equals(BLOCKAGE.missing());
+        return blocked.blockage().awaitsGate();
     }
 
     /** Whether the blocked evaluation waits for a gate that is open in {@code view}. */

@@ -155,8 +155,7 @@ final class JobWaits {
                 Evaluation followUp = followUpOf(row.record());
                 add(Reason.RECONNECTION, row.group(), 1, followUp == null ? 0 : followUp.waitUntilMs());
             }
-            boolean isDone =
-                    client == ClientStatus.COMPLETE && job.spec().type().runsToCompletion();
+            boolean isDone = row.hasSucceeded() && job.spec().type().runsToCompletion();
             boolean hasEndedBadly = row.isServerTerminal() || (row.isTerminal() && !isDone);
             if (hasEndedBadly && !job.stopped() && row.history().next() == null) {
                 vacant.put(nameOf(row), row.record());

@@ -6,7 +6,6 @@ import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.NodeRow;
-import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.Plan;
@@ -78,7 +77,7 @@ public record Shortfall(List<Group> groups, boolean replaces, boolean lacksQuota
         }
         int[] countsByNode = new int[view.nodeCount()];
         for (AllocationCursor row = view.cursorOfJob(job.key()); row.next(); ) {
-            boolean hasRun = type.runsToCompletion() && row.status().client() == ClientStatus.COMPLETE;
+            boolean hasRun = type.runsToCompletion() && row.hasSucceeded();
             boolean counts = !row.isTerminal() || (hasRun && !row.isServerTerminal());
             NodeRow node = counts ? view.node(row.nodeId()) : null;
             if (node != null && row.group().equals(group.name()) && row.origin().isOf(job)) {

@@ -70,7 +70,7 @@ final class RoomSearch {
             boolean isDone = job.spec().type().runsToCompletion()
                     && !row.isServerTerminal()
                     && row.origin().jobVersion() >= firstOfRun
-                    && row.status().client() == Allocation.ClientStatus.COMPLETE;
+                    && row.hasSucceeded();
             if (row.group().equals(group.name()) && (isDone || !row.isTerminal())) {
                 served.set(row.ordinal());
             }

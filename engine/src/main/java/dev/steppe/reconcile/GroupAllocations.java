@@ -125,16 +125,19 @@ final class GroupAllocations extends GroupStep {
         return serving;
     }
 
-    /** Stopped allocations do not count, unless a drain has stopped them for good, or they were lost too often. */
+    /** A stopped allocation counts only if a drain has stopped it for good, or it is overdue or lost too often. */
     private void sortOut(int position, BitSet relevant) {
         boolean isBeyondCount = allocations.ended.isBeyondCount(group, allocations.ordinal(position));
         if (allocations.isServerTerminal(position)) {
             boolean isDrained = isBatch && !isBeyondCount && EndedAllocations.isDrained(job, allocations.row(position));
-            untainted.set(position, isDrained);
+            boolean keepsName = isDrained
+                    || (allocations.status(position).overdue()
+                            && allocations.origin(position).isOf(job));
+            untainted.set(position, keepsName);
             if (allocations.ordinal(position) < group.count() && Losses.isGivenUp(job, allocations.row(position))) {
                 givenUp.add(allocations.record(position));
             } else {
-                count(Change.IGNORE, isBatch && !isDrained ? 1 : 0);
+                count(Change.IGNORE, isBatch && !keepsName ? 1 : 0);
             }
         } else if (isBeyondCount || isUnstartable(position)) {
             stop(allocations.record(position), StopReason.NOT_NEEDED);

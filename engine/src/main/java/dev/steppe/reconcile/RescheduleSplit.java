@@ -36,7 +36,7 @@ final class RescheduleSplit extends GroupStep {
     /** Returns whether the allocation stays; {@code disconnecting}: its node has just disconnected. */
     boolean add(Allocation allocation, boolean disconnecting) {
         ClientStatus client = allocation.status().client();
-        boolean isDone = runsToCompletion() && client == ClientStatus.COMPLETE;
+        boolean isDone = runsToCompletion() && allocation.hasSucceeded();
         boolean isReplaced = isDone
                 ? !classifier.hasOutlastedReplacements(allocation)
                 : allocation.history().next() != null;

@@ -1,6 +1,5 @@
 package dev.steppe.state;
 
-import java.util.Optional;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.placement.Allocation;
@@ -10,6 +9,7 @@ import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.Usage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -126,6 +126,11 @@ public interface AllocationCursor {
         return status().endedAs(Allocation.Outcome.SUCCEEDED);
     }
 
+    /** See {@link Allocation.Status#overdue()}. */
+    default boolean isOverdue() {
+        return status().overdue();
+    }
+
     /** See {@link History#transition()}. Allocates, unless the history is plain. */
     default History.Transition transition() {
         return hasPlainHistory() ? History.Transition.NONE : history().transition();
@@ -137,6 +142,7 @@ public interface AllocationCursor {
                 && transition().migrateDisablePlacement()
                 && !transition().reschedule()
                 && !status().endedAs(Allocation.Outcome.LOST)
+                && !status().endedAs(Allocation.Outcome.TIMED_OUT)
                 && history().next() == null;
     }
 

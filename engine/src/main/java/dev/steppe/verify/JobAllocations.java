@@ -1,12 +1,12 @@
 package dev.steppe.verify;
 
-import dev.steppe.model.placement.StopCause;
 import dev.steppe.base.Invariant;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.Plan.StopReason;
+import dev.steppe.model.placement.StopCause;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.VerifyView;
 import java.util.List;

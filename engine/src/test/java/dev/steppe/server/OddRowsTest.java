@@ -212,6 +212,7 @@ final class OddRowsTest {
                         7,
                         new Command.ReportWithMessages(new Command.ReportAllocations("n1", List.of()), List.of()),
                         List.of(id)),
+                new Command.TimeOutAllocations(List.of(id)),
                 new Command.SettleDependencies(List.of(key)),
                 new Command.ChangeMoves(
                         Command.ChangeMoves.Step.QUEUE, List.of(new Command.ChangeMoves.Change(id, "n2"))),

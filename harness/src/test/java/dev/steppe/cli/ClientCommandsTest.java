@@ -90,6 +90,7 @@ final class ClientCommandsTest {
                         "/v1/allocation/" + id,
                         row -> row.path("ClientDescription").asText().equals(reason));
         assertTrue(steppe("job status limited").out().contains(reason));
+        assertTrue(steppe("alloc status " + id).out().contains(": failed (timed out)\n"));
         assertTrue(steppe("alloc status " + id).out().contains("\n" + reason + "\n"));
     }
 

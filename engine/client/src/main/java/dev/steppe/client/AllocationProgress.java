@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param isCanary as in the assignment, whose stored form has no room for it
  * @param services that are registered, by their ids; null in records of earlier releases
  * @param hasNomadAddresses false if an earlier release began it; see {@link TaskSetup#ports}
+ * @param interruption who has stopped it before its work was done; null if nobody has
+ * @param ranBeforeMs how long before the latest starts of its main tasks the first of them began
  */
 record AllocationProgress(
         boolean isStopping,
@@ -28,7 +30,18 @@ record AllocationProgress(
         @Nullable String bootId,
         boolean isCanary,
         @Nullable SortedMap<String, ServiceProgress> services,
-        boolean hasNomadAddresses) {
+        boolean hasNomadAddresses,
+        @Nullable Interruption interruption,
+        long ranBeforeMs) {
+    /** Stored by name. */
+    enum Interruption {
+        /** The servers no longer want it. */
+        REQUESTED,
+        /** The client shuts down, or has lost the servers. */
+        BY_CLIENT,
+        TIME_LIMIT
+    }
+
     /** Whether a later client would do the same without it: the first setup of the tasks has at most begun. */
     boolean holdsOnlyEvents() {
         return !isStopping

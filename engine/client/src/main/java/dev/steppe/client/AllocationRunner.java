@@ -1,6 +1,7 @@
 package dev.steppe.client;
 
 import dev.steppe.base.OperatingFault;
+import dev.steppe.client.AllocationProgress.Interruption;
 import dev.steppe.client.AllocationProgress.TaskProgress;
 import dev.steppe.client.disk.DiskSnapshot;
 import dev.steppe.client.disk.TaskDirectories;
@@ -14,6 +15,8 @@ import dev.steppe.model.job.need.TaskLife;
 import dev.steppe.model.job.need.TaskLife.Phase;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
+import dev.steppe.model.placement.Allocation.Outcome;
+import dev.steppe.model.placement.StopCause;
 import dev.steppe.model.placement.TaskStateKeys;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  * client therefore goes on wherever it was. Owned by the client's thread.
  */
 final class AllocationRunner {
+    private static final long NOT_STARTED = Long.MAX_VALUE;
+
     private final ClientParts parts;
     private final TaskDirectories directories;
     private final boolean hasNomadAddresses;
@@ -47,6 +52,7 @@ final class AllocationRunner {
     private HealthTracker health;
     private EventLoop.@Nullable Timer healthTimer;
     private EventLoop.@Nullable Timer durationTimer;
+    private long durationTimerMs;
     private boolean mayHaveBegun;
     private boolean isChecked;
     private boolean isStarted;
@@ -56,6 +62,10 @@ final class AllocationRunner {
     private boolean isAdvancing;
     private boolean isChangedAgain;
     private String description;
+    private @Nullable Interruption interruption;
+
+    /** When its first main task first started, by {@link ClientParts#steadyMs}; {@link #NOT_STARTED} before. */
+    private long startedMs;
 
     /**
      * An allocation that begins when {@link #start} is called.
@@ -78,6 +88,7 @@ final class AllocationRunner {
         settings = settingsCache.read(allocation.job().type(), allocation.group(), problems);
         isStopping = earlier != null && earlier.isStopping();
         description = earlier == null ? "" : earlier.description();
+        interruption = earlier == null ? null : earlier.interruption();
         Health decided =
                 earlier != null && earlier.healthOf() == allocation.deploymentId() ? earlier.health() : Health.UNKNOWN;
         health = new HealthTracker(allocation.group().update(), parts.loop().nowMs(), decided);
@@ -91,6 +102,8 @@ final class AllocationRunner {
             tasks.put(task.name(), runner(task, progress));
         }
         tasks.values().forEach(task -> task.groupDelayChanged(settings.shutdownDelayMs()));
+        long latestMs = latestStartMs();
+        startedMs = earlier == null || latestMs == NOT_STARTED ? NOT_STARTED : latestMs - earlier.ranBeforeMs();
         groupTasks = new GroupTasks(parts, tasks, network::addresses, this::advance);
         services = new AllocationServices(parts, allocation, settings, groupTasks, earlier, this::servicesChanged);
         checks = newChecks();
@@ -277,17 +290,26 @@ final class AllocationRunner {
 
     /** Stops all tasks by the client's own decision. The servers learn the reason from an event. */
     void stopUnasked(String reason) {
+        stopUnasked(Interruption.BY_CLIENT, reason);
+    }
+
+    private void stopUnasked(Interruption cause, String reason) {
         if (!isEnding()) {
             groupTasks.scope("").history().add(TaskStateKeys.STOPPED_EVENT, reason);
         }
-        stop(reason);
+        stop(cause, reason);
     }
 
     /** Stops all tasks, after the delay that the job wants. */
     void stop(String reason) {
+        stop(Interruption.REQUESTED, reason);
+    }
+
+    private void stop(Interruption cause, String reason) {
         if (isStopping || isDead()) {
             return;
         }
+        interruption = isEnding() ? null : cause; // Work that is done, or has failed, keeps its outcome.
         isStopping = true;
         description = reason;
         if (!isStarted) {
@@ -362,6 +384,8 @@ final class AllocationRunner {
         if (!isChecked) {
             return;
         }
+        startedMs = Math.min(startedMs, latestStartMs());
+        limitDuration();
         if (!isStopping && isEnding() && any(AllocationRunner::mayServe)) {
             beginShutdownDelay();
         }
@@ -413,7 +437,6 @@ final class AllocationRunner {
         }
         start(Phase.MAIN);
         if (all(task -> task.life().phase() != Phase.MAIN || task.hasStarted())) {
-            limitDuration();
             checks.start();
             start(Phase.POSTSTART);
         }
@@ -423,25 +446,43 @@ final class AllocationRunner {
         tasks.values().stream().filter(task -> task.life().phase() == phase).forEach(TaskRunner::start);
     }
 
-    /** Batch jobs may limit how long they run. */
-    private void limitDuration() {
-        long maxMs = allocation.group().policies().maxRunDurationMs();
-        if (maxMs == 0 || durationTimer != null) {
-            return;
+    /** The earliest among the latest starts of its main tasks. */
+    private long latestStartMs() {
+        long earliestMs = NOT_STARTED;
+        for (TaskRunner task : tasks.values()) {
+            if (task.life().phase() == Phase.MAIN && task.history().hasStarted()) {
+                earliestMs = Math.min(earliestMs, task.startedMs());
+            }
         }
-        long ranMs = tasks.values().stream()
-                .filter(task -> task.life().phase() == Phase.MAIN)
-                .mapToLong(TaskRunner::sinceStartMs)
-                .max()
-                .orElse(0);
-        long leftMs = Math.max(0, maxMs - ranMs);
-        durationTimer = parts.loop().after(leftMs, () -> stopUnasked("it ran as long as max_run_duration allows"));
+        return earliestMs;
+    }
+
+    /** Sets the timer for the limit of its current version. */
+    private void limitDuration() {
+        long limitMs = allocation.group().policies().maxRunDurationMs();
+        long maxMs = limitMs == 0 || startedMs == NOT_STARTED || isEnding() ? 0 : limitMs;
+        if (maxMs == 0 || maxMs != durationTimerMs) {
+            parts.loop().cancel(durationTimer);
+            durationTimer = null;
+        }
+        durationTimerMs = maxMs;
+        if (maxMs > 0 && durationTimer == null) {
+            durationTimer = parts.loop().after(Math.max(0, startedMs + maxMs - parts.steadyMs()), this::timeOut);
+        }
+    }
+
+    /** The run of an earlier client may have succeeded in time, so it is found first. */
+    private void timeOut() {
+        if (any(TaskRunner::isResuming)) {
+            durationTimer = null; // The next step sets it again.
+        } else if (!isEnding()) {
+            stopUnasked(Interruption.TIME_LIMIT, StopCause.TIME_LIMIT.text());
+        }
     }
 
     /** Ends the leader first, then the others, then those that served them, and lets the last ones clean up. */
     private void end() {
         checks.stop();
-        parts.loop().cancel(durationTimer);
         List<Predicate<TaskRunner>> order = List.of(
                 task -> task.life().leader(),
                 task -> !task.life().sidecar() && task.life().phase() != Phase.POSTSTOP,
@@ -522,7 +563,11 @@ final class AllocationRunner {
 
     private ClientStatus status() {
         if (isDead()) {
-            return hasFailed() ? ClientStatus.FAILED : ClientStatus.COMPLETE;
+            // A server that knows no outcomes takes complete work that it still wants for a success.
+            boolean isUndone = interruption != null
+                    && interruption != Interruption.REQUESTED
+                    && allocation.job().type().runsToCompletion();
+            return hasFailed() || isUndone ? ClientStatus.FAILED : ClientStatus.COMPLETE;
         }
         boolean hasBegun =
                 all(task -> task.life().phase() != Phase.MAIN || task.history().hasStarted());
@@ -542,7 +587,9 @@ final class AllocationRunner {
                 gate.bootId(),
                 allocation.isCanary(),
                 services.progress(),
-                hasNomadAddresses);
+                hasNomadAddresses,
+                interruption,
+                startedMs == NOT_STARTED ? 0 : latestStartMs() - startedMs);
     }
 
     List<CheckResult> checks() {
@@ -562,6 +609,14 @@ final class AllocationRunner {
                 states,
                 checks.results(),
                 services.registrations(),
-                network.status(() -> groupTasks.ownAddress("", false)));
+                network.status(() -> groupTasks.ownAddress("", false)),
+                ending());
+    }
+
+    private @Nullable Outcome ending() {
+        if (interruption == null || !isDead()) {
+            return null;
+        }
+        return interruption == Interruption.TIME_LIMIT ? Outcome.TIMED_OUT : Outcome.STOPPED;
     }
 }

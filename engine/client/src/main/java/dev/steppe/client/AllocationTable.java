@@ -210,6 +210,13 @@ final class AllocationTable {
         }
     }
 
+    void stopUnasked(AllocationId id, String reason) {
+        AllocationRunner runner = runners.get(id);
+        if (runner != null) {
+            runner.stopUnasked(reason);
+        }
+    }
+
     void skipShutdownDelay(AllocationId id) {
         AllocationRunner runner = runners.get(id);
         if (runner != null) {
@@ -521,11 +528,11 @@ final class AllocationTable {
         }
     }
 
-    SortedMap<String, RunningTask> signalled(AllocationId id, String task) throws OperatingFault {
+    SortedMap<String, RunningTask> signalled(AllocationId id, String task, String signal) throws OperatingFault {
         SortedMap<String, RunningTask> running = running(id, task);
         for (TaskRunner runner : chosen(id, task)) {
             if (running.containsKey(runner.name())) {
-                runner.signalled();
+                runner.signalled(signal, "Task being sent a signal");
             }
         }
         changed(known(id));

@@ -286,6 +286,11 @@ public final class ClientRuntime implements AutoCloseable {
         loop.execute(() -> allocations.stop(id, reason));
     }
 
+    /** The same for an allocation that the servers still want. Unfinished batch work is reported as failed. */
+    public void stopUnasked(AllocationId id, String reason) {
+        loop.execute(() -> allocations.stopUnasked(id, reason));
+    }
+
     /** The allocations that it knows: those that run, and those that have ended but were not forgotten. */
     public CompletionStage<Set<AllocationId>> allocations() {
         return call(allocations::ids);
@@ -351,7 +356,7 @@ public final class ClientRuntime implements AutoCloseable {
 
     /** Sends a signal to a task; to all running tasks of the allocation if {@code task} is empty. */
     public CompletionStage<Void> signal(AllocationId id, String task, String signal) {
-        return call(() -> allocations.signalled(id, task))
+        return call(() -> allocations.signalled(id, task, signal))
                 .thenCompose(running -> work(() -> {
                     for (RunningTask runningTask : running.values()) {
                         runningTask.signal(signal);

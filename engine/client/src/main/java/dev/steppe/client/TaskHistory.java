@@ -18,6 +18,7 @@ final class TaskHistory {
     private static final String STARTED = "Started";
     private static final String RESTART_SIGNALLED = "Restart Signaled";
 
+    private static final String ASKS_TO_END = "asks_to_end";
     private static final String FULL_DISK = "the disk of the node is full";
 
     private final EpochClock clock;
@@ -25,6 +26,7 @@ final class TaskHistory {
     private final List<TaskEvent> events;
     private Phase phase;
     private boolean hasFailed;
+    private boolean isAskedToEnd;
     private int restartCount;
     private long lastRestartMs;
     private long startedAtMs;
@@ -41,6 +43,10 @@ final class TaskHistory {
         lastRestartMs = start.lastRestartMs();
         startedAtMs = start.startedAtMs();
         finishedAtMs = start.finishedAtMs();
+        for (TaskEvent event : events) {
+            isAskedToEnd = event.details().containsKey(ASKS_TO_END)
+                    || (isAskedToEnd && !event.type().equals(STARTED));
+        }
     }
 
     /** A task that has just arrived. */
@@ -93,7 +99,18 @@ final class TaskHistory {
         phase = Phase.RUNNING;
         startedAtMs = clock.time();
         finishedAtMs = 0;
+        isAskedToEnd = false;
         add(STARTED, "Task started by client");
+    }
+
+    void signalled(String message, boolean asksToEnd) {
+        isAskedToEnd |= asksToEnd;
+        add("Signaling", message, asksToEnd ? Map.of(ASKS_TO_END, "true") : Map.of());
+    }
+
+    /** Whether the latest run was sent a signal that asks it to end. */
+    boolean isAskedToEnd() {
+        return isAskedToEnd;
     }
 
     void restartSignalled(String message) {

@@ -54,7 +54,7 @@ final class TaskNotifier {
     }
 
     private void signal(String signal, RunningTask running, String reason) {
-        task.record("Signaling", reason + ": sending " + signal);
+        task.signalled(signal, reason + ": sending " + signal);
         parts.offload(
                 () -> {
                     running.signal(signal);

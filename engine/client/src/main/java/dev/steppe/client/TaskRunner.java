@@ -15,8 +15,10 @@ import dev.steppe.model.job.Task;
 import dev.steppe.model.job.need.TaskLife;
 import java.lang.System.Logger.Level;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class TaskRunner {
     private static final System.Logger LOG = System.getLogger(TaskRunner.class.getName());
     private static final long AGAIN_MS = 10_000;
+    private static final Set<String> ENDING_SIGNALS = Set.of("TERM", "INT", "QUIT");
     private static final Map<String, String> FAILS_TASK = Map.of("fails_task", "true");
 
     private final ClientParts parts;
@@ -185,6 +188,11 @@ final class TaskRunner {
     /** The time since its latest start. */
     long sinceStartMs() {
         return parts.steadyMs() - startedMs;
+    }
+
+    /** Its latest start, by {@link ClientParts#steadyMs}. */
+    long startedMs() {
+        return startedMs;
     }
 
     /** The task, if it runs. */
@@ -379,7 +387,7 @@ final class TaskRunner {
             intent = Intent.RUN;
             history.restarting(0);
             launch();
-        } else if (exit.isSuccess() && endsBySuccess && intent == Intent.RUN) {
+        } else if (exit.isSuccess() && endsBySuccess && intent == Intent.RUN && !history.isAskedToEnd()) {
             die(false);
         } else if (isInterruption(exit)) {
             gate.interrupt();
@@ -583,9 +591,16 @@ final class TaskRunner {
         changed.run();
     }
 
-    /** Records that a signal was sent. */
-    void signalled() {
-        record("Signaling", "Task being sent a signal");
+    /** Records that a signal is sent. A run that is asked to end has not done its work, whatever it returns. */
+    void signalled(String signal, String message) {
+        String name = plain(signal);
+        history.signalled(message, ENDING_SIGNALS.contains(name) || name.equals(plain(settings.killSignal())));
+        changed.run();
+    }
+
+    private static String plain(String signal) {
+        String name = signal.toUpperCase(Locale.ROOT);
+        return name.startsWith("SIG") ? name.substring("SIG".length()) : name;
     }
 
     private void cancelTimer() {

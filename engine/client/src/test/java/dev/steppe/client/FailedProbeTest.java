@@ -174,7 +174,7 @@ final class FailedProbeTest {
             fixture.advanceMs(TimeUnit.MINUTES.toMillis(30));
             assertEquals(
                     "it ran as long as max_run_duration allows",
-                    fixture.await(id, ClientStatus.COMPLETE).description());
+                    fixture.await(id, ClientStatus.FAILED).description());
         }
     }
 

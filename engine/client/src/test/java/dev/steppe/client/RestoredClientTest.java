@@ -300,7 +300,8 @@ final class RestoredClientTest {
             AllocationProgress was = stored.progress();
             store.save(
                     stored.assignment(),
-                    new AllocationProgress(false, "", was.health(), 0, was.tasks(), "earlier", false, null, true));
+                    new AllocationProgress(
+                            false, "", was.health(), 0, was.tasks(), "earlier", false, null, true, null, 0));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

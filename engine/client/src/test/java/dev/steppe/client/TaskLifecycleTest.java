@@ -12,7 +12,9 @@ import dev.steppe.client.TaskState.Phase;
 import dev.steppe.client.driver.ExecCommand;
 import dev.steppe.client.driver.ExecSession;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Allocation.ClientStatus;
+import dev.steppe.model.placement.Allocation.Outcome;
 import dev.steppe.model.placement.Allocation.Slot;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
@@ -23,18 +25,22 @@ import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** When tasks start, start again and end. */
 @StartsProcesses
 final class TaskLifecycleTest {
     private static final String FOREVER = "while :; do sleep 0.05; done";
+    private static final String POLITE = "trap 'exit 0' TERM; echo ready; " + FOREVER;
+    private static final String NO_RESTART = ", 'RestartPolicy': {'Attempts': 0, 'Mode': 'fail'}";
     private static final String CLEANER = script("last", "echo cleaned", ", 'Lifecycle': {'Hook': 'poststop'}");
 
     @TempDir
@@ -190,6 +196,55 @@ final class TaskLifecycleTest {
             fixture.client().stop(id, "");
             fixture.await(id, ClientStatus.COMPLETE);
             assertEquals("ready\nfinished\n", fixture.output(id, "main"));
+        }
+    }
+
+    private static Job limited(String limit, String script) {
+        return job("{\"ID\": \"shop\", \"Type\": \"batch\", \"TaskGroups\": [{\"Name\": \"web\", \"MaxRunDuration\": \""
+                + limit + "\", \"Tasks\": [{" + script("main", script, NO_RESTART) + "}]}]}");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"request, COMPLETE, STOPPED", "shutdown, FAILED, STOPPED", "signal, FAILED,", "limit, FAILED, TIMED_OUT"
+    })
+    void workThatTheClientEndsIsNoSuccessEvenIfItExitsWithZero(String way, ClientStatus status, Outcome ending)
+            throws Exception {
+        try (ClientFixture fixture = new ClientFixture(directory)) {
+            AllocationId id = fixture.run(limited("1h", POLITE), "web", Held.NONE);
+            fixture.await(id, ClientStatus.RUNNING);
+            fixture.awaitOutput(id, "main", "ready\n");
+            switch (way) {
+                case "request" -> fixture.client().stop(id, "");
+                case "shutdown" -> fixture.client().stopUnasked(id, "");
+                case "signal" -> fixture.client().signal(id, "", "SIGTERM");
+                default -> fixture.advanceMs(3_600_000);
+            }
+            AllocationUpdate ended = fixture.await(id, update -> update.status().isTerminal());
+            assertEquals("Exit Code: 0", message(ended, "main", "Terminated"));
+            assertEquals(status, ended.status());
+            assertEquals(ending, ended.ending());
+
+            fixture.restart(() -> {});
+            assertEquals(ending, fixture.await(id, status).ending());
+        }
+    }
+
+    @Test
+    void aChangedTimeLimitCountsFromTheFirstStart() throws Exception {
+        try (ClientFixture fixture = new ClientFixture(directory)) {
+            AllocationId id = fixture.run(limited("1h", POLITE), "web", Held.NONE);
+            fixture.await(id, ClientStatus.RUNNING);
+            Slot slot = new Slot(JobKey.of("shop"), "web", 0);
+            fixture.run(new AssignedAllocation(id, slot, limited("3h", POLITE), Held.NONE));
+            fixture.advanceMs(5_400_000);
+            fixture.client().restart(id, "main").toCompletableFuture().get();
+            fixture.await(id, update -> Collections.frequency(events(update, "main"), "Started") == 2);
+            fixture.restart(() -> {});
+            fixture.await(id, ClientStatus.RUNNING);
+
+            fixture.run(new AssignedAllocation(id, slot, limited("80m", POLITE), Held.NONE));
+            assertEquals(
+                    Outcome.TIMED_OUT, fixture.await(id, ClientStatus.FAILED).ending());
         }
     }
 

@@ -91,7 +91,7 @@ public final class EphemeralDisks {
             }
         }
         ClientStatus status = last.status().client();
-        boolean isDone = status == ClientStatus.COMPLETE && !last.isServerTerminal();
+        boolean isDone = last.hasSucceeded() && !last.isServerTerminal();
         boolean isWanted = last.isTerminal()
                 ? last.history().next() == null && !isDone && last.slot().ordinal() < group.count()
                 : status == ClientStatus.PENDING;

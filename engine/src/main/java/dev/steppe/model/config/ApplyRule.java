@@ -357,6 +357,13 @@ public enum ApplyRule {
      * change an outcome. Before, such a report has only the effect of its client status.
      */
     ALLOCATIONS_HAVE_OUTCOMES(4),
+    /** The leader has allocations stopped that run beyond their time limits. Before, the command is refused. */
+    SERVERS_ENFORCE_TIME_LIMITS(4),
+    /**
+     * A job has not succeeded if a group was scaled to 0 before its work was done, or if it runs on every node and any
+     * node, or every node, has not done the work. Before, only the failures of its current version count.
+     */
+    UNDONE_WORK_IS_NO_SUCCESS(4),
     /**
      * A new allocation holds of each named amount and limit what the largest phase of its tasks needs. Before, it holds
      * the sum of all tasks.

@@ -1,12 +1,12 @@
 package dev.steppe.model.placement;
 
-import java.util.Optional;
-import java.util.Locale;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Resources;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -144,6 +144,11 @@ public record Allocation(
         /** Whether its {@link #outcome()} is this one. */
         public boolean endedAs(Outcome outcome) {
             return outcome().orElse(null) == outcome;
+        }
+
+        /** Whether the servers have stopped it at its time limit, and its worker has not reported its end. */
+        public boolean overdue() {
+            return desired != DesiredStatus.RUN && !client.isTerminal() && cause() == StopCause.TIME_LIMIT;
         }
 
         private Outcome ofEnded() {

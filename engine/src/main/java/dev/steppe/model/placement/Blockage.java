@@ -17,6 +17,9 @@ import java.util.TreeMap;
  */
 public record Blockage(
         SortedMap<String, Boolean> classes, boolean escaped, List<String> missing, Resources least, Since since) {
+    /** The key of a job's gate among the {@code missing} resources. It is stored, and never changes. */
+    public static final String GATE = "job-gate";
+
     /** Any change may help. */
     public static final Blockage NONE = new Blockage(new TreeMap<>(), false, List.of());
 
@@ -34,6 +37,11 @@ public record Blockage(
     /** A blockage of unknown age. */
     public Blockage(SortedMap<String, Boolean> classes, boolean escaped, List<String> missing, Resources least) {
         this(classes, escaped, missing, least, Since.UNKNOWN);
+    }
+
+    /** Whether the job is held or awaits other jobs, and competes for nothing. */
+    public boolean awaitsGate() {
+        return missing.contains(GATE);
     }
 
     /** The same with another age. */

@@ -30,7 +30,7 @@ public final class Progress {
         FAILED,
         /** All that is left was ended by the deadline of a drain. The jobs behind it go on waiting for a retry. */
         DRAINED,
-        /** It was purged before its end; or stopped, and its allocations have ended since. */
+        /** It was purged before its end; or stopped or scaled to 0, and its allocations have ended since. */
         STOPPED,
         /** It never ran, because a job whose success it awaited did not succeed. */
         CANCELED

@@ -64,7 +64,7 @@ public enum StopCause {
         return spelling;
     }
 
-    /** For people. */
+    /** The cause in words, for people. */
     public String text() {
         return text;
     }

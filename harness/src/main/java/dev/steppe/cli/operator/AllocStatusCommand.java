@@ -30,7 +30,7 @@ final class AllocStatusCommand extends RemoteCommand {
         print(root -> root.set("allocation", json), text -> {
             ApiAllocation whole = ApiJson.read(json, ApiAllocation.class);
             ApiAllocation.Summary row = whole.summary();
-            text.line("allocation " + id(row.id()) + ": " + row.clientStatus());
+            text.line("allocation " + id(row.id()) + ": " + row.statusInWords());
             text.line(row.name() + ", version "
                     + ApiJson.read(whole.job(), ApiJob.class).version() + ", on node " + id(row.nodeId()) + " ("
                     + row.nodeName() + ")");

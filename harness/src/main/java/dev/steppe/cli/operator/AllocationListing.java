@@ -35,7 +35,7 @@ final class AllocationListing {
                 row.name(),
                 Long.toString(version),
                 row.desiredStatus(),
-                row.clientStatus(),
+                row.statusInWords(),
                 row.desiredDescription());
     }
 }

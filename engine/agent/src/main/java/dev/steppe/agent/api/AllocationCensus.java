@@ -1,6 +1,7 @@
 package dev.steppe.agent.api;
 
 import dev.steppe.agent.api.JobCondition.Kind;
+import dev.steppe.keyvalue.ProgressReader;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
@@ -8,7 +9,9 @@ import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
+import dev.steppe.model.placement.Allocation.Outcome;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.Progress;
 import dev.steppe.model.placement.StopCause;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.StatusReason;
@@ -56,6 +59,7 @@ final class AllocationCensus {
     private enum Fault {
         FAILED("has failed", "have failed"),
         LOST_TOO_OFTEN("was lost as often as max_losses allows", "were lost as often as max_losses allows"),
+        TIMED_OUT("has exceeded its time limit", "have exceeded their time limit"),
         RESTARTING("waits for the restart of a task", "wait for the restart of a task"),
         UNHEALTHY("is unhealthy", "are unhealthy"),
         EXITED("has exited", "have exited"),
@@ -159,7 +163,10 @@ final class AllocationCensus {
         } else if (view.isUnderWay(job.key())) {
             return JobCondition.WAITING;
         } else if (hasCompleted) {
-            return JobCondition.COMPLETE;
+            boolean hasEmptyGroup = job.spec().groups().stream().anyMatch(group -> group.count() == 0);
+            return hasEmptyGroup && ProgressReader.outcomeOf(view, job) == Progress.Outcome.STOPPED
+                    ? JobCondition.of(Kind.STOPPED, "A group was scaled to 0 before its work was done.")
+                    : JobCondition.COMPLETE;
         } else if (view.isRunOver(job)) {
             return JobCondition.of(Kind.FAILED, "Its run is over, and no node has done the work.");
         }
@@ -264,7 +271,7 @@ final class AllocationCensus {
             workingCount++;
             workingCounts.merge(row.group(), 1, Integer::sum);
         }
-        hasCompleted |= client == ClientStatus.COMPLETE && type.runsToCompletion();
+        hasCompleted |= row.hasSucceeded() && type.runsToCompletion();
     }
 
     private boolean isRetry(AllocationCursor row) {
@@ -292,7 +299,9 @@ final class AllocationCensus {
             return null; // A later version has stopped it.
         }
         ClientStatus client = row.status().client();
-        if (client == ClientStatus.FAILED || client == ClientStatus.LOST) {
+        if (row.status().endedAs(Outcome.TIMED_OUT)) {
+            return Fault.TIMED_OUT;
+        } else if (client == ClientStatus.FAILED || client == ClientStatus.LOST) {
             return client == ClientStatus.FAILED ? Fault.FAILED : Fault.LOST;
         } else if (!row.isServerTerminal()) {
             return type.runsToCompletion() ? null : Fault.EXITED;

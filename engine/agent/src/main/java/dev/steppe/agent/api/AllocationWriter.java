@@ -23,6 +23,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.History;
+import dev.steppe.model.placement.StopCause;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -145,7 +146,8 @@ public final class AllocationWriter {
                 row.isServerTerminal() || ofClient.isEmpty() ? row.status().causeText() : ofClient,
                 ApiAllocation.Transition.of(history.transition()),
                 words(status),
-                status == ClientStatus.COMPLETE && !ofClient.isEmpty() ? ofClient : clientDescription(status),
+                clientDescription(row, status, ofClient),
+                row.outcome().map(Allocation.Outcome::text).orElse(null),
                 withTaskStates ? taskStates(joined) : null,
                 ids.deploymentText(row.origin().deploymentId()),
                 health(row),
@@ -168,7 +170,15 @@ public final class AllocationWriter {
         return constant.name().toLowerCase(Locale.ROOT);
     }
 
-    private static String clientDescription(ClientStatus status) {
+    private static String clientDescription(Allocation row, ClientStatus status, String ofClient) {
+        StopCause cause = row.status().cause();
+        boolean isEndedByWorker = status == ClientStatus.COMPLETE || status == ClientStatus.FAILED;
+        if (isEndedByWorker && !ofClient.isEmpty()) {
+            return ofClient;
+        } else if (status.isTerminal()
+                && (cause == StopCause.TIME_LIMIT || cause == StopCause.INTERRUPTED || cause == StopCause.ABANDONED)) {
+            return cause.text();
+        }
         return switch (status) {
             case PENDING -> "";
             case RUNNING -> "Tasks are running";

@@ -43,7 +43,7 @@ public record ApiAllocation(
             long jobVersion,
             @Omitted @Nullable AllocatedResources allocatedResources) {}
 
-    /** The fields that an allocation shares with its row in a list. */
+    /** The fields that an allocation shares with its row in a list. A live allocation has no {@code outcome}. */
     @ConstantFields("'PreemptedAllocations': null")
     public record Summary(
             String id,
@@ -59,6 +59,7 @@ public record ApiAllocation(
             Transition desiredTransition,
             String clientStatus,
             String clientDescription,
+            @Omitted @Nullable String outcome,
             @Schema(shape = ApiTaskState.class) @Nullable Map<String, JsonNode> taskStates,
             String deploymentId,
             @Nullable DeploymentHealth deploymentStatus,
@@ -70,7 +71,13 @@ public record ApiAllocation(
             long createIndex,
             long modifyIndex,
             long createTime,
-            long modifyTime) {}
+            long modifyTime) {
+        /** The client status, with the outcome where that alone would mislead: {@code complete (stopped)}. */
+        public String statusInWords() {
+            boolean isPlain = outcome == null || outcome.equals("succeeded") || outcome.equals(clientStatus);
+            return isPlain ? clientStatus : clientStatus + " (" + outcome + ")";
+        }
+    }
 
     /** What the next evaluation is to do with the allocation. */
     public record Transition(

@@ -138,7 +138,7 @@ public final class MachineClient implements ClientListener, NodeClient, AutoClos
     public void stopTasks(String reason) {
         long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(END_MAX_MS);
         synchronized (running) {
-            running.forEach(id -> runtime.stop(id, reason));
+            running.forEach(id -> runtime.stopUnasked(id, reason));
             try {
                 long leftMs = END_MAX_MS;
                 while (!running.isEmpty() && leftMs > 0) {

@@ -2,10 +2,12 @@ package dev.steppe.client.session;
 
 import dev.steppe.client.AllocationUpdate;
 import dev.steppe.client.TaskState;
+import dev.steppe.client.network.NetworkStatus;
 import dev.steppe.command.Command.ReportAllocations.Report;
 import dev.steppe.gateway.GatewayMessage.AllocationState;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
+import dev.steppe.model.placement.Allocation.Outcome;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.History;
 import java.util.Collection;
@@ -27,7 +29,16 @@ final class AllocationReports {
     /** The end of a stopped allocation of which the client has no record any more. */
     static AllocationUpdate forgotten(AllocationId id) {
         return new AllocationUpdate(
-                id, ClientStatus.COMPLETE, 0, Health.UNKNOWN, "", Collections.emptySortedMap(), List.of());
+                id,
+                ClientStatus.COMPLETE,
+                0,
+                Health.UNKNOWN,
+                "",
+                Collections.emptySortedMap(),
+                List.of(),
+                List.of(),
+                NetworkStatus.NONE,
+                Outcome.STOPPED);
     }
 
     /** {@code hasHealth}: false if the servers may take the health for that of another deployment. */
@@ -43,6 +54,6 @@ final class AllocationReports {
         // The servers take the time of the report as that of the end: clocks of machines differ.
         History.Tasks summary = new History.Tasks(0, hasSucceeded, runningSinceMs);
         Health health = hasHealth ? update.health() : Health.UNKNOWN;
-        return new Report(update.id(), update.status(), health, summary);
+        return new Report(update.id(), update.status(), health, summary).withEnding(update.ending());
     }
 }

@@ -193,6 +193,7 @@ final class JobDemand {
         boolean isDrained = history.transition().migrateDisablePlacement()
                 && !history.transition().reschedule()
                 && !row.status().endedAs(Allocation.Outcome.LOST) // No drain has stopped lost work.
+                && !row.status().endedAs(Allocation.Outcome.TIMED_OUT)
                 && history.next() == null
                 && !(row.isServerTerminal() && MemberLoss.of(job.spec()) == MemberLoss.RESTART);
         // Earlier releases took drained work for done if it was reported complete, and an upgrade starts nothing.
@@ -201,6 +202,7 @@ final class JobDemand {
         return (row.slot().ordinal() < group.count() || firstOfRun == BatchRun.UNRECORDED)
                 && ((isCompleteInRun && !row.isServerTerminal())
                         || staysDrained
+                        || (row.origin().isOf(job) && row.status().overdue())
                         || (row.origin().isOf(job) && hasFailedForGood));
     }
 
@@ -225,7 +227,8 @@ final class JobDemand {
                 || JobGate.of(view, job.key()).isClosed()) {
             return null;
         }
-        if (job.spec().allAtOnce() && (staysDown(job) || !fitsAtOnce(job, outlook))) {
+        boolean awaitsMember = allocations.stream().anyMatch(row -> row.status().overdue());
+        if (job.spec().allAtOnce() && (awaitsMember || staysDown(job) || !fitsAtOnce(job, outlook))) {
             return null;
         }
         for (TaskGroup group : job.spec().groups()) {

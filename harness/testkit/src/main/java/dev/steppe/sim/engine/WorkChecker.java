@@ -166,7 +166,7 @@ final class WorkChecker {
 
     private static boolean hasSucceeded(StateView view, JobVersion job) {
         return view.allocationsOfJob(job.key()).stream()
-                        .filter(row -> row.status().client() == Allocation.ClientStatus.COMPLETE)
+                        .filter(Allocation::hasSucceeded)
                         .count()
                 >= job.spec().totalCount();
     }

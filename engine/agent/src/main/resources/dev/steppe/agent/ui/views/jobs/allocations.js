@@ -9,7 +9,12 @@ import { IdLink, NodeLink, PAGE_ROWS, Pager, When, ofJob, sum } from './parts.js
 export const hasEnded = (allocation) => ['complete', 'failed', 'lost'].includes(allocation.ClientStatus);
 
 export function AllocationStatus({ allocation }) {
-  if (allocation.ClientStatus === 'complete' && allocation.DesiredStatus !== 'run') {
+  if (allocation.Outcome === 'timed out') {
+    return html`<${Status} status="failed" label="timed out" />`;
+  }
+  // A server of an earlier release sends no outcome.
+  const isStopped = allocation.Outcome ? allocation.Outcome === 'stopped' : allocation.DesiredStatus !== 'run';
+  if (allocation.ClientStatus === 'complete' && isStopped) {
     return html`<${Status} status="stopped" />`;
   }
   if (hasEnded(allocation)) {

@@ -1,0 +1,118 @@
+package dev.steppe.fsm;
+
+import dev.steppe.command.Command;
+import dev.steppe.command.CommandOutcome;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.node.NodeStatus;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Allocation.ClientStatus;
+import dev.steppe.model.placement.Allocation.DesiredStatus;
+import dev.steppe.model.placement.Allocation.Health;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.History;
+import dev.steppe.model.placement.StopCause;
+import dev.steppe.state.AllocationCursor;
+import dev.steppe.state.AllocationEdit;
+import dev.steppe.state.StateReads;
+
+/**
+ * Ends the allocations that their workers have not ended at the time limit
+ * ({@code engine/docs/jobs/jobs.md#time-limits}).
+ *
+ * <p>That takes two steps. First the allocation is stopped, and is {@linkplain AllocationCursor#isOverdue() overdue}:
+ * it keeps its name and its limits, since it may still run. When its worker reports any end, or its node goes down, it
+ * gets the row of an allocation that its worker has timed out: desired and failed. So planners know only one kind of
+ * failed attempt, and the next attempt never runs beside this one.
+ */
+public final class TimeLimits {
+    /** The time after the limit in which a worker ends the tasks and reports that. */
+    public static final long GRACE_MS = 60_000;
+
+    private TimeLimits() {}
+
+    /** Whether a time limit applies to it now. One that is disconnected may have finished long ago. */
+    public static boolean isRunning(AllocationCursor row) {
+        return row.status().client() == ClientStatus.RUNNING && !row.isServerTerminal();
+    }
+
+    /** The limit in the version that the allocation runs; 0 = none. */
+    public static long limitMs(StateReads state, AllocationCursor row) {
+        Allocation.Origin origin = row.origin();
+        JobVersion version = state.jobVersion(row.job(), origin.jobCreateIndex(), origin.jobVersion());
+        if (version != null) {
+            for (int i = 0; i < version.spec().groups().size(); i++) {
+                TaskGroup group = version.spec().groups().get(i);
+                if (group.name().equals(row.group())) {
+                    return group.policies().maxRunDurationMs();
+                }
+            }
+        }
+        return 0;
+    }
+
+    /**
+     * The log time at which a running allocation with this limit is stopped. Only a change of the client status moves
+     * its modify time, which is thus that of its first report as running. After a disconnection, the earliest stored
+     * time at which it is known to have run is that of the first disconnection.
+     */
+    public static long dueMs(AllocationCursor row, long limitMs) {
+        History history = row.history();
+        long startMs = history.states().isEmpty()
+                ? history.modifyTimeMs()
+                : history.states().get(0).atMs();
+        return startMs + limitMs + GRACE_MS;
+    }
+
+    /** Whether the allocation is to be stopped at {@code nowMs}. A node that is away cannot have reported an end. */
+    public static boolean isDue(StateReads state, AllocationCursor row, long nowMs) {
+        long limitMs = isRunning(row) ? limitMs(state, row) : 0;
+        NodeRow node = limitMs > 0 && dueMs(row, limitMs) <= nowMs ? state.node(row.nodeId()) : null;
+        return node != null && node.status() != NodeStatus.DOWN && node.status() != NodeStatus.DISCONNECTED;
+    }
+
+    /** Skips the allocations that have ended meanwhile, or have a higher limit now. */
+    static CommandOutcome apply(EntryTx entry, Command.TimeOutAllocations command) {
+        DeploymentDeltas deltas = new DeploymentDeltas();
+        for (AllocationId id : command.ids()) {
+            AllocationEdit row = entry.state().editAllocation(id);
+            if (row != null && isDue(entry.state(), row, entry.nowMs())) {
+                deltas.health(row, Health.UNKNOWN);
+                row.draft(entry.index())
+                        .modifyTimeMs(entry.nowMs())
+                        .status(Allocation.Status.of(
+                                DesiredStatus.STOP, ClientStatus.RUNNING, Health.UNKNOWN, StopCause.TIME_LIMIT));
+                AllocationRows.write(entry, row);
+            }
+        }
+        deltas.flush(entry);
+        return entry.done();
+    }
+
+    /** An overdue allocation no longer runs. It stays stopped if its job has another version by now. */
+    static void end(EntryTx entry, AllocationEdit row) {
+        JobVersion job = entry.state().job(row.job());
+        boolean isAttempt = job != null && row.origin().isOf(job);
+        DeploymentDeltas deltas = new DeploymentDeltas();
+        deltas.health(row, isAttempt ? Health.UNHEALTHY : Health.UNKNOWN);
+        row.draft(entry.index())
+                .modifyTimeMs(entry.nowMs())
+                .status(Allocation.Status.of(
+                        isAttempt ? DesiredStatus.RUN : DesiredStatus.STOP,
+                        ClientStatus.FAILED,
+                        Health.UNHEALTHY,
+                        StopCause.TIME_LIMIT));
+        AllocationRows.write(entry, row);
+        deltas.flush(entry);
+        if (job != null && isAttempt && !job.spec().type().isOnEveryNode() && !isEvaluatedBy(entry, job)) {
+            entry.createEvaluation(job, Evaluation.Trigger.ALLOC_FAILURE, 0, 0);
+        }
+    }
+
+    private static boolean isEvaluatedBy(EntryTx entry, JobVersion job) {
+        return entry.state().evaluationsOfJob(job.key()).stream()
+                .anyMatch(row -> row.createIndex() == entry.index() && row.waitUntilMs() == 0);
+    }
+}
