@@ -1,8 +1,11 @@
 package dev.steppe.api;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
 import dev.steppe.base.Required;
 import dev.steppe.model.job.JobKey;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The result of {@link WorkControl#resumePipeline}.
@@ -14,5 +17,28 @@ public record Resumption(EngineAnswer answer, List<JobKey> jobs) {
     public Resumption {
         Required.value("Resumption.answer", answer);
         jobs = Required.list("Resumption.jobs", jobs);
+    }
+
+    /** Has the answer under the name of its kind, and none if the engine was busy. */
+    record Json(
+            EngineAnswer.@Nullable Accepted accepted,
+            EngineAnswer.@Nullable Refused refused,
+            EngineAnswer.@Nullable Unknown unknown,
+            List<JobKey> jobs) {}
+
+    @JsonValue
+    Json toJson() {
+        return new Json(
+                answer instanceof EngineAnswer.Accepted accepted ? accepted : null,
+                answer instanceof EngineAnswer.Refused refused ? refused : null,
+                answer instanceof EngineAnswer.Unknown unknown ? unknown : null,
+                jobs);
+    }
+
+    @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+    static Resumption fromJson(Json json) {
+        EngineAnswer answer = json.accepted() != null ? json.accepted() : json.refused();
+        answer = answer != null ? answer : json.unknown();
+        return new Resumption(answer != null ? answer : new EngineAnswer.Busy(), json.jobs());
     }
 }
