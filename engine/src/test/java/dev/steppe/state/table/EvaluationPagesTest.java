@@ -144,7 +144,8 @@ final class EvaluationPagesTest {
         } else if (dice < 9) {
             Evaluation completed = expected.get(known).withStatus(Status.COMPLETE, next, List.of(), next + 1);
             expected.put(known, completed.withBlockage(Blockage.NONE, completed.nodeId()));
-            pages.complete(known, next, next + 1);
+            pages.at(known);
+            pages.completeCurrent(known, next, next + 1);
         } else {
             pages.remove(known);
             expected.remove(known);
