@@ -13,6 +13,9 @@ import dev.steppe.api.EngineAnswer;
 import dev.steppe.api.EngineConfig;
 import dev.steppe.api.EngineThreads;
 import dev.steppe.api.Launch;
+import dev.steppe.api.Resumption;
+import dev.steppe.api.WorkerRequest;
+import dev.steppe.api.WorkerResponse;
 import dev.steppe.codec.AnyRecords;
 import dev.steppe.model.acl.AclPolicy;
 import dev.steppe.model.acl.AclRole;
@@ -208,7 +211,7 @@ final class TokenEngineTest {
         assertEquals(
                 "addMember adopt assignQuota cancelMoves collect deleteVolume doWork down heartbeat members metrics"
                         + " planMoves promoteMember queue rebalance register removeMember report runUntilIdle setWeight"
-                        + " transferLeadership view watch",
+                        + " sync transferLeadership view watch",
                 String.join(" ", denied));
     }
 
@@ -224,6 +227,7 @@ final class TokenEngineTest {
                         JOB.key(),
                         allocation,
                         ServerFixture.node("n2"),
+                        WorkerRequest.first(ServerFixture.node("n2"), "first"),
                         new String[0],
                         new byte[0],
                         Duration.ofHours(1),
@@ -293,6 +297,9 @@ final class TokenEngineTest {
         return DENIED.equals(result)
                 || List.of(DENIED).equals(result)
                 || DryRun.refused("Permission denied").equals(result)
+                || (result instanceof Resumption resumption && DENIED.equals(resumption.answer()))
+                || (result instanceof WorkerResponse response
+                        && response.message().equals(EngineSender.DENIED))
                 || (result instanceof Launch launch && DENIED.equals(launch.answer()))
                 || (result instanceof Acls.Issued issued && DENIED.equals(issued.response()));
     }
