@@ -45,7 +45,7 @@ import picocli.CommandLine.Spec;
         exitCodeList = {
             "0:done",
             "1:an error, a violated invariant, or results that could not be written",
-            "2:done, but some allocations found no node",
+            "2:done, but some allocations found no node, or their job is held or awaits others",
             "3:gate found a regression, or load missed its --slo",
             "4:the result of gate is unclear",
             "5:the machine is unfit (doctor --strict)",

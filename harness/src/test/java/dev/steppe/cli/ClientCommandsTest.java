@@ -123,7 +123,19 @@ final class ClientCommandsTest {
                         row -> row.path("Condition").asText().equals("failed"));
         assertTrue(
                 steppe("job run", file).endedWith(1).out().contains("Nothing was started. 1 allocation has failed."));
+        assertTrue(steppe("job run -detach", file).endedWith(1).out().contains("steppe job resume crash"));
+        steppe("job eval crash").endedWith(1);
+        assertEquals(
+                "job crash runs again",
+                steppe("job resume crash").endedWith(0).out().strip());
+        agent.api().await("/v1/job/crash/progress", row -> row.path("Failed").asInt() == 1);
         steppe("job eval -force-reschedule crash").endedWith(0);
+        agent.api()
+                .await(
+                        "/v1/job/crash/progress",
+                        row -> row.path("Outcome").asText().equals("failed"));
+        steppe("job stop -purge crash").endedWith(0);
+        steppe("job status crash").isRefused(1, "its outcome is failed: crash.");
     }
 
     @Test

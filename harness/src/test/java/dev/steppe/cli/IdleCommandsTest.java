@@ -150,6 +150,39 @@ final class IdleCommandsTest {
                 agent.api().read("/v1/job/encode/condition").path("Reason").asText());
         prints(0, reason, "job status encode");
         assertTrue(steppe("job start encode").exitCode() > 0);
+        prints(1, "outcome of job encode is canceled", "job eval encode");
+
+        prints(0, "job encode runs again\njob render runs again", "job resume encode");
+        prints(0, "nothing to resume", "job resume render");
+        prints(0, "job encode held", "job hold encode");
+        prints(0, "waiting: It waits for its release, the success of job render.", "job status encode");
+        prints(0, "job encode released", "job release encode");
+        prints(0, "was not held", "job release encode");
+        steppe("job resume absent").isRefused(1, "there is no job");
+    }
+
+    @Test
+    void filesInAnyOrderAreOnePipeline() throws Exception {
+        Path second = job("mix", BATCH + "after { success = [\"record\"] }");
+        prints(
+                2,
+                "not started: waits for the success of job record",
+                "job run",
+                second,
+                job("record", BATCH + NOWHERE));
+
+        String refused = BATCH + "node_pool = \"absent\"";
+        prints(1, "job default/mix was not submitted", "job run", second, job("record", refused));
+
+        steppe("job run -detach", second, job("record", BATCH)).endedWith(0);
+        agent.api()
+                .await("/v1/job/mix/progress", row -> row.path("AwaitedCount").asInt(-1) == 0);
+        prints(
+                0,
+                "job mix, version 1: accepted",
+                "job run -detach",
+                second,
+                job("record", BATCH + "meta { take = 2 }"));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.steppe.agent.remote;
 
+import static java.net.HttpURLConnection.HTTP_BAD_REQUEST;
 import static java.net.HttpURLConnection.HTTP_CONFLICT;
 import static java.net.HttpURLConnection.HTTP_FORBIDDEN;
 import static java.net.HttpURLConnection.HTTP_NOT_FOUND;
@@ -32,6 +33,11 @@ public final class RefusedByAgent extends OperatingFault {
     /** Whether what was requested does not exist. */
     public boolean isMissing() {
         return status == HTTP_NOT_FOUND;
+    }
+
+    /** Whether the request is malformed, or has a field that the agent does not know. */
+    boolean isMalformed() {
+        return status == HTTP_BAD_REQUEST;
     }
 
     /** Whether the agent lacks the feature, as Nomad lacks those of its enterprise edition. */

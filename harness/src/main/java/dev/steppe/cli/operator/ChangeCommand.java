@@ -1,9 +1,11 @@
 package dev.steppe.cli.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.object.ApiEvaluation;
 import dev.steppe.agent.object.ApiJob;
+import dev.steppe.agent.object.ApiJobProgress;
 import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.object.PlacementFailure;
 import dev.steppe.agent.remote.AgentClient;
@@ -34,16 +36,33 @@ abstract class ChangeCommand extends RemoteCommand {
      * @param evaluationId as the agent answered; empty if the job waits for its time, or for its turn
      */
     int follow(AgentClient agent, String jobId, String evaluationId) throws OperatingFault, InterruptedException {
+        return follow(agent, jobId, new ApiJob.Changed(evaluationId, 0, 0, "", 0));
+    }
+
+    /** The same for a change that may leave a failed or canceled job as it is, which is an error also if detached. */
+    int follow(AgentClient agent, String jobId, ApiJob.Changed change) throws OperatingFault, InterruptedException {
+        String evaluationId = change.evalId();
         ApiJob.Outline job = new RowLookup(agent).job(jobId);
         List<String> regions = job.regionNames();
         if (isDetached || (evaluationId.isEmpty() && regions.isEmpty())) {
-            return accepted(jobId, job, evaluationId);
+            ChangeVerdict failure = ChangeVerdict.ofDetached(agent, job, change.index());
+            return failure == null
+                    ? accepted(jobId, job, evaluationId)
+                    : report(
+                            job,
+                            evaluationId,
+                            new ChangeEnding(failure.outcome(), MissingNode.getInstance(), List.of()),
+                            failure);
         }
         ChangeFollower follower = new ChangeFollower(agent, output()::progress);
         ChangeEnding ending = regions.isEmpty()
                 ? follower.change(evaluationId)
                 : follower.rollout(jobId, job.state().version(), regions);
-        ChangeVerdict verdict = ChangeVerdict.of(agent, job, ending);
+        return report(job, evaluationId, ending, ChangeVerdict.of(agent, job, ending));
+    }
+
+    private int report(ApiJob.Outline job, String evaluationId, ChangeEnding ending, ChangeVerdict verdict) {
+        String jobId = job.id();
         String outcome = verdict.outcome().name().toLowerCase(Locale.ROOT);
         print(
                 root -> {
@@ -97,6 +116,16 @@ abstract class ChangeCommand extends RemoteCommand {
         root.put("version", job.state().version());
         root.put("evaluationId", evaluationId);
         root.put("outcome", outcome);
+    }
+
+    /** Whether the run of the job has failed, was drained or was canceled; says so, and what to do. */
+    boolean warnsOfFailure(AgentClient agent, String jobId) throws OperatingFault, InterruptedException {
+        ApiJobProgress run = JobRuns.unsuccessful(agent, jobId);
+        if (run != null) {
+            String message = "the outcome of job " + jobId + " is " + JobRuns.outcome(run) + ". " + JobRuns.remedy(run);
+            output().warn(ReportText.printable(message));
+        }
+        return run != null;
     }
 
     boolean isDetached() {

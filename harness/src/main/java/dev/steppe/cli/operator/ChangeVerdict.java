@@ -4,12 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.object.ApiEvaluation;
 import dev.steppe.agent.object.ApiJob;
 import dev.steppe.agent.object.ApiJobCondition;
+import dev.steppe.agent.object.ApiJobProgress;
 import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.agent.remote.ChangeEnding;
 import dev.steppe.agent.remote.ChangeEnding.Outcome;
 import dev.steppe.base.OperatingFault;
-import java.util.List;
+import dev.steppe.model.placement.Progress;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +40,10 @@ record ChangeVerdict(Outcome outcome, String remark) {
             return new ChangeVerdict(ending.outcome(), "");
         }
         String reason = condition.reason();
-        if (condition.condition().equals("stopped") && isCanceled(agent, job.id())) {
+        ApiJobProgress run = runsToEnd(job) ? JobRuns.unsuccessful(agent, job.id()) : null;
+        if (run != null && (!job.state().stop() || run.has(Progress.Outcome.CANCELED))) {
+            return ofUnsuccessful(agent, run, index);
+        } else if (condition.condition().equals("stopped") && isCanceled(agent, job.id())) {
             return new ChangeVerdict(Outcome.FAILED, reason);
         } else if (ending.outcome() == Outcome.FAILED) {
             return new ChangeVerdict(Outcome.FAILED, evaluation.stub().statusDescription());
@@ -59,13 +63,48 @@ record ChangeVerdict(Outcome outcome, String remark) {
         return new ChangeVerdict(Outcome.SUCCESSFUL, (same + reason).strip());
     }
 
-    /** A service or system job may have gone down in a region since the deployments of its version. */
+    /**
+     * The verdict without waiting, on a change by the entry {@code index}: null unless the job is canceled, or is a
+     * batch job that had failed before and got no new version.
+     */
+    static @Nullable ChangeVerdict ofDetached(AgentClient agent, ApiJob.Outline job, long index)
+            throws OperatingFault, InterruptedException {
+        boolean isSameVersion = index > job.state().indexes().jobModifyIndex();
+        boolean mayBeOver = job.state().stop() || isSameVersion;
+        ApiJobProgress run =
+                mayBeOver && job.type().equals("batch") && job.regionNames().isEmpty()
+                        ? JobRuns.unsuccessful(agent, job.id())
+                        : null;
+        return run != null && (!job.state().stop() || run.has(Progress.Outcome.CANCELED))
+                ? ofUnsuccessful(agent, run, index)
+                : null;
+    }
+
+    /** The condition is read after the end of the run, so that both agree. */
+    private static ChangeVerdict ofUnsuccessful(AgentClient agent, ApiJobProgress run, long index)
+            throws OperatingFault, InterruptedException {
+        ApiJobCondition condition = conditionOf(agent, run.id());
+        String reason = condition == null || condition.reason().isEmpty()
+                ? "Its outcome is " + JobRuns.outcome(run) + "."
+                : condition.reason();
+        boolean isIdle = !run.has(Progress.Outcome.CANCELED) && !hasPlacedSince(agent, run.id(), index);
+        return new ChangeVerdict(
+                Outcome.FAILED, (isIdle ? "Nothing was started. " : "") + reason + " " + JobRuns.remedy(run));
+    }
+
+    private static boolean runsToEnd(ApiJob.Outline job) {
+        return job.type().equals("batch") || job.type().equals("sysbatch");
+    }
+
+    /** Since the deployments of its version, a job may have gone down in a region, or its run may have failed. */
     private static ChangeVerdict ofRollout(AgentClient agent, ApiJob.Outline job)
             throws OperatingFault, InterruptedException {
-        boolean isLasting = job.type().equals("service") || job.type().equals("system");
-        for (String region : isLasting ? job.regionNames() : List.<String>of()) {
-            ApiJobCondition condition = conditionOf(agent.inRegion(region), job.id());
-            if (condition != null && condition.condition().equals("failed")) {
+        for (String region : job.regionNames()) {
+            ApiJobProgress run = runsToEnd(job) ? JobRuns.unsuccessful(agent.inRegion(region), job.id()) : null;
+            ApiJobCondition condition = runsToEnd(job) ? null : conditionOf(agent.inRegion(region), job.id());
+            if (run != null && !job.state().stop()) {
+                return new ChangeVerdict(Outcome.FAILED, region + ": " + JobRuns.outcome(run));
+            } else if (condition != null && condition.condition().equals("failed")) {
                 return new ChangeVerdict(Outcome.FAILED, region + ": " + condition.reason());
             }
         }
@@ -75,25 +114,21 @@ record ChangeVerdict(Outcome outcome, String remark) {
     /** Null if the job is gone, or the agent is of a release without conditions. */
     static @Nullable ApiJobCondition conditionOf(AgentClient agent, String jobId)
             throws OperatingFault, InterruptedException {
-        JsonNode json = agent.find(pathOf(jobId) + "/condition");
+        JsonNode json = agent.find(JobRuns.pathOf(jobId) + "/condition");
         return json == null ? null : ApiJson.read(json, ApiJobCondition.class);
     }
 
     /** Whether the job has an allocation from the log entry {@code index} or a later one. */
     static boolean hasPlacedSince(AgentClient agent, String jobId, long index)
             throws OperatingFault, InterruptedException {
-        return agent.read(pathOf(jobId) + "/allocations")
+        return agent.read(JobRuns.pathOf(jobId) + "/allocations")
                 .valueStream()
                 .anyMatch(row -> row.path("CreateIndex").asLong() >= index);
     }
 
     private static boolean isCanceled(AgentClient agent, String jobId) throws OperatingFault, InterruptedException {
-        JsonNode job = agent.find(pathOf(jobId));
+        JsonNode job = agent.find(JobRuns.pathOf(jobId));
         return job != null
                 && !ApiJson.read(job, ApiJob.class).statusDescription().isEmpty();
-    }
-
-    private static String pathOf(String jobId) {
-        return "/v1/job/" + AgentClient.encoded(jobId);
     }
 }

@@ -8,6 +8,7 @@ import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.agent.remote.RowLookup;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.console.Console;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -74,10 +75,11 @@ final class JobDispatchCommand extends ChangeCommand {
         warn(written);
         ApiJob.Dispatched child = ApiJson.read(written, ApiJob.Dispatched.class);
         boolean isRepeated = child.jobCreateIndex() < child.change().index();
-        return followEvaluation(
+        int exitCode = followEvaluation(
                 agent,
                 child.change().evalId(),
                 "job " + child.dispatchedJobId() + (isRepeated ? " was dispatched already" : " dispatched"),
                 Map.of("jobId", child.dispatchedJobId()));
+        return isRepeated && warnsOfFailure(agent, child.dispatchedJobId()) ? Console.ERROR_EXIT_CODE : exitCode;
     }
 }

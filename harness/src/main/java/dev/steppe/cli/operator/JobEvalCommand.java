@@ -30,20 +30,26 @@ final class JobEvalCommand extends ChangeCommand {
 
     @Override
     int execute(AgentClient agent) throws OperatingFault, InterruptedException {
-        String path =
-                "/v1/job/" + AgentClient.encoded(new RowLookup(agent).job(job).id());
+        ApiJob.Outline row = new RowLookup(agent).job(job);
+        String path = JobRuns.pathOf(row.id());
         ObjectNode body = JsonNodeFactory.instance.objectNode().put("JobID", job);
         body.putObject("EvalOptions").put("ForceReschedule", isForced);
         JsonNode written = agent.put(path + "/evaluate", body);
         warn(written);
         ApiJob.Changed change = ApiJson.read(written, ApiJob.Changed.class);
         int exitCode = followEvaluation(agent, change.evalId(), "job " + job + " evaluated");
-        if (exitCode != 0 || !isForced || isDetached() || ChangeVerdict.hasPlacedSince(agent, job, change.index())) {
+        boolean mayRepair = isForced || row.type().equals("batch") || row.type().equals("sysbatch");
+        if (exitCode != 0 || !mayRepair || isDetached() || ChangeVerdict.hasPlacedSince(agent, job, change.index())) {
             return exitCode;
+        } else if (!isForced) {
+            return warnsOfFailure(agent, job) ? Console.ERROR_EXIT_CODE : 0;
         }
         ApiJobCondition condition = ChangeVerdict.conditionOf(agent, job);
         if (condition != null && List.of("failed", "degraded").contains(condition.condition())) {
             output().warn("nothing was replaced, and the job is " + condition.condition() + ": " + condition.reason());
+            return Console.ERROR_EXIT_CODE;
+        }
+        if (warnsOfFailure(agent, job)) {
             return Console.ERROR_EXIT_CODE;
         }
         output().inform("no allocation had to be replaced");

@@ -10,6 +10,10 @@ import dev.steppe.base.OperatingFault;
 import dev.steppe.cli.options.JobFileArgument;
 import dev.steppe.cli.options.JobFileArgument.Submission;
 import dev.steppe.console.Console;
+import dev.steppe.model.job.Dependency;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.server.JointSubmission;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,7 +36,8 @@ final class JobRunCommand extends ChangeCommand {
             index = "1..*",
             paramLabel = "MORE",
             converter = JobFileArgument.Name.class,
-            description = "Further job files. All jobs are submitted together, and then followed in turn."
+            description = "Further job files, in any order. All jobs are submitted together, each after those that it"
+                    + " awaits, and then followed in turn. A job runs again if one that it awaits does."
                     + " Nothing is submitted if one of them is invalid.")
     private List<String> moreFiles = new ArrayList<>();
 
@@ -88,10 +93,7 @@ final class JobRunCommand extends ChangeCommand {
         AgentClient followed = submission.regions().isEmpty()
                 ? own
                 : own.inRegion(submission.regions().get(0));
-        return follow(
-                followed,
-                submission.job().key().id(),
-                ApiJson.read(written, ApiJob.Changed.class).evalId());
+        return follow(followed, submission.job().key().id(), ApiJson.read(written, ApiJob.Changed.class));
     }
 
     /** An error outweighs allocations without a node. */
@@ -123,6 +125,12 @@ final class JobRunCommand extends ChangeCommand {
         String region() {
             return destination.region();
         }
+
+        JointSubmission.Step step() {
+            Job job = submission.job();
+            return new JointSubmission.Step(
+                    new JobKey(destination.namespace(), job.key().id()), Dependency.allOf(job));
+        }
     }
 
     /** The jobs of each region travel together. Returns the outcomes by file. */
@@ -134,6 +142,7 @@ final class JobRunCommand extends ChangeCommand {
                     jobs.stream().filter(job -> job.region().equals(region)).toList();
             List<BulkSubmission.Outcome> sent = BulkSubmission.send(
                     agent.inRegion(region),
+                    part.stream().map(JobOfFile::step).toList(),
                     part.stream().map(job -> body(job.submission())).toList());
             for (int i = 0; i < part.size(); i++) {
                 outcomes.put(part.get(i).file(), sent.get(i));

@@ -53,7 +53,7 @@ final class JobScaleCommand extends ChangeCommand {
         if (row.state().stop()) {
             output().inform("job " + job + " stays stopped: steppe job start runs it with this count");
         }
-        return follow(agent, job, ApiJson.read(written, ApiJob.Changed.class).evalId());
+        return follow(agent, job, ApiJson.read(written, ApiJob.Changed.class));
     }
 
     private int count(String text) {

@@ -38,6 +38,6 @@ final class JobStartCommand extends ChangeCommand {
         }
         JsonNode written = agent.put("/v1/jobs", body);
         warn(written);
-        return follow(agent, job, ApiJson.read(written, ApiJob.Changed.class).evalId());
+        return follow(agent, job, ApiJson.read(written, ApiJob.Changed.class));
     }
 }

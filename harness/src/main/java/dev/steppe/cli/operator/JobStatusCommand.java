@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.object.ApiDeployment;
 import dev.steppe.agent.object.ApiJob;
 import dev.steppe.agent.object.ApiJobCondition;
+import dev.steppe.agent.object.ApiJobProgress;
 import dev.steppe.agent.object.ApiJobState;
 import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.object.ApiQueue;
@@ -11,6 +12,7 @@ import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.agent.remote.ChangeEnding.RegionDeployment;
 import dev.steppe.agent.remote.RowLookup;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.model.placement.Progress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -40,7 +42,8 @@ final class JobStatusCommand extends RemoteCommand {
     private void list(JsonNode jobs, @Nullable JsonNode attention) {
         List<List<String>> rows = new ArrayList<>();
         for (ApiJob.Stub row : ApiJson.readList(jobs, ApiJob.Stub.class)) {
-            rows.add(List.of(row.id(), row.type(), Integer.toString(row.priority()), status(row.status(), row.stop())));
+            String status = status(row.status(), row.stop(), row.statusDescription());
+            rows.add(List.of(row.id(), row.type(), Integer.toString(row.priority()), status));
         }
         print(
                 root -> {
@@ -80,8 +83,19 @@ final class JobStatusCommand extends RemoteCommand {
         }
     }
 
-    private static String status(String status, boolean isStopped) {
-        return status + (isStopped ? " (stopped)" : "");
+    /** Only a canceled job has a description of its status. */
+    private static String status(String status, boolean isStopped, String description) {
+        return status + (!isStopped ? "" : description.isEmpty() ? " (stopped)" : " (canceled)");
+    }
+
+    private static void printRun(ApiJobProgress run, ReportText text) {
+        if (!run.has(Progress.Outcome.UNFINISHED)) {
+            // The condition has named the job that canceled this one.
+            text.line("outcome: " + (run.has(Progress.Outcome.CANCELED) ? run.outcome() : JobRuns.outcome(run)));
+        }
+        if (run.isUnsuccessful()) {
+            text.line(JobRuns.remedy(run));
+        }
     }
 
     private static void printState(ApiJobState state, ReportText text) {
@@ -105,10 +119,26 @@ final class JobStatusCommand extends RemoteCommand {
         }
     }
 
+    private void printDeployment(JsonNode deployment, ReportText text) {
+        ApiDeployment latest = ApiJson.read(deployment, ApiDeployment.class);
+        text.line("");
+        text.line("deployment " + id(latest.id()) + " of version " + latest.jobVersion() + ": " + latest.status());
+        if (List.of("failed", "cancelled").contains(latest.status())) {
+            text.line(latest.statusDescription());
+        }
+        new DeploymentTable(List.of(new RegionDeployment("", deployment))).print(text);
+    }
+
     private void show(AgentClient agent) throws OperatingFault, InterruptedException {
+        String path = JobRuns.pathOf(job);
+        JsonNode progress = agent.find(path + "/progress");
+        ApiJobProgress run = progress == null ? null : ApiJson.read(progress, ApiJobProgress.class);
+        if (run != null && run.gone()) {
+            throw new OperatingFault(ReportText.printable("there is no job \"" + job
+                    + "\" any more: it was purged or collected, and its outcome is " + JobRuns.outcome(run)));
+        }
         JsonNode json = new RowLookup(agent).wholeJob(job);
         ApiJob.Outline row = ApiJson.read(json, ApiJob.Outline.class);
-        String path = "/v1/job/" + AgentClient.encoded(job);
         JsonNode allocations = agent.read(path + "/allocations");
         JsonNode deployment = agent.read(path + "/deployment");
         JsonNode queue = agent.find(path + "/queue");
@@ -122,16 +152,23 @@ final class JobStatusCommand extends RemoteCommand {
                     root.set("queue", queue);
                     root.set("state", state);
                     root.set("condition", condition);
+                    root.set("progress", progress);
                 },
                 text -> {
                     text.line("job " + job + ", version " + row.state().version() + ": "
-                            + status(row.state().status(), row.state().stop()));
+                            + status(
+                                    row.state().status(),
+                                    row.state().stop(),
+                                    row.state().statusDescription()));
                     text.line(row.type() + ", priority "
                             + row.priority()
                             + ", namespace " + row.namespace() + ", region "
                             + row.state().region());
                     if (condition != null) {
                         printCondition(ApiJson.read(condition, ApiJobCondition.class), text);
+                    }
+                    if (run != null && row.type().endsWith("batch")) {
+                        printRun(run, text);
                     }
                     if (state != null && state.isObject()) {
                         printState(ApiJson.read(state, ApiJobState.class), text);
@@ -140,15 +177,7 @@ final class JobStatusCommand extends RemoteCommand {
                         printQueue(ApiJson.read(queue, ApiQueue.WaitingJob.class), text);
                     }
                     if (deployment.isObject()) {
-                        ApiDeployment latest = ApiJson.read(deployment, ApiDeployment.class);
-                        text.line("");
-                        text.line("deployment " + id(latest.id()) + " of version "
-                                + latest.jobVersion() + ": "
-                                + latest.status());
-                        if (List.of("failed", "cancelled").contains(latest.status())) {
-                            text.line(latest.statusDescription());
-                        }
-                        new DeploymentTable(List.of(new RegionDeployment("", deployment))).print(text);
+                        printDeployment(deployment, text);
                     }
                     if (!allocations.isEmpty()) {
                         text.line("");

@@ -21,10 +21,17 @@ final class PlacementFailures {
         add(reasons, failure.constraintFiltered(), "");
         add(reasons, failure.dimensionExhausted(), "too little ");
         int evaluatedCount = failure.nodesEvaluated();
+        String allocations = unplacedCount + (unplacedCount == 1 ? " allocation" : " allocations");
+        List<String> waits = failure.dimensionExhausted().keySet().stream()
+                .filter(reason -> !reason.startsWith(PlacementFailure.PLACE_IN_QUEUE))
+                .toList();
+        if (evaluatedCount == 0 && !waits.isEmpty()) { // No node was tried, as for a job that awaits others.
+            return "group " + group + ": " + allocations + " not started: " + String.join(", ", waits);
+        }
         String nodes = evaluatedCount == 0
                 ? "no node is ready in its datacenters and pool"
                 : "of " + evaluatedCount + " nodes: " + String.join(", ", reasons);
-        return "group " + group + ": " + unplacedCount + (unplacedCount == 1 ? " allocation" : " allocations")
+        return "group " + group + ": " + allocations
                 + (failure.quotaExhausted().isEmpty()
                         ? " found no node (" + nodes + ")"
                         : " would exceed the quota of the namespace: "

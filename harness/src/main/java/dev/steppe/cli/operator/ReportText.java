@@ -65,7 +65,7 @@ final class ReportText {
         }
     }
 
-    private static String printable(String text) {
+    static String printable(String text) {
         StringBuilder shown = new StringBuilder(text.length());
         text.codePoints()
                 .forEach(codePoint -> shown.appendCodePoint(Character.isISOControl(codePoint) ? '?' : codePoint));

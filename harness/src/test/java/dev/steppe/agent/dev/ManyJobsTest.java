@@ -76,6 +76,45 @@ final class ManyJobsTest {
         assertEquals(200, client.get("/v1/job/away?region=west").status());
     }
 
+    private static String step(String id, String awaitedId, String fields) {
+        return ApiJobs.batch(id, "\"After\": {\"Success\": [\"" + awaitedId + "\"]}," + fields);
+    }
+
+    private static String first(String id, int revision) {
+        return ApiJobs.batch(id, "\"Meta\": {\"revision\": \"" + revision + "\"},");
+    }
+
+    @Test
+    void ordersAPipelineAndRepeatsTheStepsBehindANewRun() throws Exception {
+        String later = step("second", "first", "");
+        client.write(BULK, later + first("first", 0));
+        client.await("/v1/job/second/progress", row -> row.path("AwaitedCount").asInt(-1) == 0);
+
+        client.write(BULK, later + first("first", 0));
+        assertEquals(0, client.read("/v1/job/second").path("Version").asInt());
+        client.write(BULK, later + first("first", 1));
+        assertEquals(1, client.read("/v1/job/second").path("Version").asInt());
+    }
+
+    @Test
+    void submitsNoJobBehindARefusedOneOrInACycle() throws Exception {
+        client.write("/v1/jobs", first("input", 0));
+        client.write("/v1/jobs?region=west", first("input", 0));
+        List<String> bodies = List.of(
+                step("output", "input", ""),
+                ApiJobs.batch("input", "\"Priority\": 500,"),
+                step("output", "input", "\"Region\": \"west\","),
+                step("hen", "egg", ""),
+                step("egg", "hen", ""),
+                "{\"SubmittedWith\": [\"other\"]," + first("odd", 0).substring(1));
+
+        JsonNode outcomes = client.send("PUT", BULK, String.join("", bodies)).json();
+
+        assertEquals(List.of("424", "500", "200", "500", "500", "400"), column(outcomes, "Status"));
+        assertTrue(outcomes.at("/3/Error").asText().contains("hen -> egg -> hen"), outcomes::toString);
+        assertEquals(404, client.get("/v1/job/output").status());
+    }
+
     @Test
     void takesAThousandJobsOnLinesAfterAByteOrderMark() throws Exception {
         JsonNode outcomes = client.write(

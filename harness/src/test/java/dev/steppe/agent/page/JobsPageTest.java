@@ -89,6 +89,34 @@ final class JobsPageTest {
     }
 
     @Test
+    @Tag("extended")
+    void showsHoldsAndResumesAStepAndKeepsItsOutcomeAfterAPurge(Page page, Site site) throws Exception {
+        String step = "job \"%s\" {\ntype = \"batch\"\n%s\ntask \"t\" { driver = \"docker\" }\n}";
+        site.run(step.formatted("upstream", "datacenters = [\"nowhere\"]"));
+        site.run(step.formatted("downstream", "after { success = [\"upstream\"] }"));
+        page.open(site.url("/ui/jobs/downstream@default"));
+        page.awaitText(".notice", "It waits for the success of job upstream.");
+        page.checkLayout("job-awaiting");
+        page.click("Hold");
+        page.confirm("Hold");
+        page.awaitText(".notice", "its release");
+        page.click("Release");
+        page.confirm("Release");
+        page.awaitText(".notice", "It waits for the success");
+
+        site.api().done("DELETE", "/v1/job/upstream", "");
+        page.awaitText(".facts", "because job upstream did not succeed");
+        page.click("Resume");
+        page.confirm("Resume");
+        page.awaitText(".notice", "It waits for the success");
+
+        page.allowFailedRequests(); // The job is gone.
+        site.api().done("DELETE", "/v1/job/downstream?purge=true", "");
+        site.api().done("DELETE", "/v1/job/upstream?purge=true", "");
+        page.awaitText(".facts", "it was removed before it had ended");
+    }
+
+    @Test
     void validatesPlansRehearsesAndRunsAPastedFile(Page page, Site site) throws Exception {
         page.allowFailedRequests(); // The refusal of the first file.
         page.open(site.url("/ui/run"));

@@ -1,6 +1,8 @@
 package dev.steppe.agent.api;
 
+import dev.steppe.keyvalue.JobGate;
 import dev.steppe.keyvalue.SkippedLaunch;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Lineage;
 import dev.steppe.model.placement.AllocationId;
@@ -83,7 +85,20 @@ public record JobCondition(
         if (job.spec().lineage().isParent()) {
             return ofParent(view, job, launches);
         }
-        return new AllocationCensus(view, job, failedDeployment(view, job, isStaged)).condition();
+        return new AllocationCensus(view, job, failedDeployment(view, job, isStaged))
+                .condition()
+                .behind(JobGate.of(view, job.key()), view, job.key());
+    }
+
+    /** Adds what keeps the job from starting allocations. What has ended before a job awaits others will run again. */
+    private JobCondition behind(JobGate gate, StateView view, JobKey job) {
+        if (!gate.isClosed()) {
+            return this;
+        } else if (kind == Kind.WAITING || (gate.awaitsJobs() && (kind == Kind.FAILED || kind == Kind.COMPLETE))) {
+            return of(Kind.WAITING, "It waits for " + String.join(", ", gate.reasons(view, job)) + ".");
+        }
+        String wait = "Further allocations wait for " + String.join(", ", gate.reasons(view, job)) + ".";
+        return new JobCondition(kind, (reason + " " + wait).strip(), allocation, failedDeployment, faultIndex);
     }
 
     /** A deployment counts until a later version is submitted; a revert to an earlier version is not one. */

@@ -15,6 +15,7 @@ public final class HttpStatus {
     public static final int CONFLICT = 409;
     public static final int GONE = 410;
     public static final int TOO_LARGE = 413;
+    public static final int FAILED_DEPENDENCY = 424;
     public static final int TOO_MANY_REQUESTS = 429;
     public static final int ERROR = 500;
     public static final int NOT_IMPLEMENTED = 501;

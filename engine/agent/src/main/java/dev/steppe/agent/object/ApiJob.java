@@ -6,6 +6,7 @@ import dev.steppe.jobspec.Times;
 import dev.steppe.keyvalue.JobSource;
 import dev.steppe.keyvalue.TagDetails;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.refusal.Refusal;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -158,7 +159,18 @@ public record ApiJob(
      * @param error empty if it was
      */
     @Schema("JobOutcome")
-    public record Outcome(int status, @Nullable Changed result, String error) {}
+    public record Outcome(int status, @Nullable Changed result, String error) {
+        /** The error of a job behind one whose submission was refused, or has an unknown outcome. */
+        public static String notSubmitted(Refusal dependencyRefused) {
+            return "job " + dependencyRefused.argument("job") + " was not submitted, because it awaits job "
+                    + dependencyRefused.argument("other")
+                    + ", which was not accepted; see the error of that job, and submit all jobs again";
+        }
+    }
+
+    /** The response to resuming a pipeline; {@code jobs} has the IDs of the jobs that run again. */
+    @Schema("PipelineResumed")
+    public record Resumed(List<String> jobs, long index) {}
 
     /** The response to a dispatch. */
     @Schema("JobDispatched")

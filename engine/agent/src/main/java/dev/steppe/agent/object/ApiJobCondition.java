@@ -33,7 +33,10 @@ public record ApiJobCondition(
         @JsonPropertyDescription("the numbers of its children by condition")
         Map<String, Integer> launches,
 
-        List<ApiJob.GroupCounts> groups) {
+        List<ApiJob.GroupCounts> groups,
+
+        @JsonPropertyDescription("whether the job is kept from starting allocations until its release")
+        boolean held) {
     /** Some jobs; {@code counts} has the numbers of all that match, by condition. */
     @Schema("JobConditions")
     public record Page(List<ApiJobCondition> jobs, Map<String, Integer> counts) {}

@@ -49,7 +49,8 @@ public final class InputCheck {
      *
      * @param query with the region and the namespace that only the body named
      * @param warnings about fields without an effect
-     * @param options the declared flags and numbers at the top of the body, for routes that do not build all of it
+     * @param options the declared flags and numbers at the top of the body, and {@code true} for each declared list
+     *     that it has there; for routes that do not build all of it
      */
     public record Passed(Query query, List<String> warnings, JsonNode options) {}
 
@@ -110,6 +111,8 @@ public final class InputCheck {
                     options.put(field.name(), parser.getBooleanValue());
                 } else if (prefix.isEmpty() && field.type() == Field.Type.INTEGER) {
                     options.put(field.name(), parser.getLongValue());
+                } else if (prefix.isEmpty() && field.type() == Field.Type.ARRAY) {
+                    options.put(field.name(), true);
                 }
             } else if (!skipZero(parser)) {
                 List<String> names = declared.stream().map(Field::name).toList();

@@ -30,14 +30,31 @@ public final class RouteNotes {
                             + " start. With `\"CheckIndexes\": {\"tokyo\": 12, \"osaka\": 7}`, taken from each"
                             + " region's plan, the job is refused if it has since changed in one of these regions."
                             + " A job is much cheaper to read if it differs from one of 256 cached jobs of up to 32"
-                            + " KiB only in `ID`, `Name` and `Meta`."),
+                            + " KiB only in `ID`, `Name` and `Meta`. `SubmittedWith` lists the IDs of awaited jobs that"
+                            + " were just accepted: if one of them has begun a new run, this job runs again too."),
             entry(
                     "PUT /v1/jobs/bulk",
                     "Takes up to 1,000 bodies of `PUT /v1/jobs`, as a JSON list or one after another. The response"
                             + " lists `Status`, `Result` and `Error` for each job in their order, and has status"
                             + " 207 unless all were accepted. Each job is checked, authorized and audited as if it"
-                            + " had come alone. Jobs are committed in any order, so send two versions of one job in"
-                            + " two requests. A body that is no JSON submits nothing."),
+                            + " had come alone. A job is submitted after the jobs of the request that it awaits, and"
+                            + " runs again if one of them does. If one of them is not accepted, the job is not"
+                            + " submitted, and has status 424, or 503 if the region was busy. Other jobs are committed"
+                            + " in any order, so send two versions of one job in two requests. A body that is no JSON"
+                            + " submits nothing."),
+            entry(
+                    "GET /v1/job/{job}/progress",
+                    "`Outcome` is `unfinished`, `succeeded`, `failed`, `drained`, `stopped` or `canceled`, and"
+                            + " `Message` tells why it is no success. `Awaited` lists up to 100 dependencies that are"
+                            + " not met. The outcome of a batch or sysbatch job that was purged or collected is still"
+                            + " shown, with `Gone`."),
+            entry(
+                    "PUT /v1/job/{job}/resume",
+                    "Takes any job of the pipeline. `Jobs` lists those that run again, and is empty if none has"
+                            + " failed or was stopped or canceled. The token must be allowed to submit them."),
+            entry(
+                    "PUT /v1/job/{job}/hold",
+                    "For a service or batch job of one region, without a deployment under way. What runs goes on."),
             entry(
                     "PUT /v1/jobs/parse",
                     "`JobHCL` may also be JSON. `Variables` has one or more variable files, each beginning on a new"

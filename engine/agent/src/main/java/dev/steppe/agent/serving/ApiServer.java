@@ -531,7 +531,7 @@ public final class ApiServer implements AutoCloseable {
                             workers.writes(),
                             (part, collector) -> auditAndHandle(
                                     region, part, region.barrier().readIndex(), collector))
-                    .serve()
+                    .serve(call)
                     .whenComplete(
                             (response, fault) -> exchange.respond(fault == null ? response : Responses.refusal(fault)));
         }

@@ -1,7 +1,11 @@
 package dev.steppe.agent.serving;
 
+import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
+import static dev.steppe.agent.http.HttpStatus.ERROR;
+import static dev.steppe.agent.http.HttpStatus.FAILED_DEPENDENCY;
 import static dev.steppe.agent.http.HttpStatus.MULTI_STATUS;
 import static dev.steppe.agent.http.HttpStatus.OK;
+import static dev.steppe.agent.http.HttpStatus.UNAVAILABLE;
 
 import dev.steppe.agent.http.Content;
 import dev.steppe.agent.http.DelegatingExchange;
@@ -13,19 +17,28 @@ import dev.steppe.agent.http.Provenance;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.http.ResponseCollector;
 import dev.steppe.agent.object.ApiJob;
+import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Responses;
+import dev.steppe.agent.serving.BulkSteps.RegionStep;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.server.JointSubmission;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 
 /**
  * Serves each job of a request as a request of its own, with its own checks, rights and audit lines, and collects the
- * responses ({@code engine/docs/reference/routes.md#jobs}). Used once.
+ * responses ({@code engine/docs/reference/routes.md#jobs}). If jobs await each other, those of each region are a
+ * {@link JointSubmission}. Used once.
  */
 final class BulkRequest {
     /** Jobs that are under way at a time, so that one request does not fill the queues of the leader. */
@@ -55,9 +68,89 @@ final class BulkRequest {
     }
 
     /** Begins on the calling thread. The response has an outcome for each job, in their order. */
-    CompletionStage<Response> serve() {
+    CompletionStage<Response> serve(Call call) {
+        if (bodies.stream().anyMatch(BulkSteps::mayAwait)) {
+            return serveInOrder(call, BulkSteps.read(call, bodies));
+        }
         List<Part> parts = bodies.stream().map(Part::new).toList();
-        return serveFrom(0, parts).thenApply(unused -> combined(parts));
+        return serveFrom(0, parts)
+                .thenApply(unused -> combined(parts.stream()
+                        .map(part ->
+                                part.collector.response().toCompletableFuture().join())
+                        .toList()));
+    }
+
+    private CompletionStage<Response> serveInOrder(Call call, List<RegionStep> steps) {
+        Map<String, List<Integer>> positions = new LinkedHashMap<>();
+        for (int i = 0; i < steps.size(); i++) {
+            positions
+                    .computeIfAbsent(steps.get(i).region(), unused -> new ArrayList<>())
+                    .add(i);
+        }
+        Response[] responses = new Response[steps.size()];
+        CompletableFuture<Void> served = CompletableFuture.completedFuture(null);
+        for (Map.Entry<String, List<Integer>> region : positions.entrySet()) {
+            List<Integer> own = region.getValue();
+            StepSender stepSender = new StepSender(
+                    own.stream().map(bodies::get).toList(), !call.regions().has(region.getKey()));
+            served = served.thenCompose(unused -> JointSubmission.submit(
+                            own.stream().map(at -> steps.get(at).step()).toList(), stepSender))
+                    .thenAccept(received -> {
+                        for (int i = 0; i < own.size(); i++) {
+                            responses[own.get(i)] = received.get(i);
+                        }
+                    });
+        }
+        return served.thenApply(unused -> combined(List.of(responses)));
+    }
+
+    /** Sends the jobs of one region. */
+    private final class StepSender implements JointSubmission.Sender<Response> {
+        private final List<Content> stepBodies;
+        private final boolean isForwarded;
+
+        StepSender(List<Content> stepBodies, boolean isForwarded) {
+            this.stepBodies = stepBodies;
+            this.isForwarded = isForwarded;
+        }
+
+        /** An agent of an earlier release rejects the list of steps, and gets the job without it. */
+        @Override
+        public CompletableFuture<Response> submit(int position, List<String> togetherIds) {
+            Content body = stepBodies.get(position);
+            if (togetherIds.isEmpty()) {
+                return serveLater(() -> body);
+            }
+            return serveLater(() -> BulkSteps.withTogetherIds(body, togetherIds))
+                    .thenCompose(response -> isForwarded && response.status() == BAD_REQUEST
+                            ? serveLater(() -> body)
+                            : CompletableFuture.completedFuture(response));
+        }
+
+        /** The caller is the thread that has delivered an earlier response, which must not be held up. */
+        private CompletableFuture<Response> serveLater(Supplier<Content> body) {
+            return CompletableFuture.completedFuture(body)
+                    .thenComposeAsync(own -> new Part(own.get()).serve(), executor)
+                    .exceptionally(Responses::refusal);
+        }
+
+        @Override
+        public boolean isAccepted(Response response) {
+            return response.status() == OK;
+        }
+
+        /** The status does not tell a refusal from an unknown outcome, so {@link #refuse} has words for both. */
+        @Override
+        public boolean isRefused(Response response) {
+            return response.status() != OK && response.status() != UNAVAILABLE;
+        }
+
+        @Override
+        public Response refuse(int position, Refusal refusal) {
+            return refusal.code() == RefusalCode.DEPENDENCY_REFUSED
+                    ? Response.text(FAILED_DEPENDENCY, ApiJob.Outcome.notSubmitted(refusal))
+                    : Response.text(ERROR, refusal.message());
+        }
     }
 
     private CompletionStage<Void> serveFrom(int first, List<Part> parts) {
@@ -75,11 +168,10 @@ final class BulkRequest {
     }
 
     /** The result of a job is a JSON text already. */
-    private static Response combined(List<Part> parts) {
+    private static Response combined(List<Response> responses) {
         ByteArrayOutputStream list = new ByteArrayOutputStream();
         boolean areAccepted = true;
-        for (Part part : parts) {
-            Response response = part.collector.response().toCompletableFuture().join();
+        for (Response response : responses) {
             list.write(list.size() == 0 ? '[' : ',');
             if (response.status() == OK) {
                 list.writeBytes("{\"Status\":200,\"Result\":".getBytes(StandardCharsets.UTF_8));

@@ -5,6 +5,7 @@ import dev.steppe.agent.api.JobCondition.Kind;
 import dev.steppe.agent.api.JobWriter;
 import dev.steppe.agent.api.RegionRows;
 import dev.steppe.agent.api.ReportedTasks;
+import dev.steppe.keyvalue.JobGate;
 import dev.steppe.keyvalue.SkippedLaunch;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
@@ -78,8 +79,9 @@ public final class JobConditions {
         changed.addAll(journal.displaced().removedJobs());
         for (String key : journal.keys()) {
             JobKey skipping = SkippedLaunch.TABLE.keyOf(key);
-            if (skipping != null) {
-                changed.add(skipping);
+            JobKey owner = skipping != null ? skipping : JobGate.TABLE.keyOf(key);
+            if (owner != null) {
+                changed.add(owner);
             }
         }
         ReportedTasks.changedAllocations(after).forEach(id -> note(id, after));

@@ -174,6 +174,30 @@ final class JobConditionsTest {
     }
 
     @Test
+    void namesWhatAJobStillAwaitsAlsoIfItHasFailedBefore() {
+        submit("left", "batch", 1, 10, "");
+        submit("right", "batch", 1, 10, "");
+        submit("join", "batch", 1, 10, NO_RETRY);
+        failOne("join");
+        submit("join", "batch", 1, 10, NO_RETRY + "after {\nsuccess = [\"left\"]\nend = [\"right\"]\n}");
+        assertIs(WAITING, "It waits for the success of job left, the end of job right.", "join");
+
+        report("left", ClientStatus.COMPLETE);
+        assertIs(WAITING, "It waits for the end of job right.", "join");
+    }
+
+    @Test
+    void holdIsNamedBesideAFault() {
+        submit("web", "service", 2, 10, NO_DEPLOYMENT);
+        report("web", ClientStatus.RUNNING);
+        write(new Command.HoldJob(JobKey.of("web"), true));
+        assertIs(RUNNING, "Further allocations wait for its release.", "web");
+
+        report("web", ClientStatus.FAILED);
+        assertEquals(FAILED, condition("web").kind());
+    }
+
+    @Test
     void serviceIsDegradedUntilTheReplacementRuns() {
         submit("web", "service", 2, 10, NO_DEPLOYMENT);
         report("web", ClientStatus.RUNNING);

@@ -23,6 +23,7 @@ import dev.steppe.agent.state.RefusalResponses;
 import dev.steppe.agent.state.RegionState;
 import dev.steppe.agent.state.RegionState.Table;
 import dev.steppe.jobspec.Times;
+import dev.steppe.keyvalue.JobGate;
 import dev.steppe.model.acl.Capability;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
@@ -229,7 +230,8 @@ public final class ConditionRoutes {
                 counts(table.launchesOf(key)),
                 JobProgress.of(rows.view(), job).groups().values().stream()
                         .map(JobProgress.Counts::summary)
-                        .toList());
+                        .toList(),
+                JobGate.of(rows.view(), key).isHeld());
     }
 
     /** The leader launches by the timetable of the current version, not of a staged one. */

@@ -101,6 +101,11 @@ record JobVerdict(List<String> errors, List<String> warnings) {
                 errors, Stream.concat(warnings.stream(), more.stream()).toList());
     }
 
+    JobVerdict withWarning(String warning) {
+        return new JobVerdict(
+                errors, Stream.concat(warnings.stream(), Stream.of(warning)).toList());
+    }
+
     JobVerdict withError(String error) {
         return new JobVerdict(Stream.concat(errors.stream(), Stream.of(error)).toList(), warnings);
     }

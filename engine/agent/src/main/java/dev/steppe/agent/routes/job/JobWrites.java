@@ -33,6 +33,8 @@ import dev.steppe.jobspec.StoredSpelling;
 import dev.steppe.keyvalue.JobSource;
 import dev.steppe.model.acl.Capability;
 import dev.steppe.model.acl.Rights;
+import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.Interpolation;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -49,7 +51,9 @@ import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutMembership;
 import dev.steppe.model.rollout.StagedSpec;
 import dev.steppe.state.StateView;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -79,6 +83,7 @@ public final class JobWrites {
             Field.number("JobModifyIndex"),
             Field.object("CheckIndexes"),
             Field.number("EvalPriority"),
+            Field.list("SubmittedWith"),
             Field.object(
                     "Submission",
                     Field.text("Source"),
@@ -107,6 +112,7 @@ public final class JobWrites {
                         changes(),
                         List.of(JobStopRoute.route(wallClock), GlobalStopRoutes.list()),
                         new ChildRoutes(wallClock).routes(),
+                        new PipelineRoutes(wallClock).routes(),
                         new TagRoutes(wallClock).routes())
                 .flatMap(List::stream)
                 .toList();
@@ -198,10 +204,12 @@ public final class JobWrites {
             Region region,
             @Nullable JobSource source,
             int evalPriority,
+            List<String> togetherIds,
             JobVerdict verdict,
             Rights rights) {
         Submitted with(Job newJob, long newCheckIndex) {
-            return new Submitted(newJob, newCheckIndex, checkIndexes, region, source, evalPriority, verdict, rights);
+            return new Submitted(
+                    newJob, newCheckIndex, checkIndexes, region, source, evalPriority, togetherIds, verdict, rights);
         }
     }
 
@@ -243,6 +251,12 @@ public final class JobWrites {
         verdict.refuseErrors();
         job = strategyDefaults.complete(job);
         JobVersion stored = new JobWriter(region.feed().state().rows()).newest(job.key());
+        List<String> togetherIds = togetherIds(call, job);
+        String obstacle = togetherIds.isEmpty() ? "" : stepObstacle(job, region);
+        if (!obstacle.isEmpty() && stored != null) { // A new job runs in any case.
+            verdict = verdict.withWarning("job " + job.key().id()
+                    + " does not run again with the jobs that it awaits, unless it is changed: " + obstacle);
+        }
         return new Submitted(
                 stored == null ? job : StoredSpelling.of(job, stored.spec(), accepted.literalGroups()),
                 request.checkIndex(),
@@ -250,8 +264,38 @@ public final class JobWrites {
                 region,
                 request.source(),
                 evalPriority(call.options(), job),
+                obstacle.isEmpty() ? togetherIds : List.of(),
                 verdict,
                 rights);
+    }
+
+    /** The awaited jobs that were submitted with this one. Only a body that has the list is parsed for it. */
+    private static List<String> togetherIds(Call call, Job job) {
+        if (!call.options().has("SubmittedWith")) {
+            return List.of();
+        }
+        Set<String> awaited = Set.copyOf(Dependency.allOf(job)); // look-up only
+        Set<String> ids = new LinkedHashSet<>();
+        for (JsonNode id : call.json().path("SubmittedWith")) {
+            if (!id.isTextual() || !awaited.contains(id.asText())) {
+                throw new RequestRefused(
+                        BAD_REQUEST,
+                        "SubmittedWith has an item that job " + job.key().id()
+                                + " does not await: list only IDs of its dependencies");
+            }
+            ids.add(id.asText());
+        }
+        return List.copyOf(ids);
+    }
+
+    /** Why the job cannot be submitted as a {@link Command.SubmitStep}; empty if it can. */
+    private static String stepObstacle(Job job, Region region) {
+        if (job.multiregion() != null) {
+            return "it has several regions";
+        }
+        return region.access().view().follows(ApplyRule.RUNS_HAVE_OUTCOMES)
+                ? ""
+                : "every server of the region must run this build first, without max_level";
     }
 
     /** A rollout creates the evaluations of a job of several regions, each when its region starts. */
@@ -356,16 +400,22 @@ public final class JobWrites {
         if (!submitted.checkIndexes().isEmpty()) {
             return new GatewayMessage.SubmitRollout(requestId, job, submitted.checkIndexes(), false, nowMs, source);
         }
-        if (submitted.evalPriority() == 0 && preservation.isEmpty()) {
+        boolean isStep = !submitted.togetherIds().isEmpty();
+        if (submitted.evalPriority() == 0 && preservation.isEmpty() && !isStep) {
             return new GatewayMessage.Submit(requestId, job, submitted.checkIndex(), nowMs, source);
         }
         Command.SubmitWithSource submission =
                 new Command.SubmitWithSource(new Command.SubmitJob(job, submitted.checkIndex(), nowMs), source);
+        Command.SubmitPreserving preserving =
+                new Command.SubmitPreserving(submission, preservation, submitted.evalPriority());
+        if (isStep) {
+            return new GatewayMessage.Propose(requestId, new Command.SubmitStep(preserving, submitted.togetherIds()));
+        }
         return new GatewayMessage.Propose(
                 requestId,
                 preservation.isEmpty()
                         ? new Command.SubmitWithPriority(submission, submitted.evalPriority())
-                        : new Command.SubmitPreserving(submission, preservation, submitted.evalPriority()));
+                        : preserving);
     }
 
     /** Builds the request that submits a job. */

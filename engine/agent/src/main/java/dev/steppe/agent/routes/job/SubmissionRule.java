@@ -58,7 +58,7 @@ public record SubmissionRule(Capability capability, Function<Call, JobRequest> r
      * The region of the query, else that of the body, else that of the server. The default name {@code global} stands
      * for the latter if no region is called so. A job of several regions goes to one of its own.
      */
-    static String regionOf(Call call, String wanted, @Nullable Multiregion multiregion) {
+    public static String regionOf(Call call, String wanted, @Nullable Multiregion multiregion) {
         boolean isOwn = !call.query().text("region").isEmpty()
                 || wanted.isEmpty()
                 || (wanted.equals(Regions.DEFAULT_NAME) && !call.regions().has(wanted));

@@ -1,4 +1,4 @@
-// The first tab of a job: what went wrong, what is not placed, the deployment under way, and the groups.
+// The first tab of a job: what went wrong, its run, what is not placed, the deployment under way, and the groups.
 import { html } from '../../frame/preact.js';
 import { path } from '../../frame/api.js';
 import { Card, Facts, Loaded, Notice, Table } from '../../frame/components.js';
@@ -10,16 +10,18 @@ import { FailureOf } from './failure.js';
 import { AllJobs } from './job-list.js';
 import { CONDITIONS, NextLaunch, Progress, When, isFaulty, isParent, ofJob, sum } from './parts.js';
 import { Unplaced } from './placement.js';
+import { Run } from './run.js';
 
 /** The server plans the job again for each read, and capacity changes without an event of this job. */
 const PLACEMENT_REFRESH_MS = 10000;
 
 const runsOnEveryNode = (job) => job.Type === 'system' || job.Type === 'sysbatch';
 
-export function JobOverview({ job, condition, query }) {
+export function JobOverview({ job, condition, run, query }) {
   const summary = useRead(path`/v1/job/${job.ID}/summary`, ofJob(job, 'Allocation', 'Evaluation')).data?.Summary;
   const deployment = useRead(path`/v1/job/${job.ID}/deployment`, ofJob(job, 'Deployment')).data;
   const mayLackNodes = runsOnEveryNode(job) || Object.values(summary ?? {}).some((group) => group.Queued > 0);
+  const isGated = condition?.Held || run?.AwaitedCount > 0;
   return html`
     ${condition?.Reason && html`
       <${Notice} tone=${condition.FaultTime && !isFaulty(condition) ? 'wait' : CONDITIONS[condition.Condition]}>
@@ -27,7 +29,8 @@ export function JobOverview({ job, condition, query }) {
       <//>`}
     ${condition?.NextLaunch && html`<p><${NextLaunch} time=${condition.NextLaunch} /></p>`}
     ${condition?.AllocationID && html`<${FailureOf} id=${condition.AllocationID} />`}
-    ${mayLackNodes && !isParent(job) && html`<${Placement} job=${job} />`}
+    ${run && html`<${Run} run=${run} />`}
+    ${mayLackNodes && !isGated && !isParent(job) && html`<${Placement} job=${job} />`}
     ${deployment && html`<${Deployment} deployment=${deployment} />`}
     ${isParent(job) && html`<${AllJobs} namespace=${job.Namespace} parent=${job.ID} query=${query} />`}
     <${Groups} job=${job} summary=${summary} />

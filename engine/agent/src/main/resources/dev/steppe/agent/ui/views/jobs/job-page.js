@@ -1,5 +1,5 @@
 // The page of a job: its heading, its actions, and the choice of a tab.
-import { html, useLayoutEffect } from '../../frame/preact.js';
+import { html, useLayoutEffect, useState } from '../../frame/preact.js';
 import { path, request } from '../../frame/api.js';
 import { Card, Loaded, Page, Tabs } from '../../frame/components.js';
 import { Action } from '../../frame/confirm.js';
@@ -12,6 +12,7 @@ import { JobEvaluations } from './evaluations.js';
 import { regionsOf } from './job-file.js';
 import { JobOverview } from './job-overview.js';
 import { JobStatus, isFaulty, isParent, ofJob } from './parts.js';
+import { Run, isUnsuccessful, runsToEnd, useRun } from './run.js';
 import { JobVersions } from './versions.js';
 
 const CONDITION_REFRESH_MS = 5000;
@@ -42,10 +43,15 @@ function Job({ params, query, region, namespace }) {
   const key = { ID: params.job, Namespace: namespace };
   const read = useRead(path`/v1/job/${key.ID}`, ofJob(key, 'Job', 'Evaluation', 'Allocation'));
   const job = read.data;
+  // A job has no event when one of several dependencies is met.
+  const [awaitsSeveral, setAwaitsSeveral] = useState(false);
+  const hasRun = job ? runsToEnd(job) && !isParent(job) : read.error?.status === 404;
+  const run = useRun(key, hasRun, awaitsSeveral ? CONDITION_REFRESH_MS : undefined);
+  useLayoutEffect(() => setAwaitsSeveral(run?.Outcome === 'unfinished' && run.AwaitedCount > 1), [run]);
   // A parent has no event when a launch ends, or when the time of the next one has passed.
   const condition = useRead(path`/v1/job/${key.ID}/condition`, {
     ...ofJob(key, 'Job', 'Evaluation', 'Allocation', 'Deployment'),
-    everyMs: job && isParent(job) ? CONDITION_REFRESH_MS : undefined,
+    everyMs: awaitsSeveral || (job && isParent(job)) ? CONDITION_REFRESH_MS : undefined,
   }).data;
   const current = TABS.find((tab) => tab.segment === params.rest[0]) ?? TABS[0];
   const tabs = TABS.map(({ segment, label }) =>
@@ -54,15 +60,16 @@ function Job({ params, query, region, namespace }) {
     <${Page} title=${key.ID} crumbs=${[['Jobs', href(['jobs'])]]}
       badge=${condition && html`<${JobStatus} job=${condition} />`}
       subtitle=${job && `Version ${job.Version} of a ${job.Type} job in namespace ${namespace}`}
-      actions=${job && html`<${JobActions} job=${job} condition=${condition} region=${region} />`}>
+      actions=${job && html`<${JobActions} job=${job} condition=${condition} run=${run} region=${region} />`}>
       <${Loaded} read=${read}>${() => html`
         <${Tabs} tabs=${tabs} />
-        <${current.view} key=${key.ID} job=${job} condition=${condition} query=${query} />`}
+        <${current.view} key=${key.ID} job=${job} condition=${condition} run=${run} query=${query} />`}
       <//>
+      ${!job && run?.Gone && html`<${Run} run=${run} />`}
     <//>`;
 }
 
-function JobActions({ job, condition, region }) {
+function JobActions({ job, condition, run, region }) {
   const namespace = job.Namespace;
   const regions = regionsOf(job);
   const stop = (global) => () => request('DELETE', path`/v1/job/${job.ID}`, { query: { namespace, global } });
@@ -71,6 +78,10 @@ function JobActions({ job, condition, region }) {
   const change = (verb, body) => () => request('PUT', path`/v1/job/${job.ID}/${verb}`, { query: { namespace }, body });
   const mayStart = job.Stop && can('revert-job', namespace) && (regions.length === 0 || isGlobal());
   const mayRetry = !isParent(job) && condition && isFaulty(condition) && can('evaluate-job', namespace);
+  const mayResume = isUnsuccessful(run) && regions.length === 0 && can('register-job', namespace);
+  const isHoldable = ['service', 'batch'].includes(job.Type) && !isParent(job) && regions.length === 0;
+  const mayHold = isHoldable && condition && can('submit-job', namespace);
+  const isOver = job.Stop || (run && run.Outcome !== 'unfinished');
   const start = regions.length > 0
     ? `Version ${job.Version} of region ${region} is rolled out to ${regions.join(', ')}.`
     : `Version ${job.Version} ${isParent(job) ? 'launches jobs' : 'runs'} again in region ${region}.`;
@@ -82,6 +93,16 @@ function JobActions({ job, condition, region }) {
       <${Action} label="Reschedule" title="Reschedule ${job.ID}?" done="The job is evaluated"
         body="Failed allocations are replaced now, whatever their delays and attempts."
         action=${change('evaluate', { EvalOptions: { ForceReschedule: true } })} />`}
+    ${mayResume && html`
+      <${Action} label="Resume" title="Resume the pipeline of ${job.ID}?" done="The pipeline is resumed"
+        body="Each job of the pipeline that has failed, or was stopped or canceled, runs again. Finished work does not."
+        action=${change('resume')} />`}
+    ${mayHold && !condition.Held && !isOver && html`
+      <${Action} label="Hold" title="Hold ${job.ID}?" done="The job is held" action=${change('hold')}
+        body="The job starts no allocation until it is released, not even a replacement. What runs goes on." />`}
+    ${mayHold && condition.Held && html`
+      <${Action} label="Release" primary title="Release ${job.ID}?" done="The job is released"
+        body="The job may start allocations again." action=${change('release')} />`}
     ${mayStart && html`
       <${Action} label="Start" primary title="Start ${job.ID}?" body=${start} done="The job starts"
         action=${change('revert', { JobVersion: job.Version, EnforcePriorVersion: job.Version })} />`}
