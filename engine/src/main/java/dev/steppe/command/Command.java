@@ -798,7 +798,10 @@ public sealed interface Command {
 
     /** Reports with a message each, in the same order; an empty message keeps the one before. */
     @Internal
-    record ReportWithMessages(ReportAllocations reports, List<String> messages) implements OfOperator {}
+    record ReportWithMessages(ReportAllocations reports, List<String> messages) implements OfClient {
+        /** The longest message. */
+        public static final int MESSAGE_MAX_CHARS = 4_096;
+    }
 
     /**
      * Opens a worker's session, unless another was opened after {@code seenIndex}. The node's started allocations that

@@ -138,6 +138,16 @@ public final class CommandRules {
         return refusal != null ? refusal : rows("allocations", command.reports().size());
     }
 
+    static @Nullable Refusal reportWithMessages(Command.ReportWithMessages command, ValidationContext context) {
+        int limit = Command.ReportWithMessages.MESSAGE_MAX_CHARS;
+        for (String message : command.messages()) {
+            if (message.length() > limit) {
+                return Refusal.of(RefusalCode.NAME_TOO_LONG, "message", message.length(), limit);
+            }
+        }
+        return report(command.reports(), context);
+    }
+
     static @Nullable Refusal marks(Command.MarkAllocations command, ValidationContext context) {
         Refusal refusal = rows("allocations", command.ids().size());
         return refusal != null

@@ -145,9 +145,11 @@ public final class CommandTable {
                             command -> command.transition().noShutdownDelay())
                     .validatedBy(CommandRules::marks)
                     .appliedBy(ReportCommands::mark),
-            row(CommandFormats.REPORT_WITH_MESSAGES, Role.OPERATOR)
+            row(CommandFormats.REPORT_WITH_MESSAGES, Role.NODE)
                     .since(ApplyRule.ADOPTS_AND_MOVES, "keep the messages of reports")
-                    .validatedBy((command, context) -> CommandRules.report(command.reports(), context))
+                    .validatedBy(CommandRules::reportWithMessages)
+                    .scopedBy((command, scope) ->
+                            scope.checkNode(command.reports().nodeId()))
                     .appliedBy(ReportCommands::report),
             row(CommandFormats.OPEN_SESSION, Role.OPERATOR)
                     .since(ApplyRule.WORKERS_HAVE_SESSIONS, "serve workers")

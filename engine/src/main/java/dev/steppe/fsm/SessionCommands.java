@@ -4,11 +4,11 @@ import dev.steppe.command.Command;
 import dev.steppe.command.Command.ReportAllocations;
 import dev.steppe.command.Command.ReportAllocations.Report;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.feasible.NodeWork;
 import dev.steppe.keyvalue.WorkerSessions;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.node.NodeRow;
-import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
@@ -22,7 +22,6 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * Commands of a worker's session ({@code engine/docs/embed/workers.md}). A claim is the first report of an allocation,
@@ -48,9 +47,7 @@ final class SessionCommands {
             return entry.refused(RefusalCode.SESSION_NOT_OPEN, command.session(), nodeId);
         }
         Set<AllocationId> kept = new HashSet<>(command.kept()); // look-up only
-        List<Report> losses = Stream.concat(
-                        entry.state().liveAllocationsOn(node.ordinal()).stream().filter(Allocation::isReported),
-                        entry.state().shuttingDownOn(node.ordinal()).stream())
+        List<Report> losses = NodeWork.startedOn(node, entry.state())
                 .filter(row -> !kept.contains(row.id()))
                 .map(row -> Report.ended(row.id(), Allocation.Outcome.LOST))
                 .toList();
@@ -82,7 +79,7 @@ final class SessionCommands {
         History.Tasks started = new History.Tasks(0, false, Math.max(1, entry.nowMs()));
         for (AllocationId id : command.claimed()) {
             Allocation row = entry.state().allocation(id);
-            if (node.status() == NodeStatus.READY && row != null && !row.isTerminal() && !row.isReported()) {
+            if (row != null && NodeWork.awaitsStart(row, node)) {
                 reports.add(new Report(id, ClientStatus.RUNNING, Health.UNKNOWN, started));
             }
         }

@@ -234,7 +234,7 @@ public sealed interface GatewayMessage {
 
     /**
      * Requests the job that an allocation runs, in the version of its {@link Assignment}. Answered {@link Spec};
-     * refused if the allocation has ended and was removed.
+     * refused if the allocation was stopped or removed.
      */
     record ReadSpec(long requestId, AllocationId allocation) implements Ask {
         /** Refuses null. */

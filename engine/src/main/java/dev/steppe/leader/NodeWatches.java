@@ -1,6 +1,6 @@
 package dev.steppe.leader;
 
-import dev.steppe.feasible.StartOrder;
+import dev.steppe.feasible.NodeWork;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Assigned;
 import dev.steppe.gateway.GatewayMessage.Assignment;
@@ -47,7 +47,7 @@ final class NodeWatches {
 
     private final ArrayDeque<Waiting> byDeadline = new ArrayDeque<>();
     /** Of the current view; null until it is needed. */
-    private @Nullable StartOrder order;
+    private @Nullable NodeWork work;
 
     private long nextMs;
     private long forcedCollectionIndex;
@@ -61,7 +61,7 @@ final class NodeWatches {
         private long toldIndex;
         /** Allocations that have changed since that response. */
         private final TreeSet<AllocationId> changes = new TreeSet<>();
-        /** Allocations that it was not told of, because others have to end first. */
+        /** Allocations that it was not told of, because they may not start yet. */
         private final TreeSet<AllocationId> delayed = new TreeSet<>();
 
         private @Nullable Waiting waiting;
@@ -89,7 +89,7 @@ final class NodeWatches {
 
     /** Notes what should run in {@code view} and not in {@code before}, the view before it, or the other way round. */
     void onView(StateView before, StateView view) {
-        order = null;
+        work = null;
         if (clients.isEmpty()) {
             return;
         }
@@ -129,13 +129,18 @@ final class NodeWatches {
     private void noteReturn(StateView before, NodeRow node) {
         if (node.modifyIndex() > before.index()
                 && !isSilent(node)
-                && isSilent(before.node(node.node().id()))) {
+                && isBack(before.node(node.node().id()), node)) {
             NodeClient client = clients.get(node.node().id());
             if (client != null) {
                 client.forget();
                 changed.add(client);
             }
         }
+    }
+
+    private static boolean isBack(@Nullable NodeRow before, NodeRow node) {
+        return isSilent(before)
+                || (before != null && before.status() != NodeStatus.READY && node.status() == NodeStatus.READY);
     }
 
     private static boolean isSilent(@Nullable NodeRow node) {
@@ -183,7 +188,7 @@ final class NodeWatches {
 
     /** Some views are missing: every node may have changed. */
     void onViewAfterGap() {
-        order = null;
+        work = null;
         awaiting.clear();
         clients.values().forEach(NodeClient::forget);
         for (Waiting waiter : byDeadline) {
@@ -235,7 +240,7 @@ final class NodeWatches {
         clients.clear();
         changed.clear();
         awaiting.clear();
-        order = null;
+        work = null;
         byDeadline.clear();
         nextMs = 0;
         all.forEach(waiter -> again.accept(new LeaderMessage.Request(waiter.watch(), true, waiter.onResponse())));
@@ -278,16 +283,19 @@ final class NodeWatches {
         return true;
     }
 
-    /** If not, the client is examined again when the first allocation in the way has ended. */
+    /** If not, the client is examined again when the first allocation in the way has ended, or the node is ready. */
     private boolean mayStart(Allocation row, NodeClient client, StateView view) {
-        if (order == null) {
-            order = new StartOrder(view);
+        if (work == null) {
+            work = new NodeWork(view);
         }
-        List<AllocationId> before = order.before(row);
-        if (!before.isEmpty()) {
+        NodeWork.Verdict verdict = work.verdictOn(row);
+        if (!verdict.mayRun()) {
             client.delayed.add(row.id());
-            awaiting.computeIfAbsent(before.get(0), id -> new LinkedHashSet<>()).add(client);
         }
-        return before.isEmpty();
+        if (!verdict.awaited().isEmpty()) {
+            awaiting.computeIfAbsent(verdict.awaited().get(0), id -> new LinkedHashSet<>())
+                    .add(client);
+        }
+        return verdict.mayRun();
     }
 }

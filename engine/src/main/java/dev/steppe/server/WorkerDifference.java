@@ -3,7 +3,7 @@ package dev.steppe.server;
 import dev.steppe.api.AllocationReport;
 import dev.steppe.api.WorkerRequest;
 import dev.steppe.api.WorkerResponse.Start;
-import dev.steppe.feasible.StartOrder;
+import dev.steppe.feasible.NodeWork;
 import dev.steppe.keyvalue.Tables;
 import dev.steppe.keyvalue.WorkerSessions;
 import dev.steppe.model.job.JobVersion;
@@ -19,7 +19,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /** How one view differs from what a worker's request states. Reads the allocations of its node. Used by one thread. */
 final class WorkerDifference {
@@ -45,7 +44,7 @@ final class WorkerDifference {
             return;
         }
         request.reports().forEach(this::compare);
-        view.shuttingDownOn(node.ordinal()).forEach(row -> stops.add(row.id()));
+        NodeWork.stoppingOn(node, view).forEach(row -> stops.add(row.id()));
         request.stopping().forEach(stops::remove);
         if (node.status() == NodeStatus.READY) {
             findStarts(node);
@@ -82,32 +81,26 @@ final class WorkerDifference {
         Set<AllocationId> named = new HashSet<>(); // look-up only
         request.reports().forEach(report -> named.add(report.id()));
         int room = Math.min(request.startsMax(), STARTS_MAX);
-        List<Allocation> unknown = view.liveAllocationsOn(node.ordinal()).stream()
+        List<Allocation> unknown = NodeWork.wantedOn(node, view).stream()
                 .filter(row -> !named.contains(row.id()))
                 .toList();
         for (Allocation row : unknown) {
-            JobVersion version = versionOf(row);
+            JobVersion version = NodeWork.versionOf(row, view);
             // Work that was adopted, or reported without a session, has no time of its start, and runs already.
             if (version != null && starts.size() < room && row.history().tasks().runningSinceMs() != 0) {
                 starts.add(new Start(row.id(), row.slot(), row.createIndex(), version.spec(), row.held()));
             }
         }
-        StartOrder order = new StartOrder(view);
+        NodeWork work = new NodeWork(view);
         for (Allocation row : unknown) {
-            if (starts.size() + claimable.size() < room && !row.isReported() && versionOf(row) != null) {
-                if (order.before(row).isEmpty()) {
+            if (starts.size() + claimable.size() < room && !row.isReported()) {
+                NodeWork.Verdict verdict = work.verdictOn(row);
+                if (verdict.mayRun()) {
                     claimable.add(row.id());
-                } else {
-                    awaitsPredecessor = true;
                 }
+                awaitsPredecessor |= !verdict.awaited().isEmpty();
             }
         }
-    }
-
-    /** Null if the job was purged; a plan is then about to stop the allocation. */
-    private @Nullable JobVersion versionOf(Allocation row) {
-        return view.jobVersion(
-                row.slot().job(), row.origin().jobCreateIndex(), row.origin().jobVersion());
     }
 
     StateView view() {

@@ -51,7 +51,8 @@ final class AuthorizerTest {
             "ReadPredecessors",
             "ReadAllocationStates",
             "RegisterNodes",
-            "ReportAllocations");
+            "ReportAllocations",
+            "ReportWithMessages");
     private static final Set<String> OF_JOB_OWNERS = Set.of(
             "Submit",
             "SubmitRollout",
@@ -183,6 +184,7 @@ final class AuthorizerTest {
         for (Object request : List.of(
                 new Command.RegisterNodes(List.of(unnamed)),
                 new Command.ReportAllocations("n1", List.of()),
+                new Command.ReportWithMessages(new Command.ReportAllocations("n1", List.of()), List.of()),
                 new GatewayMessage.Renew(1, List.of("other", "n1")),
                 new GatewayMessage.WatchServices(1, "n1", List.of()),
                 new GatewayMessage.WatchVariables(1, "n1", List.of()))) {

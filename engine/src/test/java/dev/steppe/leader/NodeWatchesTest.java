@@ -31,6 +31,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class NodeWatchesTest {
@@ -221,6 +222,21 @@ final class NodeWatchesTest {
         Spec spec = new Spec(5, 0, row.origin().deploymentId(), job);
         assertEquals(spec, Assignments.spec(new ReadSpec(5, row.id()), region.view()));
         assertInstanceOf(Refused.class, Assignments.spec(new ReadSpec(6, AllocationId.of(9, 9, 9)), region.view()));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"DOWN", "INITIALIZING"})
+    void offersNoStartUntilTheNodeIsReady(NodeStatus status) {
+        place("web");
+        region.status(status, NODE);
+        onView();
+        Assigned withheld = watch(0);
+        assertEquals(List.of(), withheld.assignments());
+
+        add(withheld.index());
+        region.status(NodeStatus.READY, NODE);
+        work();
+        assertEquals(1, ((Assigned) responses.get(1)).assignments().size());
     }
 
     private Job place(String name) {

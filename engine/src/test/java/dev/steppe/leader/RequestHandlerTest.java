@@ -5,11 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.access.Principal;
+import dev.steppe.api.AllocationReport;
 import dev.steppe.codec.CommandCodec;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ReportAllocations.Report;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.fsm.CommandRules;
+import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Accepted;
 import dev.steppe.gateway.GatewayMessage.AllocationStates;
 import dev.steppe.gateway.GatewayMessage.Answer;
@@ -332,6 +334,18 @@ final class RequestHandlerTest {
         server.post(new Propose(2, new Command.ReportWithMessages(report("n1"), List.of())));
 
         assertEquals("ReportAllocations ReportWithMessages", entries());
+    }
+
+    @Test
+    void refusesAMessageThatIsLongerThanAWorkersMayBe() {
+        String longest = "x".repeat(AllocationReport.MESSAGE_MAX_CHARS);
+        var tooLong = new Propose(2, new Command.ReportWithMessages(report("n1"), List.of(longest + "x")));
+        assertEquals(
+                "a message has 4097 characters; it may have at most 4096",
+                ((GatewayMessage.Refused) server.ask(tooLong)).sentence());
+
+        server.post(new Propose(1, new Command.ReportWithMessages(report("n1"), List.of(longest))));
+        assertEquals("ReportWithMessages", entries());
     }
 
     @Test

@@ -311,7 +311,7 @@ final class AllocationRunner {
         }
         interruption = isEnding() ? null : cause; // Work that is done, or has failed, keeps its outcome.
         isStopping = true;
-        description = reason;
+        description = hasFailed() && !description.isEmpty() ? description : reason;
         if (!isStarted) {
             start();
         } else {
@@ -386,6 +386,7 @@ final class AllocationRunner {
         }
         startedMs = Math.min(startedMs, latestStartMs());
         limitDuration();
+        describeFailure();
         if (!isStopping && isEnding() && any(AllocationRunner::mayServe)) {
             beginShutdownDelay();
         }
@@ -394,6 +395,15 @@ final class AllocationRunner {
                 end();
             } else if (network.require(tasks.values())) {
                 begin();
+            }
+        }
+    }
+
+    /** The first task that fails is the cause of the end. */
+    private void describeFailure() {
+        for (TaskRunner task : tasks.values()) {
+            if (description.isEmpty() && !task.history().failure().isEmpty()) {
+                description = "task \"" + task.name() + "\": " + task.history().failure();
             }
         }
     }

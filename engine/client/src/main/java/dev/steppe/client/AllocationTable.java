@@ -5,10 +5,12 @@ import dev.steppe.client.AllocationStore.Stored;
 import dev.steppe.client.disk.TaskDirectories;
 import dev.steppe.client.driver.RunningTask;
 import dev.steppe.client.machine.EventLoop;
+import dev.steppe.client.network.NetworkStatus;
 import dev.steppe.client.provider.Workload;
 import dev.steppe.model.job.need.VolumeAsk;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
+import dev.steppe.model.placement.Allocation.Outcome;
 import dev.steppe.model.placement.AllocationId;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -58,7 +60,7 @@ final class AllocationTable {
     private final Set<AllocationId> unsaved = new HashSet<>();
     /** Those whose record lacks nothing but the first events. Most start a task, and are saved, before that is due. */
     private final Set<AllocationId> deferred = new TreeSet<>();
-    /** Reported as failed because their record is damaged; they never run here again. */
+    /** Reported as lost because their record is damaged; they never run here again. */
     private final Set<AllocationId> damaged = new HashSet<>();
     /** Those with tasks to which a change of variables matters. */
     private final Set<AllocationId> watching = new TreeSet<>();
@@ -127,7 +129,10 @@ final class AllocationTable {
             LOG.log(Level.WARNING, "{0} is not the record of an allocation, and is ignored", name);
             return;
         }
-        LOG.log(Level.WARNING, "allocation {0} fails, since its assignment is missing or damaged", parts.publicId(id));
+        LOG.log(
+                Level.WARNING,
+                "allocation {0} is lost, since its assignment is missing or damaged",
+                parts.publicId(id));
         damaged.add(id);
         listener.changed(new AllocationUpdate(
                 id,
@@ -136,7 +141,10 @@ final class AllocationTable {
                 Health.UNKNOWN,
                 "the client's record of it is damaged, so it was stopped",
                 Collections.emptySortedMap(),
-                List.of()));
+                List.of(),
+                List.of(),
+                NetworkStatus.NONE,
+                Outcome.LOST));
     }
 
     void run(AssignedAllocation allocation) {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param registrations of the services that belong into the region's catalog now
  * @param network its address in a network of its own
  * @param ending {@code TIMED_OUT} or {@code STOPPED} if the client has ended it before its work was done, whatever its
- *     tasks returned; otherwise null
+ *     tasks returned; {@code LOST} if it no longer has its record; otherwise null
  */
 @Api
 public record AllocationUpdate(

@@ -20,6 +20,7 @@ final class TaskHistory {
 
     private static final String ASKS_TO_END = "asks_to_end";
     private static final String FULL_DISK = "the disk of the node is full";
+    private static final Map<String, String> FAILS_TASK = Map.of("fails_task", "true");
 
     private final EpochClock clock;
     private final BooleanSupplier isDiskFull;
@@ -31,6 +32,7 @@ final class TaskHistory {
     private long lastRestartMs;
     private long startedAtMs;
     private long finishedAtMs;
+    private String failure = "";
 
     TaskHistory(ClientParts parts, TaskState start) {
         clock = parts.config().epochClock();
@@ -86,6 +88,23 @@ final class TaskHistory {
     /** A start has failed. Programs seldom say so when a full disk is the cause. */
     void failed(String type, String message) {
         add(type, isDiskFull.getAsBoolean() ? message + "; " + FULL_DISK : message);
+    }
+
+    /** The task fails for good, for this reason. */
+    void addFatal(String type, String message) {
+        failure = message;
+        add(type, message, FAILS_TASK);
+    }
+
+    /** No attempt follows the failure that the latest event describes. */
+    void giveUp(String reason) {
+        failure = events.get(events.size() - 1).message();
+        add("Not Restarting", reason, FAILS_TASK);
+    }
+
+    /** Why it has failed for good, for people; empty if it has not, or did under an earlier client. */
+    String failure() {
+        return hasFailed ? failure : "";
     }
 
     /** Whether anything has happened to the task itself since it arrived. */

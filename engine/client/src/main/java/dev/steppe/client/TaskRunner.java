@@ -16,7 +16,6 @@ import dev.steppe.model.job.need.TaskLife;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -33,7 +32,6 @@ final class TaskRunner {
     private static final System.Logger LOG = System.getLogger(TaskRunner.class.getName());
     private static final long AGAIN_MS = 10_000;
     private static final Set<String> ENDING_SIGNALS = Set.of("TERM", "INT", "QUIT");
-    private static final Map<String, String> FAILS_TASK = Map.of("fails_task", "true");
 
     private final ClientParts parts;
     private final AssignedAllocation allocation;
@@ -414,7 +412,7 @@ final class TaskRunner {
         isRewinding = false;
         RestartPolicy.Decision decision = restarts.decide(settings.restart(), parts.steadyMs());
         if (decision.delayMs() < 0) {
-            history.add("Not Restarting", decision.reason(), FAILS_TASK);
+            history.giveUp(decision.reason());
             die(true);
             return;
         }
@@ -445,7 +443,7 @@ final class TaskRunner {
         boolean isPermanent = (fault instanceof DriverFault driver && driver.isLasting())
                 || (fault instanceof ArtifactFault artifact && artifact.isPermanent());
         if (isPermanent) {
-            history.add("Not Restarting", "Another attempt would fail as well", FAILS_TASK);
+            history.giveUp("Another attempt would fail as well");
             die(true);
         } else {
             restart();
@@ -464,7 +462,7 @@ final class TaskRunner {
 
     /** Ends a task that cannot run here, before anything of it has started. */
     void refuse(String type, String message) {
-        history.add(type, message, FAILS_TASK);
+        history.addFatal(type, message);
         die(true);
     }
 
@@ -552,7 +550,7 @@ final class TaskRunner {
     /** Stops the task for good, as one that has failed. */
     void fail(String message) {
         if (isRunning()) {
-            history.add("Killing", message, FAILS_TASK);
+            history.addFatal("Killing", message);
             stop(Intent.FAIL);
         }
     }

@@ -15,6 +15,7 @@ import dev.steppe.jobspec.Jackson;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation.ClientStatus;
+import dev.steppe.model.placement.Allocation.Outcome;
 import dev.steppe.model.placement.Allocation.Slot;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
@@ -185,6 +186,7 @@ final class RestoredClientTest {
             fixture.restart(() -> tear(directory, "assignment"));
             AllocationUpdate lost = fixture.await(id, ClientStatus.FAILED);
             assertEquals("the client's record of it is damaged, so it was stopped", lost.description());
+            assertEquals(Outcome.LOST, lost.ending());
             try (Stream<Path> left = Files.list(directory.resolve("drivers/raw_exec"))) {
                 assertTrue(left.noneMatch(file -> file.toString().endsWith(".claim")), "a task still runs");
             }

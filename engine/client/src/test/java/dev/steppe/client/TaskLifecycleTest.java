@@ -123,6 +123,7 @@ final class TaskLifecycleTest {
             fixture.advanceMs(20_000);
             AllocationUpdate failed = fixture.await(id, ClientStatus.FAILED);
             assertEquals("Exit Code: 9", message(failed, "main", "Terminated"));
+            assertEquals("task \"main\": Exit Code: 9", failed.description());
             assertEquals("Restarts within 600s are used up: 1", message(failed, "main", "Not Restarting"));
             assertTrue(failed.tasks().get("main").failed());
             assertFalse(failed.tasks().get("other").failed(), "it was stopped because the other one failed");

@@ -1,6 +1,6 @@
 package dev.steppe.leader.node;
 
-import dev.steppe.feasible.StartOrder;
+import dev.steppe.feasible.NodeWork;
 import dev.steppe.fsm.CommandRules;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
@@ -23,7 +23,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /** What the clients of nodes should run, read from a view. */
 public final class Assignments {
@@ -39,10 +38,10 @@ public final class Assignments {
             return new Refused(requestId, refusal);
         }
         List<Assignment> assignments = new ArrayList<>();
-        StartOrder order = new StartOrder(view);
+        NodeWork work = new NodeWork(view);
         for (String nodeId : new LinkedHashSet<>(nodeIds)) {
-            for (Allocation allocation : liveOn(nodeId, view)) {
-                if (order.before(allocation).isEmpty()) {
+            for (Allocation allocation : NodeWork.wantedOn(view.node(nodeId), view)) {
+                if (work.verdictOn(allocation).mayRun()) {
                     assignments.add(assignment(allocation, view));
                 }
             }
@@ -60,16 +59,11 @@ public final class Assignments {
         if (refusal != null) {
             return new Refused(requestId, refusal);
         }
-        List<Assignment> assignments = liveOn(nodeId, view).stream()
+        List<Assignment> assignments = NodeWork.wantedOn(view.node(nodeId), view).stream()
                 .filter(mayStart)
                 .map(allocation -> assignment(allocation, view))
                 .toList();
         return new Assigned(requestId, view.index(), assignments);
-    }
-
-    private static List<Allocation> liveOn(String nodeId, StateView view) {
-        NodeRow row = view.node(nodeId);
-        return row == null ? List.of() : view.liveAllocationsOn(row.ordinal());
     }
 
     public static Assignment assignment(Allocation allocation, StateView view) {
@@ -100,8 +94,8 @@ public final class Assignments {
     /** What the servers know of the allocations of a node that have not ended. */
     public static Answer states(GatewayMessage.ReadAllocationStates request, StateView view) {
         NodeRow node = view.node(request.nodeId());
-        List<Allocation> rows = node == null ? List.of() : view.liveAllocationsOn(node.ordinal());
-        List<Allocation> stopped = node == null ? List.of() : view.shuttingDownOn(node.ordinal());
+        List<Allocation> rows = NodeWork.wantedOn(node, view);
+        List<Allocation> stopped = NodeWork.stoppingOn(node, view);
         return new GatewayMessage.AllocationStates(
                 request.requestId(),
                 rows.stream().map(row -> state(row, view)).toList(),
@@ -117,7 +111,7 @@ public final class Assignments {
     }
 
     private static GatewayMessage.AllocationState state(Allocation row, StateView view) {
-        JobVersion version = versionOf(row, view);
+        JobVersion version = NodeWork.versionOf(row, view);
         KeyValue taskStates = view.keyValue(TaskStateKeys.of(row.id()));
         return new GatewayMessage.AllocationState(
                 row.id(),
@@ -128,11 +122,6 @@ public final class Assignments {
                 taskStates == null ? 0 : taskStates.value().hashCode());
     }
 
-    private static @Nullable JobVersion versionOf(Allocation row, StateView view) {
-        return view.jobVersion(
-                row.slot().job(), row.origin().jobCreateIndex(), row.origin().jobVersion());
-    }
-
     /** How an allocation is to be stopped. */
     public static Answer shutdown(GatewayMessage.ReadShutdown request, StateView view) {
         Allocation row = view.allocation(request.allocation());
@@ -140,10 +129,10 @@ public final class Assignments {
                 request.requestId(), row != null && row.history().transition().noShutdownDelay());
     }
 
-    /** The job that an allocation runs. */
+    /** The job that an allocation runs. A client starts on this response, so it is refused after a stop. */
     public static Answer spec(GatewayMessage.ReadSpec request, StateView view) {
         Allocation row = view.allocation(request.allocation());
-        JobVersion version = row == null ? null : versionOf(row, view);
+        JobVersion version = row == null || row.isServerTerminal() ? null : NodeWork.versionOf(row, view);
         return row == null || version == null
                 ? new Refused(request.requestId(), Refusal.of(RefusalCode.SPEC_NOT_FOUND, request.allocation()))
                 : new GatewayMessage.Spec(

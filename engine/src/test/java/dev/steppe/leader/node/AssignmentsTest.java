@@ -48,6 +48,14 @@ final class AssignmentsTest {
     }
 
     @Test
+    void givesNoSpecForAnAllocationThatWasStoppedAfterItsAssignment() {
+        Job job = rows.job(StateSamples.job("web", 2, 10));
+        rows.put(1, job, "n1", NodeRows.stopped(ClientStatus.PENDING));
+
+        assertInstanceOf(Refused.class, Assignments.spec(new ReadSpec(7, NodeRows.id(1)), rows.commit()));
+    }
+
+    @Test
     void namesTheVersionWhoseSpecARevertRunsAndItsTimes() {
         Job plain = StateSamples.job("web", 1, 10);
         Job job = plain.withGroups(List.of(plain.groups().get(0).withUpdate(new Update(1, 5, 50, 500, false))));

@@ -4,6 +4,7 @@ import dev.steppe.client.AllocationUpdate;
 import dev.steppe.client.TaskState;
 import dev.steppe.client.network.NetworkStatus;
 import dev.steppe.command.Command.ReportAllocations.Report;
+import dev.steppe.command.Command.ReportWithMessages;
 import dev.steppe.gateway.GatewayMessage.AllocationState;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
@@ -16,6 +17,8 @@ import java.util.List;
 
 /** What the servers are told of an allocation. */
 final class AllocationReports {
+    private static final String CUT = "...";
+
     private AllocationReports() {}
 
     /** Whether the servers have everything that {@code update} would tell them. */
@@ -26,19 +29,48 @@ final class AllocationReports {
                 && StoredTaskStates.isStored(update, state.taskStatesHash());
     }
 
+    /**
+     * Whether the allocation may have started, as far as the servers know. A client stores task states before any
+     * status, and the servers also call an allocation unknown that never reached its node.
+     */
+    static boolean hasBegun(AllocationState state) {
+        return state.client() == ClientStatus.RUNNING || state.taskStatesHash() != 0;
+    }
+
     /** The end of a stopped allocation of which the client has no record any more. */
     static AllocationUpdate forgotten(AllocationId id) {
+        return withoutRecord(id, ClientStatus.COMPLETE, "", Outcome.STOPPED);
+    }
+
+    /** The same for an allocation that has begun, and that the servers still want. */
+    static AllocationUpdate lost(AllocationId id) {
+        return withoutRecord(id, ClientStatus.FAILED, "its client has no record of it any more", Outcome.LOST);
+    }
+
+    private static AllocationUpdate withoutRecord(
+            AllocationId id, ClientStatus status, String description, Outcome ending) {
         return new AllocationUpdate(
                 id,
-                ClientStatus.COMPLETE,
+                status,
                 0,
                 Health.UNKNOWN,
-                "",
+                description,
                 Collections.emptySortedMap(),
                 List.of(),
                 List.of(),
                 NetworkStatus.NONE,
-                Outcome.STOPPED);
+                ending);
+    }
+
+    /** What the outcome of its job is to say of a failure; empty for other updates. The servers describe time-outs. */
+    static String messageOf(AllocationUpdate update) {
+        boolean isFailure = update.status() == ClientStatus.FAILED && update.ending() != Outcome.TIMED_OUT;
+        String whole = isFailure ? update.description() : "";
+        if (whole.length() <= ReportWithMessages.MESSAGE_MAX_CHARS) {
+            return whole;
+        }
+        int end = ReportWithMessages.MESSAGE_MAX_CHARS - CUT.length();
+        return whole.substring(0, Character.isLowSurrogate(whole.charAt(end)) ? end - 1 : end) + CUT;
     }
 
     /** {@code hasHealth}: false if the servers may take the health for that of another deployment. */

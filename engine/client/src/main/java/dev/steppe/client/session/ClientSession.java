@@ -44,6 +44,9 @@ import org.jspecify.annotations.Nullable;
  * Registers the machine, sends its heartbeats, runs and stops what the servers want, and reports what became of it.
  * While no server answers, the tasks go on, and the newest report of each allocation is kept.
  *
+ * <p>An allocation starts at most once. One that a full response names first, and of which the client has no record,
+ * waits for a comparison: if it has begun under an earlier client, it is reported as lost.
+ *
  * <p>Owned by the thread that also owns its {@link ServerRequests}; only {@link #changed} is called by another one.
  */
 public final class ClientSession implements Agent, ClientListener {
@@ -55,6 +58,8 @@ public final class ClientSession implements Agent, ClientListener {
     private static final long TOGETHER_MS = 50;
     /** Reports of one command. */
     private static final int REPORTS_MAX = 500;
+    /** A command takes no further reports once its messages are so long. */
+    private static final int MESSAGES_MAX_CHARS = 16_384;
 
     private final ServerRequests servers;
     private final NanoClock clock;
@@ -96,6 +101,7 @@ public final class ClientSession implements Agent, ClientListener {
     /** A connection was lost, or another leader has answered, whose state may have been restored from a backup. */
     private boolean isComparisonWanted;
 
+    private boolean isComparisonUrgent;
     private boolean canCompare = true;
     /** A response was older than an earlier one; registering again tells why. */
     private boolean isLogInDoubt;
@@ -115,6 +121,8 @@ public final class ClientSession implements Agent, ClientListener {
         private boolean isRequested;
         private boolean isStopping;
         private boolean hasEnded;
+        /** Whether an earlier client may have started it. */
+        private boolean awaitsComparison;
         /** Reports name no deployment, so health is repeated only while the servers are known to await it. */
         private boolean withholdsHealth;
         /** The newest report that was sent. */
@@ -251,6 +259,9 @@ public final class ClientSession implements Agent, ClientListener {
         if ((!changes.isEmpty() || taskStates.isDue(nowMs)) && report.begin(nowMs)) {
             workCount += report(client);
         }
+        if (isComparisonUrgent) {
+            comparison.makeDue();
+        }
         if (isComparisonWanted && comparison.begin(nowMs)) {
             workCount += compare(client);
         }
@@ -351,6 +362,11 @@ public final class ClientSession implements Agent, ClientListener {
         Set<AllocationId> wanted = new HashSet<>(); // look-up only
         for (Assignment assignment : assigned.assignments()) {
             wanted.add(assignment.id());
+            Run run = run(assignment.id());
+            if (run.wanted == null && isUnrecorded(client, assignment.id())) {
+                run.awaitsComparison = true;
+                isComparisonUrgent = true;
+            }
             run(client, assignment, false);
         }
         orphans.clear();
@@ -388,7 +404,7 @@ public final class ClientSession implements Agent, ClientListener {
 
     private void readSpec(ClientRuntime client, Run run) {
         Assignment assignment = run.wanted;
-        if (assignment != null && !run.isRequested && !run.hasEnded) {
+        if (assignment != null && !run.isRequested && !run.hasEnded && !run.awaitsComparison) {
             run.isRequested = true;
             servers.request(
                     requestId -> new GatewayMessage.ReadSpec(requestId, assignment.id()),
@@ -398,6 +414,7 @@ public final class ClientSession implements Agent, ClientListener {
 
     private int compare(ClientRuntime client) {
         isComparisonWanted = false;
+        isComparisonUrgent = false;
         String nodeId = client.node().id();
         servers.request(requestId -> new GatewayMessage.ReadAllocationStates(requestId, nodeId), response -> {
             canCompare = !isOfOlderBuild(response);
@@ -407,6 +424,7 @@ public final class ClientSession implements Agent, ClientListener {
                 stopOrphans(client);
                 known.stoppedIds().forEach(id -> reportEnd(client, id));
             } else if (!canCompare) {
+                runs.values().forEach(run -> admit(client, run));
                 stopOrphans(client);
             } else {
                 isComparisonWanted |= !runs.isEmpty() || response instanceof GatewayMessage.Unknown;
@@ -433,12 +451,31 @@ public final class ClientSession implements Agent, ClientListener {
         orphans.clear();
     }
 
+    /** Whether this client has neither found the allocation in its records, nor started or ended it. */
+    private boolean isUnrecorded(ClientRuntime client, AllocationId id) {
+        Run run = runs.get(id);
+        return client.findAssigned(id) == null && (run == null || (run.jobVersion < 0 && run.reported == null));
+    }
+
+    private void admit(ClientRuntime client, Run run) {
+        if (run.awaitsComparison) {
+            run.awaitsComparison = false;
+            readSpec(client, run);
+        }
+    }
+
     /** Reads a spec again that is not the one of the servers, and repeats a report that they do not have. */
     private void compare(ClientRuntime client, GatewayMessage.AllocationState state) {
+        if (AllocationReports.hasBegun(state) && isUnrecorded(client, state.id())) {
+            run(state.id()).isStopping = true; // The client killed its tasks when it started.
+            changes.putIfAbsent(state.id(), AllocationReports.lost(state.id()));
+            return;
+        }
         Run run = runs.get(state.id());
         if (run == null) {
             return;
         }
+        admit(client, run);
         if (run.specHash != state.specHash() || run.deploymentId != state.deploymentId()) {
             readSpec(client, run);
         }
@@ -516,12 +553,14 @@ public final class ClientSession implements Agent, ClientListener {
 
     private int report(ClientRuntime client) {
         List<AllocationUpdate> updates = new ArrayList<>();
-        while (updates.size() < REPORTS_MAX) {
+        int messageChars = 0;
+        while (updates.size() < REPORTS_MAX && messageChars < MESSAGES_MAX_CHARS) {
             Map.Entry<AllocationId, AllocationUpdate> next = changes.pollFirstEntry();
             if (next == null) {
                 break;
             }
             updates.add(next.getValue());
+            messageChars += AllocationReports.messageOf(next.getValue()).length();
             isEverythingWanted |= !runs.containsKey(next.getKey()); // Found after a restart, and perhaps not wanted.
             run(next.getKey()).reported = next.getValue();
             taskStates.changed(next.getValue(), run(next.getKey()).isStopping, nowMs());
@@ -549,15 +588,26 @@ public final class ClientSession implements Agent, ClientListener {
         } else if (updates.isEmpty()) {
             onReported(client, updates, true);
         } else {
-            ReportAllocations command = new ReportAllocations(
+            ReportAllocations reports = new ReportAllocations(
                     client.node().id(), updates.stream().map(this::reportOf).toList());
-            servers.request(requestId -> new GatewayMessage.Propose(requestId, command), response -> {
-                if (response instanceof GatewayMessage.Accepted accepted) {
-                    updates.forEach(update -> run(update.id()).reportedAt(accepted.index()));
-                }
-                onReported(client, updates, response instanceof GatewayMessage.Accepted);
-            });
+            List<String> messages =
+                    updates.stream().map(AllocationReports::messageOf).toList();
+            boolean isPlain = messages.stream().allMatch(String::isEmpty);
+            propose(client, updates, isPlain ? reports : new Command.ReportWithMessages(reports, messages));
         }
+    }
+
+    private void propose(ClientRuntime client, List<AllocationUpdate> updates, Command command) {
+        servers.request(requestId -> new GatewayMessage.Propose(requestId, command), response -> {
+            if (response instanceof GatewayMessage.Refused && command instanceof Command.ReportWithMessages whole) {
+                propose(client, updates, whole.reports()); // Servers up to 1.0.0 take no messages from clients.
+                return;
+            }
+            if (response instanceof GatewayMessage.Accepted accepted) {
+                updates.forEach(update -> run(update.id()).reportedAt(accepted.index()));
+            }
+            onReported(client, updates, response instanceof GatewayMessage.Accepted);
+        });
     }
 
     private ReportAllocations.Report reportOf(AllocationUpdate update) {

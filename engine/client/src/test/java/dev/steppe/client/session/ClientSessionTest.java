@@ -30,11 +30,15 @@ import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A session whose servers are played by the test. */
 final class ClientSessionTest implements ServerRequests {
     private static final AllocationId WITHHELD = new AllocationId(1, 1);
     private static final AllocationId OTHER = new AllocationId(1, 2);
+    private static final Answer ACCEPTED = new GatewayMessage.Accepted(0, 1, 0);
 
     private final List<Map.Entry<Ask, Consumer<Answer>>> open = new ArrayList<>();
     private long nowNs;
@@ -72,6 +76,85 @@ final class ClientSessionTest implements ServerRequests {
     @Test
     void doesNotRepeatHealthForADeploymentThatBeganMeanwhile() throws Exception {
         assertEquals(List.of(Health.UNKNOWN, Health.UNKNOWN), healthAfterALostReport(7));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"RUNNING, 0", "PENDING, 7", "UNKNOWN, 7"})
+    void reportsAsLostWhatHasBegunUnderAnEarlierClient(Allocation.ClientStatus status, int statesHash)
+            throws Exception {
+        try (ClientRuntime client = opened()) {
+            register(client);
+            respond(GatewayMessage.Watch.class, assigned(5, OTHER));
+            respond(GatewayMessage.ReadAllocationStates.class, state(status, statesHash));
+
+            var sent = (Command.ReportWithMessages)
+                    respond(GatewayMessage.Propose.class, ACCEPTED).command();
+            assertEquals(
+                    List.of(Command.ReportAllocations.Report.ended(OTHER, Allocation.Outcome.LOST)),
+                    sent.reports().reports());
+            assertEquals(0, specRequestCount());
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"PENDING", "UNKNOWN"})
+    void startsWhatHasNotBegunOnceTheServersConfirmThat(Allocation.ClientStatus status) throws Exception {
+        try (ClientRuntime client = opened()) {
+            register(client);
+            respond(GatewayMessage.Watch.class, assigned(5, OTHER));
+            assertEquals(0, specRequestCount());
+
+            respond(GatewayMessage.ReadAllocationStates.class, state(status, 0));
+            assertEquals(1, specRequestCount());
+        }
+    }
+
+    @Test
+    void startsWithoutAComparisonIfTheServersAreTooOldForIt() throws Exception {
+        try (ClientRuntime client = opened()) {
+            register(client);
+            respond(GatewayMessage.Watch.class, assigned(5, OTHER));
+            respond(GatewayMessage.ReadAllocationStates.class, new GatewayMessage.Refused(0, "an older build"));
+            assertEquals(1, specRequestCount());
+        }
+    }
+
+    @Test
+    void sendsTheTextOfAFailureAndOmitsItForServersThatRefuseIt() throws Exception {
+        try (ClientRuntime client = opened()) {
+            register(client);
+            String text = "x".repeat(5_000);
+            session.changed(new AllocationUpdate(
+                    OTHER, Allocation.ClientStatus.FAILED, 0, Health.UNKNOWN, text, new TreeMap<>(), List.of()));
+            Answer refused = new GatewayMessage.Refused(0, Refusal.of(RefusalCode.FORBIDDEN_TO_NODES, "it"));
+
+            var first = (Command.ReportWithMessages)
+                    respond(GatewayMessage.Propose.class, refused).command();
+            assertEquals(List.of("x".repeat(4_093) + "..."), first.messages());
+            assertEquals(
+                    first.reports(),
+                    respond(GatewayMessage.Propose.class, ACCEPTED).command());
+        }
+    }
+
+    private ClientRuntime opened() throws Exception {
+        return ClientRuntime.open(ClientConfig.in(directory), Node.of("n1", "dc1", new Resources(0, 0, 0)), session);
+    }
+
+    private void register(ClientRuntime client) {
+        session.start(client);
+        respond(GatewayMessage.Propose.class, ACCEPTED);
+    }
+
+    private long specRequestCount() {
+        return open.stream()
+                .filter(request -> request.getKey() instanceof GatewayMessage.ReadSpec)
+                .count();
+    }
+
+    private static Answer state(Allocation.ClientStatus status, int statesHash) {
+        var state = new GatewayMessage.AllocationState(OTHER, status, Health.UNKNOWN, 0, 9, statesHash);
+        return new GatewayMessage.AllocationStates(0, List.of(state), List.of(), false);
     }
 
     /** The health in the reports before and after the servers have named the allocation's deployment. */

@@ -200,7 +200,7 @@ final class SimNode {
     void wipe(boolean losesId) {
         killAgent("and its " + (losesId ? "directory is" : "records are") + " wiped");
         world.met(RegionMark.RECORDS_WIPED);
-        region.taskChecker().losesRecords(this);
+        region.taskChecker().forgets(this);
         records.wipe();
         if (losesId) {
             declared = Node.of(name + "-" + ++wipeCount, declared.datacenter(), declared.capacity());

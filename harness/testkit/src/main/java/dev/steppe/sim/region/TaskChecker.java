@@ -12,6 +12,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.DesiredStatus;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.StopCause;
 import dev.steppe.state.StateView;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +29,8 @@ import java.util.function.Consumer;
  * It reads nothing of the client itself.
  *
  * <ul>
- *   <li>TK1: A task never runs twice at once. After a success it runs again only if its record was lost.
+ *   <li>TK1: A task never runs twice at once. After a success it runs again only if its record was lost. An allocation
+ *       that the servers knew to run starts nothing once its records are wiped.
  *   <li>TK2: Once faults have ended, the servers know exactly what runs.
  *   <li>TK3: A client stops a wanted task only for a failure, a restart, lost records or {@code stop_on_client_after}.
  *   <li>TK4: An allocation is not lost before {@code lost_after}, never becomes pending again, and reconnects within 10
@@ -65,6 +67,7 @@ final class TaskChecker {
 
         private boolean hasFailure;
         private boolean hasLostRecord;
+        private boolean isForgotten;
         private boolean isRebooted;
         private boolean isRestarted;
         private boolean hasBeenAlone;
@@ -154,6 +157,7 @@ final class TaskChecker {
                 long lostAfterMs = history.disconnect().lostAfterMs();
                 boolean isEarly = before == ClientStatus.UNKNOWN
                         && then.status().desired() == DesiredStatus.RUN
+                        && !(history.hasLostRecord && now.status().cause() == StopCause.ABANDONED)
                         && world.nowMs() - history.unknownSinceMs < lostAfterMs - EARLY_MS;
                 require(!isEarly, "TK4", name + " is lost before its lost_after is over");
             }
@@ -187,6 +191,7 @@ final class TaskChecker {
                 requireStoppedIfLost(other, task);
             }
         }
+        require(!history.isForgotten, "TK1", "starts " + task + ", though its allocation ran before the wipe");
         require(
                 !history.succeeded.contains(task.name()) || !history.isComplete() || history.isRestarted,
                 "TK1",
@@ -273,6 +278,17 @@ final class TaskChecker {
 
     void losesRecords(SimNode node) {
         forEachOn(node, history -> history.hasLostRecord = true);
+    }
+
+    /** The node is about to lose all its records. */
+    void forgets(SimNode node) {
+        losesRecords(node);
+        for (String folder : node.records().folders()) {
+            Allocation row = region.view().allocation(AllocationId.parse(folder));
+            if (row != null && row.status().client() == ClientStatus.RUNNING) {
+                history(row.id()).isForgotten = true;
+            }
+        }
     }
 
     private void forEachOn(SimNode node, Consumer<History> action) {
