@@ -25,9 +25,22 @@ interface DistinctRule {
     /** The reason why the node was rejected. */
     String reason(NodeRow node);
 
+    /** The constraint as the job has it. */
+    Constraint written();
+
     /** At most one allocation per node ({@code engine/docs/reference/feasibility.md#distinct-hosts-and-properties}). */
     final class Hosts implements DistinctRule {
         private final Int2IntCounterMap counts = new Int2IntCounterMap(0); // by ordinal; never iterated
+        private final Constraint written;
+
+        Hosts(Constraint written) {
+            this.written = written;
+        }
+
+        @Override
+        public Constraint written() {
+            return written;
+        }
 
         @Override
         public void count(NodeRow node, int by) {
@@ -66,6 +79,11 @@ interface DistinctRule {
             this.written = written;
             property = NodeTarget.of(written.left());
             most = mostOf(written.right());
+        }
+
+        @Override
+        public Constraint written() {
+            return written;
         }
 
         /** 1 if the text is empty; -1 if it is not a number. */

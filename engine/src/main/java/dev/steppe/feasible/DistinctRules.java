@@ -45,7 +45,7 @@ final class DistinctRules implements LiveVisitor {
             if (constraint.operator() == Operator.DISTINCT_HOSTS) {
                 // The first constraint decides; anything but a false value enables it.
                 if (!Boolean.FALSE.equals(BooleanText.of(constraint.right()))) {
-                    add(new DistinctRule.Hosts(), rules);
+                    add(new DistinctRule.Hosts(constraint), rules);
                 }
                 return;
             }
@@ -101,11 +101,13 @@ final class DistinctRules implements LiveVisitor {
 
     /** All reasons why it cannot. */
     List<String> refusals(NodeRow node) {
+        return allUnmet(node).stream().map(rule -> rule.reason(node)).toList();
+    }
+
+    /** All rules by which it cannot. */
+    List<DistinctRule> allUnmet(NodeRow node) {
         count();
-        return inOrder.stream()
-                .filter(rule -> !rule.admits(node))
-                .map(rule -> rule.reason(node))
-                .toList();
+        return inOrder.stream().filter(rule -> !rule.admits(node)).toList();
     }
 
     private void count() {

@@ -1,5 +1,6 @@
 package dev.steppe.feasible;
 
+import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
@@ -154,6 +155,26 @@ public final class GroupFeasibility {
         List<String> reasons = new ArrayList<>(cache.conditions().refusals(row.node()));
         reasons.addAll(placementConstraints.refusals(row));
         return reasons;
+    }
+
+    /** The constraints that exclude the node; empty if anything else excludes it. For display, not for planners. */
+    public List<Constraint> unmetConstraints(int nodeOrdinal) {
+        NodeRow row = view.nodeAt(nodeOrdinal);
+        List<Constraint> distinct = placementConstraints.unmetConstraints(row);
+        if (distinct == null) {
+            return List.of();
+        }
+        List<Constraint> unmet = new ArrayList<>(distinct);
+        for (NodeRequirement requirement : cache.conditions().requirements()) {
+            if (requirement.isMetBy(row.node())) {
+                continue;
+            }
+            if (!(requirement instanceof NodeRequirement.Condition constraint)) {
+                return List.of();
+            }
+            unmet.add(constraint.condition().written());
+        }
+        return unmet;
     }
 
     /** The results for all ready nodes, without volumes and distinct constraints. The latest are cached. */

@@ -128,6 +128,16 @@ public final class PlacementConstraints {
         return reasons;
     }
 
+    /** The distinct constraints that exclude the node; null if a volume or a check excludes it. */
+    @Nullable
+    List<Constraint> unmetConstraints(NodeRow node) {
+        return volumes.refusal(node) != null || ofNeighbours(node) != null
+                ? null
+                : distinctRules.allUnmet(node).stream()
+                        .map(DistinctRule::written)
+                        .toList();
+    }
+
     /** Volumes that are not registered, as {@code csi-volume:<namespace>:<id>}. */
     List<String> missing() {
         return volumes.missing();

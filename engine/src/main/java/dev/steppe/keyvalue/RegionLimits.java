@@ -4,6 +4,7 @@ import dev.steppe.command.Command;
 import dev.steppe.model.job.AmountMeta;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.keyvalue.KeyValue;
+import dev.steppe.model.placement.Restriction;
 import dev.steppe.model.quota.LimitStatus;
 import dev.steppe.state.StateReads;
 import dev.steppe.state.VerifyView;
@@ -18,8 +19,6 @@ public final class RegionLimits {
             KeyCodec.NAME,
             RowCodec.json(1, amount -> new JsonFields().put("Amount", amount), fields -> fields.number("Amount")),
             KeyValueTable.Owner.none());
-
-    private static final String REASON_PREFIX = "limit ";
 
     private RegionLimits() {}
 
@@ -57,12 +56,7 @@ public final class RegionLimits {
 
     /** Why an allocation is not placed, as a failure stores it. */
     public static String reasonOf(String name) {
-        return REASON_PREFIX + name;
-    }
-
-    /** Whether a failure's reason names a limit. The name of an amount has no space. */
-    public static boolean isReason(String reason) {
-        return reason.startsWith(REASON_PREFIX);
+        return new Restriction.Limit(name).reason();
     }
 
     /** Why the limits do not allow {@code need} in {@code view}; null if they do. */

@@ -6,6 +6,7 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.placement.Restriction.Claim;
 import dev.steppe.rank.PlacementSearch;
 import dev.steppe.state.proposal.ProposedState;
 import java.util.function.Predicate;
@@ -14,9 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Keeps the allocations of one attempt from the amounts that jobs ahead in the queue claim. Used for one attempt. */
 final class ClaimFilter {
-    static final String GRANTED = "granted to a job ahead in the queue";
-    static final String RESERVED = "reserved for a job ahead in the queue";
-
     private final Claims claims;
     private final JobKey job;
     private final QueuePosition position;
@@ -76,10 +74,10 @@ final class ClaimFilter {
 
     /** Why the next allocation, of {@code group}, must not use the node; null if it may. */
     @Nullable
-    String refusal(int ordinal, TaskGroup group) {
+    Claim refusal(int ordinal, TaskGroup group) {
         FutureView future = claims.future();
         if (future != null) {
-            return leaves(future.claimedOn(ordinal), ordinal, group) ? null : RESERVED;
+            return leaves(future.claimedOn(ordinal), ordinal, group) ? null : Claim.RESERVED;
         }
         NodeClaim claim = claims.on(ordinal);
         if (claim == null
@@ -89,11 +87,11 @@ final class ClaimFilter {
         }
         NodeAmounts ahead = granted(claim, false);
         if (!leaves(ahead, ordinal, group)) {
-            return GRANTED;
+            return Claim.GRANTED;
         }
         if (sparesLaterJobs && !leaves(granted(claim, true), ordinal, group)) {
             hasSpared = true;
-            return GRANTED;
+            return Claim.GRANTED;
         }
         if (claim.reservations().isEmpty()) {
             return null;
@@ -102,7 +100,7 @@ final class ClaimFilter {
         long endMs = runMs == 0 ? Long.MAX_VALUE : claims.endMs(runMs);
         NodeAmounts need = needOn(ordinal, group);
         NodeAmounts free = freeFor(need, ordinal).minus(ahead);
-        return NodeClaim.spare(free, claim.reservations(), binds, endMs).covers(need) ? null : RESERVED;
+        return NodeClaim.spare(free, claim.reservations(), binds, endMs).covers(need) ? null : Claim.RESERVED;
     }
 
     /** What the jobs ahead leave of {@code free} to allocations without a time limit. */

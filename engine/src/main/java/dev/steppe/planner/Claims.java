@@ -3,7 +3,6 @@ package dev.steppe.planner;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.placement.Allocation;
-import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.Usage;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -59,13 +58,6 @@ public final class Claims {
     /** No claims in the view at {@code viewIndex}. */
     public static Claims none(long viewIndex) {
         return new Claims(viewIndex, 0, new NodeClaim[0], false, List.of());
-    }
-
-    /**
-     * Whether a {@linkplain GroupFailure#exhaustedBy reason} says that a node was claimed, and not that it was full.
-     */
-    public static boolean isReason(String reason) {
-        return reason.equals(ClaimFilter.GRANTED) || reason.equals(ClaimFilter.RESERVED);
     }
 
     /** The view whose ordinals these claims use. */

@@ -6,12 +6,14 @@ import dev.steppe.feasible.FleetFeasibility;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.GroupFailure;
+import dev.steppe.model.placement.Restriction.Claim;
 import dev.steppe.rank.PlacementSearch;
 import dev.steppe.rank.Shortages;
 import dev.steppe.rank.Wish;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -29,6 +31,7 @@ final class FleetVerdicts {
     private final FleetFeasibility fleet;
     private final FilteredNodes filteredNodes;
     private final Shortages shortages; // of the feasible nodes
+    private final BitSet claimed = new BitSet(); // by position among them
     private final Wish request;
     private final PlacementSearch search;
 
@@ -53,12 +56,15 @@ final class FleetVerdicts {
         FilteredNodes refusals = terms.feasibility().refusals();
         if (wanted.where().only().isEmpty()) {
             Shortages shortages = search.shortages(wanted, refusals.admitted());
+            FleetVerdicts verdicts = new FleetVerdicts(view, terms, refusals, shortages, wanted, search);
             for (int i = 0; terms.claims() != null && i < refusals.admitted().length; i++) {
-                if (shortages.hasCapacity(i)) {
-                    shortages.set(i, terms.claimOn(refusals.admitted()[i]));
+                Claim claim = shortages.hasCapacity(i) ? terms.claimOn(refusals.admitted()[i]) : null;
+                if (claim != null) {
+                    shortages.set(i, claim.reason());
+                    verdicts.claimed.set(i);
                 }
             }
-            return new FleetVerdicts(view, terms, refusals, shortages, wanted, search);
+            return verdicts;
         }
         FleetVerdicts all =
                 new FleetVerdicts(view, terms, refusals, new Shortages(refusals.admitted().length), wanted, search);
@@ -93,6 +99,7 @@ final class FleetVerdicts {
                 verdicts.add(new NodeVerdict(id, NodeVerdict.Kind.FILTERED, first, all, requested, free));
                 continue;
             }
+            boolean isClaimed = claimed.get(admittedCount);
             String shortage = shortages.at(admittedCount++);
             verdicts.add(
                     shortage == null
@@ -103,7 +110,8 @@ final class FleetVerdicts {
                                     shortage,
                                     all(shortage, shortAmounts(search.excess(request, ordinal))),
                                     requested,
-                                    free));
+                                    free,
+                                    isClaimed));
         }
         return verdicts;
     }

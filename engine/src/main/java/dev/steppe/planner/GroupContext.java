@@ -4,6 +4,7 @@ import dev.steppe.feasible.GroupFeasibility;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.placement.Restriction.Claim;
 import dev.steppe.rank.NodeFilter;
 import dev.steppe.rank.Wish;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +50,7 @@ record GroupContext(
 
     /** Why the queue keeps the group from the node; null if it does not. */
     @Nullable
-    String claimOn(int ordinal) {
+    Claim claimOn(int ordinal) {
         return claims == null ? null : claims.refusal(ordinal, group);
     }
 

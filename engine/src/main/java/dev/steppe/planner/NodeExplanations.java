@@ -32,9 +32,8 @@ final class NodeExplanations {
             List<NodeVerdict> verdicts = draft.verdicts(group);
             nodes.put(group, verdicts);
             // No smaller request helps on a node that is kept for another job.
-            List<NodeVerdict> unclaimed = verdicts.stream()
-                    .filter(verdict -> verdict.reasons().stream().noneMatch(Claims::isReason))
-                    .toList();
+            List<NodeVerdict> unclaimed =
+                    verdicts.stream().filter(verdict -> !verdict.isClaimed()).toList();
             Remedy remedy = new RemedySearch(proposal, search, memo, groupContext).find(unclaimed);
             if (remedy != null && !draft.lacksQuota(group)) {
                 remedies.put(group, remedy);

@@ -11,12 +11,30 @@ import org.jspecify.annotations.Nullable;
  * @param reasons all constraints that filter the node out, or all resources that it lacks
  * @param requested what one allocation would take from the node
  * @param free the node's free capacity
+ * @param isClaimed whether the node has room, but a job ahead in the queue has claimed it
  */
 public record NodeVerdict(
-        String nodeId, Kind kind, @Nullable String reason, List<String> reasons, Resources requested, Resources free) {
+        String nodeId,
+        Kind kind,
+        @Nullable String reason,
+        List<String> reasons,
+        Resources requested,
+        Resources free,
+        boolean isClaimed) {
     /** Takes an ordered copy. */
     public NodeVerdict {
         reasons = List.copyOf(reasons);
+    }
+
+    /** Of a node that no other job has claimed. */
+    public NodeVerdict(
+            String nodeId,
+            Kind kind,
+            @Nullable String reason,
+            List<String> reasons,
+            Resources requested,
+            Resources free) {
+        this(nodeId, kind, reason, reasons, requested, free, false);
     }
 
     /** The kinds of verdicts. */

@@ -5,7 +5,6 @@ import dev.steppe.capacity.GroupAmounts;
 import dev.steppe.feasible.FeasibilityMemo;
 import dev.steppe.feasible.GroupFeasibility;
 import dev.steppe.model.condition.Constraint;
-import dev.steppe.model.condition.Constraint.Operator;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Resources;
@@ -20,7 +19,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -31,9 +29,6 @@ import org.jspecify.annotations.Nullable;
  * report.
  */
 final class RemedySearch {
-    /** The shortages that are reported only if nothing else is missing. */
-    private static final Set<String> AMOUNTS = Set.of("cpu", "memory", "disk");
-
     private final ProposedState proposal;
     private final PlacementSearch search;
     private final FeasibilityMemo memo;
@@ -71,11 +66,10 @@ final class RemedySearch {
     private @Nullable Resources excess(Resources requested, String nodeId) {
         int ordinal = Objects.requireNonNull(proposal.view().node(nodeId)).ordinal();
         Wish request = groupContext.request(0, Wish.Where.ANYWHERE, false);
-        String shortage = Objects.requireNonNullElse(search.shortage(request, ordinal), "");
-        NamedAmounts named = namedExcess(nodeId);
-        if (!AMOUNTS.contains(shortage) && named.get(shortage) == 0) {
+        if (!search.lacksOnlyAmounts(request, ordinal)) {
             return null;
         }
+        NamedAmounts named = namedExcess(nodeId);
         Resources less = search.excess(request, ordinal);
         boolean leavesSomething = less.cpuMhz() < requested.cpuMhz()
                 && less.memoryMb() < requested.memoryMb()
@@ -129,21 +123,12 @@ final class RemedySearch {
 
     /** The constraints that exclude the node; empty if something else excludes it as well. */
     private List<Constraint> unmet(NodeVerdict verdict) {
-        List<Constraint> unmet = constraints()
-                .filter(constraint -> verdict.reasons().stream().anyMatch(reason -> isReason(constraint, reason)))
-                .distinct()
-                .toList();
-        boolean isAll = verdict.reasons().stream()
-                .allMatch(reason -> unmet.stream().anyMatch(constraint -> isReason(constraint, reason)));
-        return isAll ? unmet : List.of();
-    }
-
-    private static boolean isReason(Constraint constraint, String reason) {
-        return switch (constraint.operator()) {
-            case DISTINCT_HOSTS -> reason.equals(Operator.DISTINCT_HOSTS.text());
-            case DISTINCT_PROPERTY -> reason.startsWith(Operator.DISTINCT_PROPERTY.text() + ": " + constraint.left());
-            default -> reason.equals(constraint.toString());
-        };
+        int ordinal =
+                Objects.requireNonNull(proposal.view().node(verdict.nodeId())).ordinal();
+        List<Constraint> unmet = groupContext.feasibility().unmetConstraints(ordinal);
+        List<Constraint> written =
+                constraints().filter(unmet::contains).distinct().toList();
+        return written.containsAll(unmet) ? written : List.of();
     }
 
     private Stream<Constraint> constraints() {

@@ -20,8 +20,8 @@ import dev.steppe.model.placement.QueueStatus.Reserved;
 import dev.steppe.model.placement.QueueStatus.Shape;
 import dev.steppe.model.placement.QueueStatus.WaitingJob;
 import dev.steppe.model.placement.QuotaShortage;
+import dev.steppe.model.placement.Restriction;
 import dev.steppe.model.placement.Usage;
-import dev.steppe.planner.Claims;
 import dev.steppe.planner.GatedJob;
 import dev.steppe.planner.NodeClaim;
 import dev.steppe.planner.QueuePosition;
@@ -253,6 +253,7 @@ public final class QueueReport {
 
     private static List<String> waitsFor(Evaluation row, @Nullable QuotaShortage shortage, List<String> limits) {
         Set<String> reasons = new LinkedHashSet<>(row.blockage().missing());
+        boolean lackedLimit = false;
         for (GroupFailure failure : row.failures()) {
             if (failure.quotaShortage() != null) {
                 reasons.add(shortage == null ? "a node with room" : shortage.reason());
@@ -264,14 +265,18 @@ public final class QueueReport {
                 reasons.add("a feasible node ("
                         + String.join("; ", failure.filteredBy().keySet()) + ")");
             }
-            failure.exhaustedBy()
-                    .keySet()
-                    .forEach(reason -> reasons.add(Claims.isReason(reason) ? "its turn" : reason));
+            reasons.addAll(failure.lackedResources());
+            for (Restriction restriction : failure.restrictions()) {
+                lackedLimit |= restriction instanceof Restriction.Limit;
+                if (restriction instanceof Restriction.Claim) {
+                    reasons.add("its turn");
+                }
+            }
         }
         if (shortage != null) {
             reasons.add(shortage.reason());
         }
-        if (reasons.removeIf(RegionLimits::isReason) && limits.isEmpty() && reasons.isEmpty()) {
+        if (lackedLimit && limits.isEmpty() && reasons.isEmpty()) {
             reasons.add("a node with room");
         }
         reasons.addAll(limits);

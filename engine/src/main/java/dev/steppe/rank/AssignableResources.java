@@ -88,7 +88,7 @@ final class AssignableResources {
     NodeOffer on(int ordinal, List<Allocation> gone, int number, boolean mayTakeOver) {
         NodeOffer offer = withoutAmounts(ordinal, gone, number, mayTakeOver);
         String lacking = amounts != null && offer instanceof NodeOffer.Given ? amounts.shortage(ordinal, gone) : null;
-        return lacking == null ? offer : new NodeOffer.Missing(lacking);
+        return lacking == null ? offer : new NodeOffer.Missing(lacking, true);
     }
 
     private NodeOffer withoutAmounts(int ordinal, List<Allocation> gone, int number, boolean mayTakeOver) {

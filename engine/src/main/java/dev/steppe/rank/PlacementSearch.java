@@ -337,6 +337,14 @@ public final class PlacementSearch {
         return shortage(termsOf(request), nodeOrdinal);
     }
 
+    /** Whether the node lacks CPU, memory, disk or named amounts for the request, and nothing else. */
+    public boolean lacksOnlyAmounts(Wish request, int nodeOrdinal) {
+        GroupTerms terms = termsOf(request);
+        return terms.share(nodeOrdinal, List.of()) instanceof NodeOffer.Missing missing
+                ? missing.isAmount()
+                : shortageOfAmounts(terms, nodeOrdinal) != null;
+    }
+
     private @Nullable String shortage(GroupTerms terms, int nodeOrdinal) {
         return terms.share(nodeOrdinal, List.of()) instanceof NodeOffer.Missing missing
                 ? missing.what()

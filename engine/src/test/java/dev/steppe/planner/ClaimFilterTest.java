@@ -26,6 +26,7 @@ import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Held;
+import dev.steppe.model.placement.Restriction.Claim;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.model.quota.QuotaLimit;
 import dev.steppe.planner.EvaluationRun.Step;
@@ -95,9 +96,9 @@ final class ClaimFilterTest {
         PlanAttempt attempt = attempt(EIGHT, claims(granted(grant(AHEAD, 1), grant(AHEAD, 2))));
 
         assertEquals(5, nodesOf(attempt).size());
-        assertEquals(Map.of(ClaimFilter.GRANTED, 1), attempt.failures().get(0).exhaustedBy());
-        assertTrue(Claims.isReason(ClaimFilter.GRANTED));
-        assertFalse(Claims.isReason("cpu"));
+        assertEquals(
+                Map.of(Claim.GRANTED.reason(), 1), attempt.failures().get(0).exhaustedBy());
+        assertEquals(List.of(Claim.GRANTED), attempt.failures().get(0).restrictions());
     }
 
     @Test
@@ -140,8 +141,9 @@ final class ClaimFilterTest {
         PlanAttempt attempt = attempt(EIGHT, claims(reserved(AHEAD, 5, Reservation.UNKNOWN, grant(AHEAD, 2))));
 
         assertEquals(1, nodesOf(attempt).size());
-        assertEquals(Map.of(ClaimFilter.RESERVED, 1), attempt.failures().get(0).exhaustedBy());
-        assertTrue(Claims.isReason(ClaimFilter.RESERVED));
+        assertEquals(
+                Map.of(Claim.RESERVED.reason(), 1), attempt.failures().get(0).exhaustedBy());
+        assertEquals(List.of(Claim.RESERVED), attempt.failures().get(0).restrictions());
         assertEquals(8, placedCount(EIGHT, claims(reserved(BEHIND, 5, Reservation.UNKNOWN))));
     }
 
@@ -212,7 +214,8 @@ final class ClaimFilterTest {
         PlanAttempt attempt = attempt(EIGHT, new Claims(new FutureView(ending, Map.of(0, cores(6)))));
 
         assertEquals(List.of("n0", "n0"), nodesOf(attempt));
-        assertEquals(Map.of(ClaimFilter.RESERVED, 2), attempt.failures().get(0).exhaustedBy());
+        assertEquals(
+                Map.of(Claim.RESERVED.reason(), 2), attempt.failures().get(0).exhaustedBy());
     }
 
     @Test
@@ -268,7 +271,7 @@ final class ClaimFilterTest {
                 evaluation, region.view(), region.version(job), claims(granted(grant(AHEAD, 3))), OWN);
 
         assertEquals(
-                List.of(ClaimFilter.GRANTED),
+                List.of(Claim.GRANTED.reason()),
                 explanation.nodes().get("g").get(0).reasons());
         assertEquals(Map.of(), explanation.remedies());
     }
@@ -302,7 +305,7 @@ final class ClaimFilterTest {
                 evaluation, region.view(), region.version(job), claims(granted(grant(BEHIND, 2))), OWN);
 
         assertEquals(
-                List.of(ClaimFilter.GRANTED),
+                List.of(Claim.GRANTED.reason()),
                 explanation.nodes().get("g").get(0).reasons());
     }
 }

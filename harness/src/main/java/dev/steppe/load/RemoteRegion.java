@@ -58,7 +58,7 @@ final class RemoteRegion {
         try {
             return agent.read("/v1/acl/token/self").path("Type").asText().equals("management");
         } catch (RefusedByAgent refusal) {
-            return String.valueOf(refusal.getMessage()).contains("ACL support disabled");
+            return refusal.kind() == RefusedByAgent.Kind.ACLS_DISABLED;
         }
     }
 
@@ -95,7 +95,7 @@ final class RemoteRegion {
                                 + " add --submit-only",
                         refusal);
             }
-            if (!String.valueOf(refusal.getMessage()).contains("node not found")) {
+            if (refusal.kind() != RefusedByAgent.Kind.UNKNOWN_NODE) {
                 throw new OperatingFault(
                         "the simulated nodes could not be removed again, so add --submit-only: " + refusal.getMessage(),
                         refusal);

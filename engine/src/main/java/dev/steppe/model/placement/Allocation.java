@@ -1,5 +1,6 @@
 package dev.steppe.model.placement;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Resources;
@@ -101,8 +102,14 @@ public record Allocation(
      * Desired and actual status.
      *
      * @param description the spelling of its {@link #cause()}; empty unless it was stopped
+     * @param cause why it was stopped, by the region or by its worker
      */
-    public record Status(DesiredStatus desired, ClientStatus client, Health health, String description) {
+    public record Status(
+            DesiredStatus desired,
+            ClientStatus client,
+            Health health,
+            String description,
+            @JsonIgnore StopCause cause) {
         /** Desired, not yet reported by its client. */
         public static final Status PENDING = new Status(DesiredStatus.RUN, ClientStatus.PENDING, Health.UNKNOWN, "");
 
@@ -111,6 +118,25 @@ public record Allocation(
 
         /** Canonical instances of all statuses without description, in the order of their components' constants. */
         private static final List<Status> WORDLESS = wordless();
+
+        /** Derives the cause from {@code description}, which is what rows, hashes and JSON hold. */
+        public Status(
+                DesiredStatus desired,
+                ClientStatus client,
+                Health health,
+                String description,
+                @Nullable StopCause cause) {
+            this.desired = desired;
+            this.client = client;
+            this.health = health;
+            this.description = description;
+            this.cause = StopCause.ofSpelling(description);
+        }
+
+        /** With the cause that {@code description} spells. */
+        public Status(DesiredStatus desired, ClientStatus client, Health health, String description) {
+            this(desired, client, health, description, null);
+        }
 
         /** Returns a shared instance if the description is empty, to save memory in stored rows. */
         @SuppressWarnings("EnumOrdinal") // The positions are never stored.
@@ -124,11 +150,6 @@ public record Allocation(
         /** The same with a cause. */
         public static Status of(DesiredStatus desired, ClientStatus client, Health health, StopCause cause) {
             return of(desired, client, health, cause.spelling());
-        }
-
-        /** Why it was stopped, by the region or by its worker. */
-        public StopCause cause() {
-            return StopCause.ofSpelling(description);
         }
 
         /** The cause, for people. */
@@ -152,7 +173,6 @@ public record Allocation(
         }
 
         private Outcome ofEnded() {
-            StopCause cause = cause();
             return switch (cause) {
                 case TIME_LIMIT -> Outcome.TIMED_OUT;
                 case INTERRUPTED -> Outcome.STOPPED;

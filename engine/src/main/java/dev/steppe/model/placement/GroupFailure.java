@@ -1,7 +1,9 @@
 package dev.steppe.model.placement;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import dev.steppe.model.job.OrderedCopy;
-import java.util.Objects;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param exhaustedBy number of nodes by exhausted dimension, such as {@code memory}; a {@linkplain #quotaShortage
  *     quota} is listed with 0
  * @param detail the same nodes by class and datacenter
+ * @param restrictions the keys of {@code exhaustedBy} that name no resource, in the same order
  */
 public record GroupFailure(
         String group,
@@ -29,11 +32,57 @@ public record GroupFailure(
         int nodesExhausted,
         SortedMap<String, Integer> filteredBy,
         SortedMap<String, Integer> exhaustedBy,
-        Detail detail) {
-    /** Takes ordered copies. */
-    public GroupFailure {
-        filteredBy = OrderedCopy.of(filteredBy);
-        exhaustedBy = OrderedCopy.of(exhaustedBy);
+        Detail detail,
+        @JsonIgnore List<Restriction> restrictions) {
+    /** Takes ordered copies. Derives the restrictions from {@code exhaustedBy}, which is what rows and JSON hold. */
+    public GroupFailure(
+            String group,
+            int unplacedCount,
+            int nodesEvaluated,
+            int nodesFiltered,
+            int nodesExhausted,
+            SortedMap<String, Integer> filteredBy,
+            SortedMap<String, Integer> exhaustedBy,
+            Detail detail,
+            @Nullable List<Restriction> restrictions) {
+        this.group = group;
+        this.unplacedCount = unplacedCount;
+        this.nodesEvaluated = nodesEvaluated;
+        this.nodesFiltered = nodesFiltered;
+        this.nodesExhausted = nodesExhausted;
+        this.filteredBy = OrderedCopy.of(filteredBy);
+        this.exhaustedBy = OrderedCopy.of(exhaustedBy);
+        this.detail = detail;
+        List<Restriction> spelled = new ArrayList<>();
+        for (String reason : this.exhaustedBy.keySet()) {
+            Restriction restriction = Restriction.ofReason(reason);
+            if (restriction != null) {
+                spelled.add(restriction);
+            }
+        }
+        this.restrictions = List.copyOf(spelled);
+    }
+
+    /** A failure with the restrictions that {@code exhaustedBy} spells. */
+    public GroupFailure(
+            String group,
+            int unplacedCount,
+            int nodesEvaluated,
+            int nodesFiltered,
+            int nodesExhausted,
+            SortedMap<String, Integer> filteredBy,
+            SortedMap<String, Integer> exhaustedBy,
+            Detail detail) {
+        this(
+                group,
+                unplacedCount,
+                nodesEvaluated,
+                nodesFiltered,
+                nodesExhausted,
+                filteredBy,
+                exhaustedBy,
+                detail,
+                null);
     }
 
     /** A failure without detail. */
@@ -50,11 +99,19 @@ public record GroupFailure(
 
     /** The limit that the next allocation would exceed, whatever the nodes have free; null if there is none. */
     public @Nullable QuotaShortage quotaShortage() {
-        return exhaustedBy.keySet().stream()
-                .map(QuotaShortage::ofReason)
-                .filter(Objects::nonNull)
-                .findFirst()
-                .orElse(null);
+        for (Restriction restriction : restrictions) {
+            if (restriction instanceof QuotaShortage shortage) {
+                return shortage;
+            }
+        }
+        return null;
+    }
+
+    /** The resources that nodes lack, such as {@code memory}: the keys of {@code exhaustedBy} without restrictions. */
+    public List<String> lackedResources() {
+        List<String> resources = new ArrayList<>(exhaustedBy.keySet());
+        restrictions.forEach(restriction -> resources.remove(restriction.reason()));
+        return List.copyOf(resources);
     }
 
     /** All reasons with their number of nodes. */

@@ -7,11 +7,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param detail such as {@code memory exhausted (1200 needed > 1000 limit)}
  */
-public record QuotaShortage(String quota, String detail) {
+public record QuotaShortage(String quota, String detail) implements Restriction {
     private static final String PREFIX = "quota ";
     private static final String SEPARATOR = ": ";
 
-    /** The text for people, which is also how a {@link GroupFailure} stores the shortage. */
+    /** How a {@link GroupFailure} stores the shortage. */
+    @Override
     public String reason() {
         return PREFIX + quota + SEPARATOR + detail;
     }

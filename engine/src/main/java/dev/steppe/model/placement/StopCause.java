@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
  * add constants.
  *
  * <p>Rows, hashes and {@link Allocation.Status#description()} hold a cause as its {@linkplain #spelling() spelling},
- * which never changes. Only this class reads it. People are shown {@link #text()}, which may change.
+ * which never changes. A status reads it once, when it is built. People are shown {@link #text()}, which may change.
  */
 public enum StopCause {
     /** Nobody has stopped it. */

@@ -14,6 +14,13 @@ public sealed interface NodeOffer {
     /**
      * The node lacks something. {@code what} is the reason shown to operators: {@code cores}, {@code network: …},
      * {@code devices: …}.
+     *
+     * @param isAmount whether it is a named amount, and the node meets all other needs
      */
-    record Missing(String what) implements NodeOffer {}
+    record Missing(String what, boolean isAmount) implements NodeOffer {
+        /** Something other than a named amount. */
+        public Missing(String what) {
+            this(what, false);
+        }
+    }
 }

@@ -37,9 +37,6 @@ public final class AgentClient {
     public static final long POLL_MAX_MS = 60_000;
 
     private static final Duration RESPONSE_MAX = Duration.ofSeconds(60);
-    /** How an agent answers if it does not know the region. */
-    private static final String NO_REGION = "No path to region";
-
     private static final String TOKEN_HEADER = "X-Nomad-Token";
     private static final int MULTI_STATUS = 207;
     private static final String BULLET = "\t* ";
@@ -390,9 +387,11 @@ public final class AgentClient {
     }
 
     private RefusedByAgent refusal(int status, String message, String request) {
+        RefusedByAgent.Kind kind = RefusedByAgent.Kind.of(message);
         return new RefusedByAgent(
                 status,
-                message.equals(NO_REGION)
+                kind,
+                kind == RefusedByAgent.Kind.UNKNOWN_REGION
                         ? "the agent at " + address + " does not know region \"" + region
                                 + "\": check --region, or ask an agent of that region"
                         : withoutBullets(message),

@@ -172,6 +172,7 @@ public final class BulkSubmission {
         int status = row.path("Status").asInt();
         return status == HTTP_OK
                 ? new Outcome(row.path("Result"), null)
-                : Outcome.failed(new RefusedByAgent(status, row.path("Error").asText(), "PUT /v1/jobs"));
+                : Outcome.failed(new RefusedByAgent(
+                        status, RefusedByAgent.Kind.OTHER, row.path("Error").asText(), "PUT /v1/jobs"));
     }
 }

@@ -8,6 +8,7 @@ import static java.net.HttpURLConnection.HTTP_NOT_IMPLEMENTED;
 import static java.net.HttpURLConnection.HTTP_UNAVAILABLE;
 
 import dev.steppe.base.OperatingFault;
+import java.util.stream.Stream;
 
 /** An agent answered a request with an error. The message is the agent's, without control characters. */
 public final class RefusedByAgent extends OperatingFault {
@@ -15,10 +16,38 @@ public final class RefusedByAgent extends OperatingFault {
     private static final int TOO_MANY_REQUESTS = 429;
 
     private final int status;
+    private final Kind kind;
 
-    RefusedByAgent(int status, String message, String request) {
+    /** The errors that Nomad's protocol tells apart only by fixed words. They are read here, and nowhere else. */
+    public enum Kind {
+        UNKNOWN_REGION("No path to region"),
+        UNKNOWN_NODE("node not found"),
+        ACLS_DISABLED("ACL support disabled"),
+        OTHER("");
+
+        private final String words;
+
+        Kind(String words) {
+            this.words = words;
+        }
+
+        /** Longer messages may quote the words for a region, so these count only alone. */
+        static Kind of(String body) {
+            return Stream.of(values())
+                    .filter(kind -> kind == UNKNOWN_REGION ? body.equals(kind.words) : body.contains(kind.words))
+                    .findFirst()
+                    .orElseThrow();
+        }
+    }
+
+    RefusedByAgent(int status, Kind kind, String message, String request) {
         super(message.isBlank() ? "the agent answered status " + status + " to " + request : printable(message));
         this.status = status;
+        this.kind = kind;
+    }
+
+    public Kind kind() {
+        return kind;
     }
 
     private static String printable(String text) {

@@ -1,7 +1,7 @@
 package dev.steppe.cli.operator;
 
 import dev.steppe.agent.object.PlacementFailure;
-import dev.steppe.planner.Claims;
+import dev.steppe.model.placement.Restriction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +41,8 @@ final class PlacementFailures {
     private static void add(List<String> reasons, Map<String, Integer> counts, String prefix) {
         counts.forEach((reason, count) -> {
             if (!reason.startsWith(PlacementFailure.PLACE_IN_QUEUE)) {
-                reasons.add(count + " " + (Claims.isReason(reason) || reason.contains(": ") ? "" : prefix) + reason);
+                boolean isPhrase = Restriction.ofReason(reason) instanceof Restriction.Claim || reason.contains(": ");
+                reasons.add(count + " " + (isPhrase ? "" : prefix) + reason);
             }
         });
     }

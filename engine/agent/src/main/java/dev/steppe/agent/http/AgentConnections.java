@@ -18,6 +18,7 @@ import io.vertx.core.http.WebSocketClient;
 import io.vertx.core.http.WebSocketClientOptions;
 import io.vertx.core.http.WebSocketConnectOptions;
 import java.util.Objects;
+import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -104,7 +105,7 @@ final class AgentConnections {
                         request.exceptionHandler(closed -> {});
                         connection.close();
                         request.reset();
-                        return Future.<HttpClientRequest>failedFuture(WRONG_CERTIFICATE)
+                        return Future.<HttpClientRequest>failedFuture(new SSLPeerUnverifiedException(WRONG_CERTIFICATE))
                                 .onFailure(fault -> onFailure(peer, fault));
                     }
                     // Under TLS 1.3, the peer refuses this agent's certificate only after the handshake.

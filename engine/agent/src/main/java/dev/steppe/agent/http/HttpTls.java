@@ -155,7 +155,7 @@ public final class HttpTls {
 
     /** Reports {@code fault} if TLS has caused it. */
     void onFailure(String address, Throwable fault) {
-        boolean isOfTls = AgentConnections.WRONG_CERTIFICATE.equals(fault.getMessage());
+        boolean isOfTls = false;
         Throwable cause = fault;
         for (; cause.getCause() != null; cause = cause.getCause()) {
             isOfTls |= cause instanceof SSLException;

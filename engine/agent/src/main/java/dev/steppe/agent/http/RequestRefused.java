@@ -7,10 +7,25 @@ public final class RequestRefused extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final int status;
+    private final Kind kind;
+
+    /** The refusals that the agent itself acts on. */
+    public enum Kind {
+        /** No leader has answered, and the agent knows no more. */
+        NO_LEADER,
+        /** The leader has refused a command because its job does not exist. */
+        JOB_NOT_FOUND,
+        OTHER
+    }
 
     public RequestRefused(int status, String message) {
+        this(status, message, Kind.OTHER);
+    }
+
+    public RequestRefused(int status, String message, Kind kind) {
         super(message, null, false, false);
         this.status = status;
+        this.kind = kind;
     }
 
     /** Names several reasons, in the form that clients know. */
@@ -23,6 +38,10 @@ public final class RequestRefused extends RuntimeException {
 
     public int status() {
         return status;
+    }
+
+    public Kind kind() {
+        return kind;
     }
 
     public String message() {

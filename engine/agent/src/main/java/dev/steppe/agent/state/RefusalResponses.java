@@ -91,7 +91,10 @@ public final class RefusalResponses {
     }
 
     static RequestRefused of(Refusal refusal, Operation operation, IdFormat ids, String region) {
-        return new RefusalResponses(refusal, operation, ids, region).response();
+        RequestRefused response = new RefusalResponses(refusal, operation, ids, region).response();
+        return refusal.code() == RefusalCode.JOB_NOT_FOUND
+                ? new RequestRefused(response.status(), response.message(), RequestRefused.Kind.JOB_NOT_FOUND)
+                : response;
     }
 
     private RequestRefused response() {

@@ -285,7 +285,7 @@ public record Region(
     }
 
     public static RequestRefused noLeader() {
-        return new RequestRefused(ERROR, NO_LEADER);
+        return new RequestRefused(ERROR, NO_LEADER, RequestRefused.Kind.NO_LEADER);
     }
 
     /** The same with an explanation. Clients recognize the first words, and try again. */
@@ -294,6 +294,6 @@ public record Region(
     }
 
     public static boolean isNoLeader(Throwable fault) {
-        return fault instanceof RequestRefused refused && refused.message().equals(NO_LEADER);
+        return fault instanceof RequestRefused refused && refused.kind() == RequestRefused.Kind.NO_LEADER;
     }
 }

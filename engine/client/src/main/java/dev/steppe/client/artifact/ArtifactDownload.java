@@ -20,9 +20,19 @@ public abstract sealed class ArtifactDownload permits HttpDownload, GitClone {
 
     /** Refuses a description that can never be fetched. Touches neither files nor the network. */
     public static ArtifactDownload of(ArtifactRequest request) throws ArtifactFault {
+        try {
+            return checked(request);
+        } catch (ArtifactFault fault) {
+            throw fault.value().isEmpty()
+                    ? ArtifactFault.badValue(request.source(), String.valueOf(fault.getMessage()))
+                    : fault;
+        }
+    }
+
+    private static ArtifactDownload checked(ArtifactRequest request) throws ArtifactFault {
         if (!List.of("any", "dir", "file").contains(request.mode())) {
-            throw ArtifactFault.permanentFault(
-                    "an artifact has the mode \"" + request.mode() + "\"; write any, dir or file");
+            throw ArtifactFault.badValue(
+                    request.mode(), "an artifact has the mode \"" + request.mode() + "\"; write any, dir or file");
         }
         for (Map.Entry<String, String> header : request.headers().entrySet()) {
             // The library's own refusal would quote the value.

@@ -22,8 +22,10 @@ record Checksum(String digits) {
         String digits = text.substring(colon + 1);
         String algorithm = ALGORITHMS.getOrDefault(digits.length(), "").replace("-", "");
         if (!isDigits(digits) || (colon >= 0 && !text.substring(0, colon).equalsIgnoreCase(algorithm))) {
-            throw ArtifactFault.permanentFault("the checksum \"" + ArtifactAddress.redacted(text)
-                    + "\" is malformed; write one such as sha256:0f3a…, or file: and the address of a list");
+            throw ArtifactFault.badValue(
+                    text,
+                    "the checksum \"" + ArtifactAddress.redacted(text)
+                            + "\" is malformed; write one such as sha256:0f3a…, or file: and the address of a list");
         }
         return new Checksum(digits);
     }

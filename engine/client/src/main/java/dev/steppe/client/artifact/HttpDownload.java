@@ -85,8 +85,10 @@ final class HttpDownload extends ArtifactDownload {
             return null;
         }
         return ArchiveFormat.ofName("." + option)
-                .orElseThrow(() -> ArtifactFault.permanentFault("the option archive is \"" + option
-                        + "\"; write false, or one of " + String.join(", ", ArchiveFormat.allEndings())));
+                .orElseThrow(() -> ArtifactFault.badValue(
+                        option,
+                        "the option archive is \"" + option + "\"; write false, or one of "
+                                + String.join(", ", ArchiveFormat.allEndings())));
     }
 
     private String unpackedName() {

@@ -206,7 +206,7 @@ final class TaskCheck {
             rule.check().run();
         } catch (ArtifactFault violation) {
             // On a node a target has a value, with which the address or checksum may well be right.
-            if (!quotesTarget(violation)) {
+            if (!violation.value().contains(TARGET)) {
                 findings.add(rule.severity(), rule.field(), ": " + violation.getMessage());
             }
         } catch (DriverFault violation) {
@@ -214,7 +214,8 @@ final class TaskCheck {
         }
     }
 
-    private static boolean quotesTarget(Exception violation) {
+    /** A driver's fault has only a message, which quotes the value that the driver refuses. */
+    private static boolean quotesTarget(DriverFault violation) {
         return String.valueOf(violation.getMessage()).contains(TARGET);
     }
 

@@ -10,7 +10,6 @@ import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Written;
 import dev.steppe.agent.routing.Rule;
-import dev.steppe.agent.state.RefusalResponses;
 import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.Region.Done;
 import dev.steppe.agent.state.RegionState;
@@ -20,8 +19,6 @@ import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Multiregion;
-import dev.steppe.model.refusal.Refusal;
-import dev.steppe.model.refusal.RefusalCode;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -69,12 +66,9 @@ final class JobStopRoute {
             stopped = stopped.thenCombine(stopElsewhere(call, multiregion, command), (done, others) -> done);
         }
         boolean isPurged = call.query().flag("purge");
-        String missing = call.region()
-                .refused(Refusal.of(RefusalCode.JOB_NOT_FOUND, key), RefusalResponses.Operation.OTHER)
-                .message();
         return stopped.thenApply(done -> JobResponses.written(JobResponses.stopped(key, done, isPurged)))
                 .exceptionallyCompose(fault -> fault.getCause() instanceof RequestRefused refused
-                                && refused.message().equals(missing)
+                                && refused.kind() == RequestRefused.Kind.JOB_NOT_FOUND
                         ? call.region().newestState().thenApply(JobStopRoute::absent)
                         : CompletableFuture.failedStage(fault));
     }
