@@ -392,10 +392,18 @@ public interface Engine extends WorkControl, AutoCloseable {
      *
      * <p>After its opening, a member blocks here until it has caught up, as in all reads that return no future, except
      * {@link #metrics}. It gives up after 10 s without progress, and at once if it is new and knows no leader. The view
-     * is then empty and has the index 0, like that of an invoked engine before its first {@link #doWork()}. Such a view
-     * is no reason to stop anything.
+     * is then empty and not {@linkplain EngineView#isKnown() known}, like that of an invoked engine before its first
+     * {@link #doWork()}. Before you act on the absence of something, use {@link #currentView()}.
      */
     EngineView view();
+
+    /**
+     * A view with everything that any member committed before this call; never an outdated or unknown one. Writes no
+     * entry. Fails with {@code CancellationException} if no leader confirms the view within 10 s.
+     */
+    default CompletableFuture<EngineView> currentView() {
+        throw new UnsupportedOperationException(NOT_SUPPORTED);
+    }
 
     /** The same as {@link #watch(long, Consumer, Executor)} from index 0: the first change has the whole state. */
     default Subscription watch(Consumer<? super StateChange> listener, Executor executor) {

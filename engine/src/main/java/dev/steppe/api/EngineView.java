@@ -22,6 +22,14 @@ public interface EngineView {
     /** Index of the last log entry that the view contains. */
     long index();
 
+    /**
+     * False if the engine has not learned the state since its opening, as without a majority. The view is then empty,
+     * which does not mean that anything is absent: stop, submit and conclude nothing because of it.
+     */
+    default boolean isKnown() {
+        return index() > 0;
+    }
+
     /** Hash of the state; equal for equal states. */
     long stateHash();
 

@@ -41,10 +41,8 @@ import dev.steppe.model.config.NodePool;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.Dependency;
-import dev.steppe.model.job.HeapSize;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
-import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Preservation;
 import dev.steppe.model.node.DrainSpec;
@@ -55,13 +53,9 @@ import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Assignment;
-import dev.steppe.model.placement.Evaluation;
-import dev.steppe.model.placement.Held;
-import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.JobState;
 import dev.steppe.model.placement.Move;
 import dev.steppe.model.placement.MovePlan;
-import dev.steppe.model.placement.PlanSize;
 import dev.steppe.model.placement.Progress;
 import dev.steppe.model.placement.QueueStatus;
 import dev.steppe.model.placement.RebalanceGoal;
@@ -76,7 +70,6 @@ import dev.steppe.model.volume.Volume;
 import dev.steppe.offline.RunningWork;
 import dev.steppe.raft.api.Member;
 import dev.steppe.rebalance.Rebalancer;
-import dev.steppe.reconcile.Losses;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import dev.steppe.transport.tcp.NettyTraces;
@@ -105,12 +98,6 @@ import org.jspecify.annotations.Nullable;
 final class EmbeddedEngine implements Engine {
     /** Nodes that are registered by one entry of the log. */
     private static final int NODES_TOGETHER = 256;
-
-    /** Of the jobs that one entry adopts, by their estimated heap, which is more than they take in the log. */
-    private static final long ADOPTED_MAX_BYTES = 512 << 10;
-
-    private static final History.Transition RESCHEDULE = new History.Transition(false, true, false, false);
-    private static final History.Transition FORCE_RESCHEDULE = new History.Transition(false, true, true, false);
 
     private final RegionServer server;
     private final OpenRequests requests;
@@ -514,37 +501,11 @@ final class EmbeddedEngine implements Engine {
     public CompletableFuture<EngineAnswer> retry(AllocationId allocation) {
         return leader.onceCurrent(onAllocation(
                 Required.value("allocation", allocation), Capability.ALLOC_LIFECYCLE, (row, view) -> {
-                    String obstacle = obstacleToRetry(row, view);
+                    String obstacle = ManualRetry.obstacle(row, view);
                     return obstacle != null
                             ? refused(RefusalCode.NOT_RETRYABLE, allocation, obstacle)
-                            : proposeChecked(new Command.MarkAllocations(
-                                    List.of(allocation),
-                                    row.isServerTerminal() && !isGivenUp(row, view) ? RESCHEDULE : FORCE_RESCHEDULE,
-                                    Evaluation.Trigger.ALLOC_STOP));
+                            : proposeChecked(ManualRetry.command(row, view));
                 }));
-    }
-
-    private static boolean isGivenUp(Allocation row, StateView view) {
-        JobVersion job = view.job(row.slot().job());
-        return job != null && Losses.isGivenUp(job, row);
-    }
-
-    private static @Nullable String obstacleToRetry(Allocation row, StateView view) {
-        JobVersion job = view.job(row.slot().job());
-        if (job == null || job.stopped()) {
-            return "its job is stopped; submit the job again";
-        } else if (Losses.isGivenUp(job, row)) {
-            return null;
-        } else if (job.spec().type().isOnEveryNode()) {
-            return "its job runs on every node; evaluate the job instead";
-        } else if (row.history().next() != null
-                || (job.spec().type().runsToCompletion() && !row.origin().isOf(job))) {
-            return "it was replaced already";
-        }
-        boolean hasFailed = !row.isServerTerminal() && row.status().client() == Allocation.ClientStatus.FAILED;
-        return hasFailed || Objects.requireNonNull(view.cursorAt(row.id())).isLeftStopped()
-                ? null
-                : "it has not failed, and no drain has ended it";
     }
 
     @Override
@@ -641,36 +602,13 @@ final class EmbeddedEngine implements Engine {
     @Override
     public CompletableFuture<EngineAnswer> adopt(List<Assignment> running) {
         List<Assignment> all = Required.list("running", running);
-        return asOperator(view -> adoptFrom(RunningWork.leftOf(all, view), 0));
+        return asOperator(view -> adoptFrom(AdoptionEntries.split(RunningWork.leftOf(all, view)), 0));
     }
 
-    private CompletableFuture<EngineAnswer> adoptFrom(List<Work> jobs, int start) {
-        int end = start;
-        for (long bytes = 0; end < jobs.size(); end++) {
-            bytes += sizeOf(jobs.get(end));
-            if (bytes > ADOPTED_MAX_BYTES && end > start) {
-                break;
-            }
-        }
-        int next = end;
+    private CompletableFuture<EngineAnswer> adoptFrom(List<List<Work>> entries, int position) {
         CompletableFuture<EngineAnswer> answer =
-                proposeChecked(new Command.AdoptWork(jobs.subList(start, end), wallClock.time()).atLowestLevel());
-        return end == jobs.size() ? answer : then(answer, () -> adoptFrom(jobs, next));
-    }
-
-    private static long sizeOf(Work work) {
-        long bytes = HeapSize.of(work.job());
-        for (Command.AdoptJobs.Running row : work.running()) {
-            bytes += PlanSize.ofPlace(row.held(), false)
-                    + row.nodeId().length()
-                    + row.group().length();
-        }
-        for (Command.AdoptWork.Succeeded row : work.succeeded()) {
-            bytes += PlanSize.ofPlace(Held.NONE, false)
-                    + row.nodeId().length()
-                    + row.group().length();
-        }
-        return bytes;
+                proposeChecked(new Command.AdoptWork(entries.get(position), wallClock.time()).atLowestLevel());
+        return position + 1 == entries.size() ? answer : then(answer, () -> adoptFrom(entries, position + 1));
     }
 
     @Override
@@ -810,6 +748,11 @@ final class EmbeddedEngine implements Engine {
     @Override
     public EngineView view() {
         return new EngineViewOf(sender.viewIf(Rights::isManagement));
+    }
+
+    @Override
+    public CompletableFuture<EngineView> currentView() {
+        return leader.current().thenApply(view -> new EngineViewOf(sender.require(Rights::isManagement, view)));
     }
 
     @Override

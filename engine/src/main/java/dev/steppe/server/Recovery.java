@@ -5,6 +5,7 @@ import dev.steppe.runtime.SystemClocks;
 import dev.steppe.state.StateStore;
 import dev.steppe.state.StateView;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -12,7 +13,8 @@ import java.util.concurrent.locks.LockSupport;
  * before. Thread-safe.
  *
  * <p>A reader waits for the recovery, because an empty view is not harmless: a worker stops what its view lacks. The
- * wait is bounded, because the waiting thread may be the one that would open the other members.
+ * wait is bounded, because the waiting thread may be the one that would open the other members. After it the reader
+ * gets an unknown view and no exception, because released programs poll the view until it fills.
  */
 final class Recovery {
     /** How long readers wait after the last sign of progress; as long as a request waits for a leader. */
@@ -24,7 +26,10 @@ final class Recovery {
 
     private static final StateView EMPTY = StateStore.ofEmptyLog().view();
 
+    private static final System.Logger LOG = System.getLogger("dev.steppe");
+
     private final RegionServer server;
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
     /** The end of the log at the opening. The first entry is never a command. */
     private final long storedIndex;
 
@@ -62,6 +67,13 @@ final class Recovery {
     /** The same after {@link #await}. */
     StateView view() {
         await();
+        boolean hidesState = !isDone() && hasStoredCommands() && server.isRunning() && !server.isInvoked();
+        if (hidesState && !hasWarned.getAndSet(true)) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "this engine has not caught up since its opening, so its reads are empty although it has a state;"
+                            + " start a majority of the members, and check view().isKnown()");
+        }
         return viewNow();
     }
 

@@ -4,6 +4,7 @@ import static dev.steppe.server.ManualEngine.batch;
 import static dev.steppe.server.ManualEngine.node;
 import static dev.steppe.server.ManualEngine.task;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -57,6 +58,7 @@ final class RecoveryTest {
     }
 
     private static void assertCurrent(EngineView view) {
+        assertTrue(view.isKnown());
         assertTrue(view.index() >= lastIndex, view.index() + " of " + lastIndex);
         assertEquals(
                 List.of("late.g[0]"),
@@ -79,7 +81,10 @@ final class RecoveryTest {
         try (Engine engine = open(EngineThreads.INVOKED)) {
             List<EngineView> watched = new ArrayList<>();
             engine.watch(change -> watched.add(change.view()), Runnable::run);
+            CompletableFuture<EngineView> current = engine.currentView();
             assertEquals(0, engine.view().index());
+            assertFalse(engine.view().isKnown());
+            assertFalse(current.isDone());
             assertTrue(engine.state(EARLY).isEmpty());
 
             engine.doWork();
@@ -87,6 +92,7 @@ final class RecoveryTest {
             assertCurrent(engine.view());
             engine.runUntilIdle();
             assertCurrent(watched.get(0));
+            assertCurrent(current.getNow(null));
         }
     }
 

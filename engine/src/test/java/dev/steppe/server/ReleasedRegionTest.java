@@ -1,14 +1,27 @@
 package dev.steppe.server;
 
+import static dev.steppe.server.ManualEngine.batch;
+import static dev.steppe.server.ManualEngine.task;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.api.Engine;
+import dev.steppe.api.EngineAnswer;
+import dev.steppe.api.EngineConfig;
 import dev.steppe.command.Command;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.MemberLoss;
+import dev.steppe.model.job.Task;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.need.TaskLife;
+import dev.steppe.model.job.policy.Update;
+import dev.steppe.model.placement.Allocation;
 import dev.steppe.runtime.ManualClock;
 import dev.steppe.runtime.ThreadLayout;
 import dev.steppe.state.StateView;
@@ -31,7 +44,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Opens directories written by releases. {@code region-0.zip} is of the first: a snapshot at entry 81, and a log up to
  * 119. {@code region-1.zip} is of the second: a region at level 1 without nodes and jobs. {@code region-2.zip} is of
  * the third: a snapshot at entry 25, and a log up to 43. {@code region-3.zip} is of 1.0.0: a snapshot at entry 13, and
- * a log up to 19 in which a node shrinks.
+ * a log up to 19 in which a node shrinks. {@code pipeline-3.zip} is of 1.0.0 too: the jobs of {@link #pipeline}, of
+ * which {@code fetch} and two frames have succeeded, two frames and {@code web} run, and {@code clean} is held.
  */
 final class ReleasedRegionTest {
     @TempDir
@@ -112,6 +126,55 @@ final class ReleasedRegionTest {
             ServerFixture.driveUntil(
                     server::doWork, () -> response.isDone() && server.view().nodeCount() == 1);
             assertEquals(ReservationConfig.OFF, QueueSettings.of(server.view()).region());
+        }
+    }
+
+    private static List<Job> pipeline() {
+        Task serve = task().withAmount("mbit", 100);
+        Task prestart = serve.toBuilder()
+                .name("fetch")
+                .life(new TaskLife(TaskLife.Phase.PRESTART, false, false, 5_000))
+                .build();
+        TaskGroup web =
+                TaskGroup.of("g", 2, prestart, serve).withUpdate(Update.NONE).withScoredDisk(500);
+        return List.of(
+                Job.of("web", web).toBuilder()
+                        .allAtOnce(true)
+                        .onMemberLoss(MemberLoss.RESTART)
+                        .build(),
+                batch("fetch", 1, task()),
+                batch("render", 5, task().withLimit("licence", 1)).afterSuccessOf("fetch"),
+                batch("encode", 1, task()).afterSuccessOf("render"),
+                batch("clean", 1, task()).afterEndOf("encode"));
+    }
+
+    @Test
+    void goesOnWithAPipelineOfLevel3AndRestartsOrRepeatsNothing() throws IOException {
+        unpack("pipeline-3.zip");
+        try (ManualEngine manual = new ManualEngine(EngineConfig.builder().directory(directory))) {
+            Engine engine = manual.engine;
+            List<Allocation> running = engine.view().allocationsOn("a");
+            assertEquals(4, running.size());
+            pipeline()
+                    .forEach(job -> assertEquals(
+                            job, engine.view().job(job.key()).orElseThrow().spec()));
+            for (int i = 0; i < 20; i++) {
+                manual.pass(100);
+            }
+            manual.must(engine.declareAmount("iops")); // Only level 4 accepts this.
+
+            manual.done(engine.submitAll(pipeline())).forEach(EngineAnswer::orElseThrow);
+
+            assertEquals(running, engine.view().allocationsOn("a"));
+            engine.view().jobs().forEach(job -> assertEquals(0, job.version(), job.key()::toString));
+            for (String id : List.of("render", "render", "encode")) {
+                assertEquals(id.equals("encode") ? 1 : 0, manual.live("encode").size());
+                manual.complete(id);
+            }
+            assertEquals(5, engine.view().allocations(JobKey.of("render")).size());
+            assertEquals(List.of(), manual.live("clean"));
+            manual.must(engine.release(JobKey.of("clean")));
+            assertEquals(1, manual.live("clean").size());
         }
     }
 

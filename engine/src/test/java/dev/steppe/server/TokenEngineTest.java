@@ -209,8 +209,8 @@ final class TokenEngineTest {
             assertTrue(denied.remove(method.getName()) || HARMLESS.contains(method.getName()), method.toString());
         }
         assertEquals(
-                "addMember adopt assignQuota cancelMoves collect deleteVolume doWork down heartbeat members metrics"
-                        + " planMoves promoteMember queue rebalance register removeMember report runUntilIdle setWeight"
+                "addMember adopt assignQuota cancelMoves collect currentView deleteVolume doWork down heartbeat members"
+                        + " metrics planMoves promoteMember queue rebalance register removeMember report runUntilIdle setWeight"
                         + " sync transferLeadership view watch",
                 String.join(" ", denied));
     }
