@@ -85,6 +85,11 @@ public final class StartOrder {
 
     /** Log time since the tasks of a stopped allocation should have been killed; negative until then. */
     public static long overdueMs(Allocation row, VerifyView view, long nowMs) {
+        return nowMs - killedMs(row, view);
+    }
+
+    /** The log time at which the tasks of a stopped allocation should have been killed. */
+    public static long killedMs(Allocation row, VerifyView view) {
         JobVersion version = versionOf(row, view);
         TaskGroup group = version == null
                 ? null
@@ -93,7 +98,7 @@ public final class StartOrder {
         for (Task task : group == null ? List.<Task>of() : group.tasks()) {
             killTimeoutMs = Math.max(killTimeoutMs, task.life().killTimeoutMs());
         }
-        return nowMs - row.history().modifyTimeMs() - killTimeoutMs;
+        return row.history().modifyTimeMs() + killTimeoutMs;
     }
 
     private static @Nullable JobVersion versionOf(Allocation row, VerifyView view) {

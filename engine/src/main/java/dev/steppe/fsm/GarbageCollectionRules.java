@@ -5,6 +5,7 @@ import dev.steppe.keyvalue.BatchRun;
 import dev.steppe.keyvalue.DependencyRows;
 import dev.steppe.keyvalue.JobGate;
 import dev.steppe.keyvalue.ProgressReader;
+import dev.steppe.keyvalue.WorkerSessions;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
@@ -210,6 +211,9 @@ public final class GarbageCollectionRules {
         NodeRow node = row.isShuttingDown() ? state.node(row.nodeId()) : null;
         if (node == null || node.status() != NodeStatus.READY || !state.follows(ApplyRule.HELD_UNTIL_ENDED)) {
             return false;
+        }
+        if (WorkerSessions.openIndex(state, row.nodeId()) > 0) {
+            return false; // Its worker would have reported the end with any call, so the task still runs.
         }
         boolean isUrgent = !row.held().isNone()
                 && (row.held().limits().isEmpty() || !row.isReported())

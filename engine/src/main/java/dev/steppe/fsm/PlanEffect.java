@@ -235,12 +235,37 @@ final class PlanEffect {
             case FOLLOW_UP ->
                 AllocationRows.putHistory(entry, row, history.withStates(history.states(), followUpEvalId));
             case DISCONNECTED -> AllocationRows.putServerState(entry, row, ClientStatus.UNKNOWN, followUpEvalId);
-            case RECONNECTED ->
+            case RECONNECTED -> {
                 AllocationRows.putServerState(entry, row, row.status().client(), 0);
+                unlinkStoppedSuccessors(AllocationRows.named(entry, mark.id()));
+            }
             case FOUND_NO_NODE ->
                 AllocationRows.putHistory(
                         entry, row, history.withTracker(withLast(history, History.Last.FOUND_NO_NODE)));
         }
+    }
+
+    /**
+     * Losses are counted along the links between allocations. So an allocation that has outlasted its replacements must
+     * be able to get another one, and to be the last of its name.
+     */
+    private void unlinkStoppedSuccessors(AllocationEdit reconnected) {
+        History history = reconnected.history();
+        if (history.next() == null
+                || job == null
+                || !entry.state().follows(ApplyRule.LOSSES_ARE_BOUNDED)
+                || Losses.boundOf(job, reconnected.group()) == 0) {
+            return;
+        }
+        AllocationId id = history.next();
+        while (id != null) {
+            Allocation successor = entry.state().allocation(id);
+            if (successor != null && !successor.isServerTerminal()) {
+                return;
+            }
+            id = successor == null ? null : successor.history().next();
+        }
+        AllocationRows.putHistory(entry, reconnected, history.withSuccessor(null, history.preemptedBy()));
     }
 
     private int places(long sequence) {

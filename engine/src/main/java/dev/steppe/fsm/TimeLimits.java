@@ -2,6 +2,8 @@ package dev.steppe.fsm;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.feasible.StartOrder;
+import dev.steppe.keyvalue.WorkerSessions;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.NodeRow;
@@ -26,16 +28,32 @@ import dev.steppe.state.StateReads;
  * it keeps its name and its limits, since it may still run. When its worker reports any end, or its node goes down, it
  * gets the row of an allocation that its worker has timed out: desired and failed. So planners know only one kind of
  * failed attempt, and the next attempt never runs beside this one.
+ *
+ * <p>If no end is reported, the allocation becomes {@linkplain AllocationCursor#isHung() hung} in between. It has then
+ * failed for good, so that its run can end, and still keeps its name and its limits.
  */
 public final class TimeLimits {
-    /** The time after the limit in which a worker ends the tasks and reports that. */
+    /** The time in which a worker ends the tasks and reports that: after the limit, and again after the stop. */
     public static final long GRACE_MS = 60_000;
+
+    /** A worker with a session leaves the limit to the servers. It needs only the time to report an end. */
+    public static final long SESSION_GRACE_MS = 1_000;
 
     private TimeLimits() {}
 
     /** Whether a time limit applies to it now. One that is disconnected may have finished long ago. */
     public static boolean isRunning(AllocationCursor row) {
         return row.status().client() == ClientStatus.RUNNING && !row.isServerTerminal();
+    }
+
+    /** Whether it was stopped at its limit, and its run still waits for its end. */
+    public static boolean isEnding(AllocationCursor row) {
+        return row.isOverdue() && !row.isHung();
+    }
+
+    /** The log time at which an allocation that {@link #isEnding} counts as hung. */
+    public static long hungMs(StateReads state, AllocationCursor row) {
+        return StartOrder.killedMs(row.record(), state) + GRACE_MS;
     }
 
     /** The limit in the version that the allocation runs; 0 = none. */
@@ -58,18 +76,20 @@ public final class TimeLimits {
      * its modify time, which is thus that of its first report as running. After a disconnection, the earliest stored
      * time at which it is known to have run is that of the first disconnection.
      */
-    public static long dueMs(AllocationCursor row, long limitMs) {
+    public static long dueMs(StateReads state, AllocationCursor row, long limitMs) {
         History history = row.history();
         long startMs = history.states().isEmpty()
                 ? history.modifyTimeMs()
                 : history.states().get(0).atMs();
-        return startMs + limitMs + GRACE_MS;
+        return startMs + limitMs + (WorkerSessions.openIndex(state, row.nodeId()) > 0 ? SESSION_GRACE_MS : GRACE_MS);
     }
 
-    /** Whether the allocation is to be stopped at {@code nowMs}. A node that is away cannot have reported an end. */
+    /** Whether it is to be stopped, or is hung, at {@code nowMs}. A node that is away cannot have reported an end. */
     public static boolean isDue(StateReads state, AllocationCursor row, long nowMs) {
         long limitMs = isRunning(row) ? limitMs(state, row) : 0;
-        NodeRow node = limitMs > 0 && dueMs(row, limitMs) <= nowMs ? state.node(row.nodeId()) : null;
+        boolean isLate =
+                isEnding(row) ? hungMs(state, row) <= nowMs : limitMs > 0 && dueMs(state, row, limitMs) <= nowMs;
+        NodeRow node = isLate ? state.node(row.nodeId()) : null;
         return node != null && node.status() != NodeStatus.DOWN && node.status() != NodeStatus.DISCONNECTED;
     }
 
@@ -78,7 +98,12 @@ public final class TimeLimits {
         DeploymentDeltas deltas = new DeploymentDeltas();
         for (AllocationId id : command.ids()) {
             AllocationEdit row = entry.state().editAllocation(id);
-            if (row != null && isDue(entry.state(), row, entry.nowMs())) {
+            if (row == null || !isDue(entry.state(), row, entry.nowMs())) {
+                continue;
+            }
+            if (row.isOverdue()) {
+                giveUp(entry, row);
+            } else {
                 deltas.health(row, Health.UNKNOWN);
                 row.draft(entry.index())
                         .modifyTimeMs(entry.nowMs())
@@ -91,10 +116,23 @@ public final class TimeLimits {
         return entry.done();
     }
 
+    /** The other members of a gang may have to stop. */
+    private static void giveUp(EntryTx entry, AllocationEdit row) {
+        JobVersion job = entry.state().job(row.job());
+        Allocation.Status before = row.status();
+        row.draft(entry.index())
+                .status(Allocation.Status.of(before.desired(), before.client(), before.health(), StopCause.HUNG));
+        AllocationRows.write(entry, row);
+        if (job != null && job.spec().isGang()) {
+            evaluate(entry, job);
+        }
+    }
+
     /** An overdue allocation no longer runs. It stays stopped if its job has another version by now. */
     static void end(EntryTx entry, AllocationEdit row) {
         JobVersion job = entry.state().job(row.job());
         boolean isAttempt = job != null && row.origin().isOf(job);
+        StopCause cause = row.status().cause();
         DeploymentDeltas deltas = new DeploymentDeltas();
         deltas.health(row, isAttempt ? Health.UNHEALTHY : Health.UNKNOWN);
         row.draft(entry.index())
@@ -103,16 +141,19 @@ public final class TimeLimits {
                         isAttempt ? DesiredStatus.RUN : DesiredStatus.STOP,
                         ClientStatus.FAILED,
                         Health.UNHEALTHY,
-                        StopCause.TIME_LIMIT));
+                        cause));
         AllocationRows.write(entry, row);
         deltas.flush(entry);
-        if (job != null && isAttempt && !job.spec().type().isOnEveryNode() && !isEvaluatedBy(entry, job)) {
-            entry.createEvaluation(job, Evaluation.Trigger.ALLOC_FAILURE, 0, 0);
+        if (job != null && isAttempt && !job.spec().type().isOnEveryNode()) {
+            evaluate(entry, job);
         }
     }
 
-    private static boolean isEvaluatedBy(EntryTx entry, JobVersion job) {
-        return entry.state().evaluationsOfJob(job.key()).stream()
-                .anyMatch(row -> row.createIndex() == entry.index() && row.waitUntilMs() == 0);
+    /** Once in an entry. */
+    private static void evaluate(EntryTx entry, JobVersion job) {
+        Evaluation last = entry.state().lastEvaluationOf(job.key());
+        if (last == null || last.createIndex() != entry.index() || last.waitUntilMs() != 0) {
+            entry.createEvaluation(job, Evaluation.Trigger.ALLOC_FAILURE, 0, 0);
+        }
     }
 }

@@ -13,6 +13,7 @@ import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.Progress;
 import dev.steppe.model.placement.Progress.Outcome;
 import dev.steppe.model.placement.StopCause;
+import dev.steppe.reconcile.DisconnectTimeouts;
 import dev.steppe.reconcile.Losses;
 import dev.steppe.reconcile.Rescheduling;
 import dev.steppe.state.AllocationCursor;
@@ -92,47 +93,24 @@ public final class ProgressReader {
 
     /** What {@link #derivedOf} finds; null if the job is unfinished, which mostly takes no reading of allocations. */
     public static @Nullable Progress endOf(StateReads state, JobVersion job) {
-        AllocationCursor rows = state.cursorOfJob(job.key());
-        boolean isUnderWay = rows.nextLive(0)
-                || (job.stopped()
-                        ? state.follows(ApplyRule.RUNS_HAVE_OUTCOMES) && isAnyShuttingDown(rows)
-                        : lacksAllocations(job, rows) || state.blockedEvaluationOf(job.key()) != null);
-        Progress progress = isUnderWay ? null : derivedOf(state, job);
+        Progress progress = UnfinishedWork.isFound(state, job) ? null : derivedOf(state, job);
         return progress == null || progress.outcome() == Outcome.UNFINISHED ? null : progress;
     }
 
-    /** Searches from both ends, so that ends which are reported in order do not make a stop quadratic. */
-    private static boolean isAnyShuttingDown(AllocationCursor rows) {
-        for (int i = 0; i < rows.count(); i++) {
-            rows.moveTo(i % 2 == 0 ? rows.count() - 1 - i / 2 : i / 2);
-            if (rows.isShuttingDown()) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /** Whether some name has never had an allocation. Only a gang ends nevertheless. */
-    private static boolean lacksAllocations(JobVersion job, AllocationCursor rows) {
-        List<TaskGroup> groups = job.spec().groups();
-        long nameCount = 0;
-        for (int i = 0; i < groups.size(); i++) {
-            nameCount += groups.get(i).count();
-        }
-        return nameCount > rows.count()
-                && !job.spec().type().isOnEveryNode()
-                && !job.spec().isGang();
-    }
-
     private void read(AllocationCursor row) {
-        boolean isLive = !row.isTerminal() || row.isOverdue();
+        boolean isLive = !row.isTerminal() || (row.isOverdue() && !row.isHung());
         isAnyLive |= isLive;
-        isAnyShuttingDown |= row.isShuttingDown();
+        isAnyShuttingDown |= row.isShuttingDown() && !row.isHung();
         String key = job.spec().type().isOnEveryNode() ? row.nodeId() + " " + row.group() : row.group();
         Names names = byGroup.computeIfAbsent(
                 key, unused -> new Names(job.spec().group(row.group()).orElse(null)));
         // In an unrecorded run, any name may stand in for a lower one.
         if (names.group == null || (run.isRecorded() && row.ordinal() >= names.group.count())) {
+            return;
+        }
+        if (!names.vacant.isEmpty()
+                && state.follows(ApplyRule.LOSSES_ARE_BOUNDED)
+                && DisconnectTimeouts.hasOutlasted(names.vacant.get(row.ordinal()), row)) {
             return;
         }
         names.vacant.remove(row.ordinal());
@@ -251,6 +229,8 @@ public final class ProgressReader {
             return "a drain has ended " + row.slot().name();
         } else if (Losses.isGivenUp(job, row)) {
             return row.slot().name() + " was lost as often as max_losses allows";
+        } else if (row.status().cause() == StopCause.HUNG) {
+            return row.slot().name() + " has timed out, and did not end when it was stopped";
         }
         KeyValue reported = Tables.REPORT_MESSAGES.stored(state, id);
         return reported != null
@@ -260,7 +240,7 @@ public final class ProgressReader {
     }
 
     private boolean hasFailedForGood(Allocation last, TaskGroup group) {
-        if (Losses.isGivenUp(job, last)) {
+        if (Losses.isGivenUp(job, last) || last.status().overdue()) { // A vacant name is overdue only if it hangs.
             return true;
         } else if (job.spec().type().isOnEveryNode()) {
             return job.spec().type().runsToCompletion() || last.status().client() == ClientStatus.FAILED;

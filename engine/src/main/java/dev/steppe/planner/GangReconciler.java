@@ -203,10 +203,11 @@ final class GangReconciler {
                     || !(isGivenUp || job.spec().type().runsToCompletion());
         }
 
-        /** Whether it has been lost too often, or will be by these changes. */
+        /** Whether it hangs or has been lost too often, or will be by these changes. */
         private boolean isGivenUp(Allocation row) {
             if (row.isTerminal()) {
-                return Losses.isGivenUp(job, row);
+                boolean hangs = row.status().overdue() && row.status().cause() == StopCause.HUNG;
+                return Losses.isGivenUp(job, row) || (hangs && row.origin().isOf(job));
             }
             Plan.Stop stop = stops.get(row.id());
             return stop != null

@@ -1,6 +1,8 @@
 package dev.steppe.planner;
 
 import dev.steppe.keyvalue.JobGate;
+import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Blockage;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
@@ -12,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Plans a job that is held, or awaits other jobs. Its blocked evaluation shows the wait and keeps its age, but competes
@@ -32,14 +35,25 @@ public final class GatedJob {
         return isWaitOf(blocked) && !JobGate.of(view, blocked.job()).isClosed();
     }
 
-    /** The changes that start and update nothing. */
-    static ReconcileResult withoutStarts(ReconcileResult wanted) {
+    /**
+     * Whether running work is updated in place, so that it gets a changed time limit. A service would need a deployment
+     * for that, and a job that awaits others must not take work into its run that began before their end.
+     */
+    static boolean updatesInPlace(@Nullable JobVersion job, JobGate gate, StateView view) {
+        return job != null
+                && job.spec().type().runsToCompletion()
+                && !gate.awaitsJobs()
+                && view.follows(ApplyRule.SERVERS_ENFORCE_TIME_LIMITS);
+    }
+
+    /** The changes that start nothing. */
+    static ReconcileResult withoutStarts(ReconcileResult wanted, boolean updatesInPlace) {
         Plan.DeploymentChange change =
                 new Plan.DeploymentChange(List.of(), wanted.deployment().cancelId(), false);
         return new ReconcileResult(
                 List.of(),
                 wanted.stops(),
-                List.of(),
+                updatesInPlace ? wanted.updates() : List.of(),
                 wanted.marks(),
                 wanted.followUps(),
                 change,

@@ -17,6 +17,7 @@ import dev.steppe.model.placement.JobState.Wait;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutMembership;
+import dev.steppe.reconcile.DisconnectTimeouts;
 import dev.steppe.reconcile.EndedAllocations;
 import dev.steppe.reconcile.Losses;
 import dev.steppe.reconcile.ReconcileResult.Placement;
@@ -154,6 +155,9 @@ final class JobWaits {
             } else if (client == ClientStatus.UNKNOWN && !row.isServerTerminal()) {
                 Evaluation followUp = followUpOf(row.record());
                 add(Reason.RECONNECTION, row.group(), 1, followUp == null ? 0 : followUp.waitUntilMs());
+            }
+            if (!vacant.isEmpty() && DisconnectTimeouts.hasOutlasted(vacant.get(nameOf(row)), row)) {
+                continue;
             }
             boolean isDone = row.hasSucceeded() && job.spec().type().runsToCompletion();
             boolean hasEndedBadly = row.isServerTerminal() || (row.isTerminal() && !isDone);

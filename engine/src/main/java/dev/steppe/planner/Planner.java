@@ -345,7 +345,8 @@ public final class Planner {
                     : GangReconciler.reconcile(job, evaluation, view, rows -> reconcileInput(job, rows));
             JobGate gate = submitted == null ? JobGate.of(view, evaluation.job()) : JobGate.after(view, submitted);
             if (gate.isClosed()) {
-                PlanAttempt rest = plan(job, GatedJob.withoutStarts(wanted), unused -> {}, null);
+                boolean updatesInPlace = GatedJob.updatesInPlace(job, gate, view);
+                PlanAttempt rest = plan(job, GatedJob.withoutStarts(wanted, updatesInPlace), unused -> {}, null);
                 return GatedJob.waiting(rest, wanted, gate.reasons(view, evaluation.job()), evaluation);
             }
             groupOrder =

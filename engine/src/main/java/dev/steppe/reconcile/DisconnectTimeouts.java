@@ -5,7 +5,9 @@ import dev.steppe.model.job.policy.Disconnect;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.History.ServerState;
+import dev.steppe.state.AllocationCursor;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How long an allocation on a disconnected node may still reconnect; see {@code engine/docs/jobs/disconnects.md},
@@ -29,6 +31,19 @@ public final class DisconnectTimeouts {
     static boolean hasReconnected(Allocation allocation) {
         List<ServerState> states = allocation.history().states();
         return !states.isEmpty() && states.get(states.size() - 1).client() == ClientStatus.RUNNING;
+    }
+
+    /**
+     * Whether {@code holder} has reconnected, and has taken its name back from {@code later}, a newer allocation of
+     * that name. False if there is no holder.
+     */
+    public static boolean hasOutlasted(@Nullable Allocation holder, AllocationCursor later) {
+        if (holder == null || !later.isServerTerminal() || later.previous() == null) {
+            return false;
+        }
+        long createTimeMs = later.history().createTimeMs();
+        return holder.history().states().stream()
+                .anyMatch(state -> state.client() == ClientStatus.RUNNING && state.atMs() >= createTimeMs);
     }
 
     /**

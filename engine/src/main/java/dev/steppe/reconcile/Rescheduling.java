@@ -6,6 +6,7 @@ import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.History.Attempt;
 import dev.steppe.model.placement.History.Tracker;
+import dev.steppe.model.placement.StopCause;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -85,7 +86,7 @@ public final class Rescheduling {
         boolean hasEnded = status.client() == ClientStatus.FAILED || status.client() == ClientStatus.LOST;
         boolean isRequested =
                 runsToCompletion && allocation.history().transition().reschedule();
-        if ((allocation.isServerTerminal() && !isRetried) || !(hasEnded || isRequested)) {
+        if ((allocation.isServerTerminal() && !isRetried) || !(hasEnded || isRequested) || isHung(allocation)) {
             return NEVER;
         }
         return dueMs(policy, tracker.attempts(), failedAtMs(allocation));
@@ -93,7 +94,13 @@ public final class Rescheduling {
 
     /** Whether the policy does not allow a replacement of this allocation, should it fail or have failed. */
     public static boolean isLastAttempt(Reschedule policy, Allocation allocation) {
-        return !hasAttemptLeft(policy, allocation.history().tracker().attempts(), failedAtMs(allocation));
+        return isHung(allocation)
+                || !hasAttemptLeft(policy, allocation.history().tracker().attempts(), failedAtMs(allocation));
+    }
+
+    /** Its job may have ended as failed while it still ran, which its late end must not undo. */
+    private static boolean isHung(Allocation allocation) {
+        return allocation.status().cause() == StopCause.HUNG;
     }
 
     /** The same for an allocation that counts as failed at {@code failedAtMs}, whatever its row says. */

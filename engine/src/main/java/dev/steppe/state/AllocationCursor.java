@@ -6,6 +6,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.History;
+import dev.steppe.model.placement.StopCause;
 import dev.steppe.model.placement.Usage;
 import java.util.ArrayList;
 import java.util.List;
@@ -129,6 +130,11 @@ public interface AllocationCursor {
     /** See {@link Allocation.Status#overdue()}. */
     default boolean isOverdue() {
         return status().overdue();
+    }
+
+    /** Whether the servers have given up waiting for its end after its time limit. It may still run. */
+    default boolean isHung() {
+        return status().cause() == StopCause.HUNG;
     }
 
     /** See {@link History#transition()}. Allocates, unless the history is plain. */

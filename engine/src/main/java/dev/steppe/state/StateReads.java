@@ -461,6 +461,15 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
                 : list(job.evaluations(), ordinal -> evaluationAt(ordinal).record());
     }
 
+    /** The job's newest evaluation; null if it has none. */
+    public final @Nullable Evaluation lastEvaluationOf(JobKey key) {
+        JobRow job = jobRow(key);
+        OrdinalRun run = job == null ? OrdinalRun.EMPTY : job.evaluations();
+        return run.rowCount() == 0
+                ? null
+                : evaluationAt(run.at(run.rowCount() - 1)).record();
+    }
+
     /** The job's first BLOCKED evaluation; null if it has none. Does not read the evaluations that have ended. */
     public final @Nullable Evaluation blockedEvaluationOf(JobKey key) {
         JobRow job = jobRow(key);

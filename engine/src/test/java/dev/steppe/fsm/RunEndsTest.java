@@ -5,16 +5,23 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.management.ThreadMXBean;
 import dev.steppe.command.Command;
+import dev.steppe.command.Command.ReportAllocations.Report;
+import dev.steppe.command.CommandOutcome;
 import dev.steppe.keyvalue.JobGate;
 import dev.steppe.keyvalue.RunOutcomes;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.Reschedule;
+import dev.steppe.model.node.Node;
+import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
+import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.DependencyStatus;
 import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.placement.Plan;
@@ -24,6 +31,7 @@ import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.raft.api.machine.EntryPosition;
 import dev.steppe.state.StateSamples;
 import dev.steppe.state.StateView;
+import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
@@ -64,6 +72,44 @@ final class RunEndsTest {
     }
 
     @Test
+    void aStopAfterTheSuccessKeepsTheOutcomeOfTheAllocation() {
+        run(job("first"));
+        end(FIRST, ClientStatus.COMPLETE);
+        AllocationId id = world.state().allocationsOfJob(FIRST).get(0).id();
+        long evalId = world.apply(new Command.StopJob(FIRST), CommandOutcome.JobRegistered.class)
+                .evalId();
+        Plan.Stop stop = new Plan.Stop(id, false, Plan.StopReason.NOT_NEEDED);
+
+        world.commitFully(world.plan(evalId, FIRST, List.of(), List.of(stop), Plan.DeploymentChange.NONE));
+
+        assertTrue(world.state().allocation(id).isServerTerminal());
+        assertTrue(world.state().allocation(id).hasSucceeded());
+    }
+
+    @Test
+    void workThatItsClientHasInterruptedFailsAlthoughItsTasksExitedWell() {
+        run(job("first"));
+        AllocationId id = world.state().allocationsOfJob(FIRST).get(0).id();
+        Report report = new Report(id, ClientStatus.COMPLETE, Health.UNKNOWN).withEnding(Allocation.Outcome.STOPPED);
+
+        world.apply(new Command.ReportAllocations("n1", List.of(report)));
+
+        assertEquals("first.g[0] has ended as stopped", stored(FIRST).message());
+    }
+
+    @Test
+    void aJobDoesNotInheritTheSuccessOfAPurgedJobWithItsKey() {
+        run(job("first"));
+        end(FIRST, ClientStatus.COMPLETE);
+        world.apply(new Command.PurgeJob(FIRST, 0));
+
+        world.submit(job("first"));
+        world.submit(job("second").afterSuccessOf("first"));
+
+        assertTrue(JobGate.of(world.state(), SECOND).awaitsJobs());
+    }
+
+    @Test
     void cancelsALongChainInTheEntryOfTheFailure() {
         run(job("job-0"));
         submitAll(IntStream.range(0, 1_000)
@@ -100,6 +146,35 @@ final class RunEndsTest {
         assertEquals(
                 List.of(10_000, 100),
                 List.of(status.awaitedCount(), status.awaited().size()));
+    }
+
+    @Test
+    void anEndDoesNotRereadTenThousandAllocationsThatAwaitARetry() {
+        Reschedule later = new Reschedule(1, 86_400_000, 60_000, Reschedule.Growth.CONSTANT, 0, false);
+        world.nodes(Node.of("large", "dc1", new Resources(1_000_000, 1_000_000, 100_000_000)));
+        long evalId = world.submit(
+                Job.batch("first", ONE.groups().get(0).withCount(10_000).withReschedule(later)));
+        long specIndex = world.state().node("large").specIndex();
+        for (int from = 0; from < 10_000; from += 2_500) {
+            List<Plan.Place> places = IntStream.range(from, from + 2_500)
+                    .mapToObj(ordinal -> new Plan.Place("g", ordinal, "large", specIndex, 0, false, null, 0))
+                    .toList();
+            world.commitFully(world.plan(evalId, FIRST, places, List.of(), Plan.DeploymentChange.NONE));
+        }
+        List<Allocation> rows = world.state().allocationsOfJob(FIRST);
+        world.apply(new Command.ReportAllocations(
+                "large",
+                rows.subList(1, rows.size()).stream()
+                        .map(row -> new Report(row.id(), ClientStatus.FAILED, Health.UNKNOWN))
+                        .toList()));
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+
+        long before = threads.getCurrentThreadAllocatedBytes();
+        world.report(rows.get(0), ClientStatus.COMPLETE, Health.UNKNOWN);
+        long bytes = threads.getCurrentThreadAllocatedBytes() - before;
+
+        assertTrue(bytes < 50L * rows.size(), "a record takes 200 bytes; the entry took " + bytes);
+        assertNull(RunOutcomes.TABLE.stored(world.state(), FIRST));
     }
 
     @Test

@@ -21,6 +21,7 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.Disconnect;
 import dev.steppe.model.job.policy.Reschedule;
 import dev.steppe.model.job.policy.Update;
+import dev.steppe.model.node.DrainSpec;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
@@ -240,6 +241,79 @@ final class BoundedLossesTest {
             assertEquals(2, view.allocationCountOf(KEY));
             assertEquals(1, ProgressReader.of(view, view.job(KEY)).failed().size());
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SERVICE", "BATCH"})
+    void anAllocationThatHasReconnectedKeepsItsCount(JobType type) throws OperatingFault {
+        try (SteppedRegion stepped = SteppedRegion.builder().open()) {
+            stepped.write(new Command.RegisterNodes(List.of(node("a"), node("b"), node("c"), node("d"))));
+            stepped.submit(keepingOriginals(type));
+            setNode(stepped, startOnly(stepped), NodeStatus.DOWN);
+            Allocation original = startOnly(stepped);
+            setNode(stepped, original, NodeStatus.DISCONNECTED);
+            assertEquals(3, stepped.settle().allocationCountOf(KEY));
+            stepped.write(new Command.RegisterNodes(List.of(node(original.nodeId()))));
+            report(stepped, original, ClientStatus.RUNNING);
+            assertEquals(original.id(), startOnly(stepped).id());
+
+            setNode(stepped, original, NodeStatus.DOWN);
+            Allocation last = startOnly(stepped);
+            assertEquals(2, last.history().tracker().lossCount());
+            setNode(stepped, last, NodeStatus.DOWN);
+
+            StateView view = stepped.settle();
+            assertEquals(
+                    List.of(last.id()), ProgressReader.of(view, view.job(KEY)).failed());
+        }
+    }
+
+    @Test
+    void theStoppedReplacementDoesNotHideTheDrainOfWorkThatHasReconnected() throws OperatingFault {
+        try (SteppedRegion stepped = SteppedRegion.builder().open()) {
+            stepped.write(new Command.RegisterNodes(List.of(node("a"), node("b"))));
+            stepped.submit(keepingOriginals(JobType.BATCH));
+            Allocation original = startOnly(stepped);
+            setNode(stepped, original, NodeStatus.DISCONNECTED);
+            assertEquals(2, stepped.settle().allocationCountOf(KEY));
+            stepped.write(new Command.RegisterNodes(List.of(node(original.nodeId()))));
+            report(stepped, original, ClientStatus.RUNNING);
+            stepped.settle();
+
+            stepped.write(new Command.DrainNodes(List.of(original.nodeId()), DrainSpec.atOnce()));
+            stepped.advance(5_000);
+
+            StateView view = stepped.settle();
+            assertEquals(
+                    List.of(original.id()),
+                    ProgressReader.of(view, view.job(KEY)).drained());
+        }
+    }
+
+    private static Job keepingOriginals(JobType type) {
+        TaskGroup group = group(1, 3).withReschedule(ALWAYS);
+        Disconnect policy = new Disconnect(60_000, 0, true, Disconnect.Keep.KEEP_ORIGINAL);
+        return job(
+                type,
+                group.toBuilder()
+                        .policies(group.policies().withDisconnect(policy))
+                        .build());
+    }
+
+    private static Allocation startOnly(SteppedRegion stepped) {
+        List<Allocation> live = stepped.settle().cursorOfJob(KEY).liveRecords();
+        assertEquals(1, live.size(), live::toString);
+        report(stepped, live.get(0), ClientStatus.RUNNING);
+        return live.get(0);
+    }
+
+    private static void report(SteppedRegion stepped, Allocation row, ClientStatus status) {
+        stepped.write(
+                new Command.ReportAllocations(row.nodeId(), List.of(new Report(row.id(), status, Health.UNKNOWN))));
+    }
+
+    private static void setNode(SteppedRegion stepped, Allocation row, NodeStatus status) {
+        stepped.write(new Command.SetNodeStatus(List.of(row.nodeId()), status));
     }
 
     @ParameterizedTest

@@ -5,20 +5,32 @@ import static dev.steppe.server.ManualEngine.node;
 import static dev.steppe.server.ManualEngine.task;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.api.AllocationReport;
 import dev.steppe.api.EngineConfig;
+import dev.steppe.base.OperatingFault;
+import dev.steppe.command.Command;
+import dev.steppe.command.Command.ReportAllocations.Report;
 import dev.steppe.fsm.TimeLimits;
+import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.MemberLoss;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.policy.Disconnect;
 import dev.steppe.model.job.policy.GroupPolicies;
 import dev.steppe.model.job.policy.Reschedule;
+import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Allocation.ClientStatus;
+import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.Allocation.Outcome;
+import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Progress;
 import dev.steppe.model.placement.StopCause;
+import dev.steppe.reconcile.Rescheduling;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -28,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** How allocations and their jobs end, and the time limits of the servers. */
 final class OutcomesTest {
@@ -48,6 +61,11 @@ final class OutcomesTest {
         GroupPolicies old = group.policies();
         GroupPolicies policies = new GroupPolicies(reschedule, old.migrate(), old.disconnect(), limitMs, null);
         return Job.batch("work", group.toBuilder().policies(policies).build());
+    }
+
+    private static Job unlicensed(JobType type, long limitMs) {
+        TaskGroup group = limited(1, limitMs, Reschedule.NEVER).groups().get(0);
+        return Job.batch("work", group.withTasks(List.of(task()))).withType(type);
     }
 
     private Allocation run(Job job) {
@@ -155,6 +173,136 @@ final class OutcomesTest {
         assertEquals(0, heldLicences());
     }
 
+    @Test
+    void workThatHangsFailsItsJobButKeepsItsLicenceAndGetsNoFurtherAttempt(@TempDir Path directory) {
+        reopen(EngineConfig.builder().directory(directory));
+        Allocation row = run(limited(1, LIMIT_MS, ONCE));
+        manual.submit(
+                batch("next", 1, task()).afterSuccessOf("work"),
+                batch("cleanup", 1, task()).afterEndOf("work"));
+        manual.pass(DUE_MS);
+        manual.restart();
+        manual.pass(TimeLimits.GRACE_MS);
+        assertEquals(Progress.Outcome.UNFINISHED, outcomeOfJob(), "its kill timeout is added");
+
+        manual.pass(task().life().killTimeoutMs());
+        Progress failed = manual.done(manual.engine.finished(WORK));
+        assertEquals(List.of(row.id()), failed.failed());
+        assertEquals("work.g[0] has timed out, and did not end when it was stopped", failed.message());
+        assertEquals(Progress.Outcome.CANCELED, manual.progress("next").outcome());
+        assertEquals(1, manual.live("cleanup").size());
+        assertEquals(1, heldLicences());
+        assertTrue(manual.refusal(manual.engine.retry(row.id())).contains("still runs"));
+
+        manual.report(List.of(row), AllocationReport::complete);
+        manual.pass(10_000);
+        assertEquals(Optional.of(Outcome.TIMED_OUT), now(row).outcome());
+        assertEquals(Long.MAX_VALUE, Rescheduling.dueMs(ONCE, now(row), true));
+        assertEquals(Progress.Outcome.FAILED, outcomeOfJob());
+        assertEquals(failed.message(), manual.progress("work").message());
+        assertEquals(0, heldLicences());
+
+        manual.must(manual.engine.retry(row.id()));
+        manual.complete("work");
+        assertEquals(Progress.Outcome.SUCCEEDED, outcomeOfJob());
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"BATCH", "SYSBATCH"})
+    void resumedWorkWaitsForItsPredecessorThatHangs(JobType type) {
+        Allocation row = run(unlicensed(type, LIMIT_MS));
+        manual.pass(DUE_MS);
+        manual.pass(2 * TimeLimits.GRACE_MS);
+        assertEquals(Progress.Outcome.FAILED, outcomeOfJob());
+
+        manual.done(manual.engine.resumePipeline(WORK)).answer().orElseThrow();
+
+        assertTrue(manual.live("work").stream()
+                .anyMatch(next -> manual.engine.view().startsAfter(next.id()).contains(row.id())));
+        manual.report(List.of(row), AllocationReport::complete);
+        assertTrue(now(row).isServerTerminal(), "it is no attempt of the new version");
+    }
+
+    @Test
+    void aStoppedJobEndsAlthoughItsWorkHangs() {
+        run(limited(1, LIMIT_MS, ONCE));
+        manual.pass(DUE_MS);
+        manual.must(manual.engine.stop(WORK));
+        assertEquals(Optional.empty(), manual.engine.view().outcome(WORK));
+
+        manual.pass(2 * TimeLimits.GRACE_MS);
+
+        assertEquals(
+                Progress.Outcome.STOPPED,
+                manual.engine.view().outcome(WORK).orElseThrow().outcome());
+    }
+
+    @Test
+    void aMemberThatHangsStopsItsGang() {
+        TaskGroup hanging = limited(1, LIMIT_MS, ONCE).groups().get(0);
+        run(Job.batch("work", hanging).toBuilder()
+                .groups(List.of(hanging, TaskGroup.of("other", 1, task())))
+                .allAtOnce(true)
+                .onMemberLoss(MemberLoss.RESTART)
+                .build());
+        manual.pass(DUE_MS);
+        manual.pass(2 * TimeLimits.GRACE_MS);
+
+        assertEquals(List.of(), manual.live("work"));
+        assertEquals(Progress.Outcome.FAILED, outcomeOfJob());
+    }
+
+    @Test
+    void workOnADisconnectedNodeIsTimedOutOnlyAfterItsReturn() throws OperatingFault {
+        TaskGroup group = limited(1, LIMIT_MS, Reschedule.NEVER).groups().get(0);
+        Disconnect patient = new Disconnect(10 * DUE_MS, 0, false, Disconnect.Keep.BEST_SCORE);
+        try (SteppedRegion region = SteppedRegion.builder().open()) {
+            region.write(new Command.RegisterNodes(List.of(node("a"))));
+            region.write(RegionLimits.put("licences", 1));
+            region.submit(Job.batch(
+                    "work",
+                    group.toBuilder()
+                            .policies(group.policies().withDisconnect(patient))
+                            .build()));
+            AllocationId id = region.settle().allocationsOfJob(WORK).get(0).id();
+            Command running =
+                    new Command.ReportAllocations("a", List.of(new Report(id, ClientStatus.RUNNING, Health.UNKNOWN)));
+            region.write(running);
+            region.write(new Command.SetNodeStatus(List.of("a"), NodeStatus.DISCONNECTED));
+            region.advance(DUE_MS + 10_000);
+            assertEquals(Optional.empty(), region.settle().allocation(id).outcome());
+
+            region.write(new Command.RegisterNodes(List.of(node("a"))));
+            region.write(running);
+            region.advance(5_000);
+
+            assertEquals(
+                    Optional.of(Outcome.TIMED_OUT),
+                    region.settle().allocation(id).outcome());
+
+            region.write(new Command.SetNodeStatus(List.of("a"), NodeStatus.DISCONNECTED));
+            region.advance(2 * TimeLimits.GRACE_MS);
+            assertEquals(
+                    StopCause.TIME_LIMIT,
+                    region.settle().allocation(id).status().cause(),
+                    "it may have ended, so it does not hang");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"BATCH, true", "SYSBATCH, false"})
+    void aChangedLimitAlsoReachesHeldWorkAndWorkOnEveryNode(JobType type, boolean isHeld) {
+        Allocation row = run(unlicensed(type, 0));
+        if (isHeld) {
+            manual.must(manual.engine.hold(WORK));
+        }
+        manual.submit(unlicensed(type, LIMIT_MS));
+
+        manual.pass(DUE_MS);
+
+        assertEquals(Optional.of(Outcome.TIMED_OUT), now(row).outcome());
+    }
+
     @ParameterizedTest
     @CsvSource({"600000, 1200000", "1200000, 600000", "0, 600000"})
     void aChangedLimitCountsFromTheStartOfRunningWork(long beforeMs, long afterMs) {
@@ -176,6 +324,15 @@ final class OutcomesTest {
         List<Allocation> rows = manual.engine.view().allocations(WORK);
         assertEquals(150, rows.stream().filter(row -> row.status().overdue()).count());
         assertEquals(1, rows.stream().map(Allocation::modifyIndex).distinct().count());
+
+        int evaluationCount = manual.engine.view().evaluations(WORK).size();
+        String nodeId = rows.get(0).nodeId();
+        manual.must(manual.engine.report(
+                nodeId,
+                manual.engine.view().stoppingOn(nodeId).stream()
+                        .map(row -> AllocationReport.complete(row.id()))
+                        .toList()));
+        assertEquals(evaluationCount + 1, manual.engine.view().evaluations(WORK).size());
     }
 
     @Test
@@ -256,7 +413,7 @@ final class OutcomesTest {
                         + "|a canary of a version that is given up|another one of its name goes on|the job is gone"
                         + "|its job has lost an allocation, and restarts all at once"
                         + "|makes room for a more important one|its node no longer has room for it"
-                        + "|time-limit|interrupted|abandoned|after-success|other",
+                        + "|time-limit|interrupted|abandoned|after-success|hung|other",
                 String.join(
                         "|",
                         Arrays.stream(StopCause.values())

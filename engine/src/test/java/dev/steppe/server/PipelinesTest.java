@@ -68,6 +68,31 @@ final class PipelinesTest {
     }
 
     @Test
+    void aFailedJobKeepsItsOutcomeAndAllItsFailuresWhenItIsStopped() {
+        manual.submit(batch("first", 2, task()));
+        manual.fail("first");
+
+        manual.must(engine.stop(JobKey.of("first")));
+
+        assertEquals(Outcome.FAILED, outcome("first"));
+        assertEquals(2, manual.progress("first").failed().size());
+    }
+
+    @Test
+    void aDrainNeitherCancelsNorReleasesTheDependents() {
+        manual.submit(job("first"), SECOND, job("cleanup").afterEndOf("first"));
+
+        manual.must(engine.drain("a", DrainSpec.atOnce()));
+        manual.pass(1_000);
+
+        assertEquals(Outcome.DRAINED, outcome("first"));
+        for (String id : List.of("second", "cleanup")) {
+            assertEquals(1, dependencies(id).awaitedCount());
+            assertEquals(Outcome.UNFINISHED, manual.progress(id).outcome());
+        }
+    }
+
+    @Test
     void reopensARunForARetryAndForAHigherCount() {
         manual.submit(job("first"));
         manual.fail("first");

@@ -16,9 +16,13 @@ import dev.steppe.api.WorkerRequest;
 import dev.steppe.api.WorkerResponse;
 import dev.steppe.api.WorkerResponse.Start;
 import dev.steppe.api.WorkerResponse.Status;
+import dev.steppe.fsm.TimeLimits;
+import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.policy.GroupPolicies;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
@@ -124,6 +128,33 @@ final class WorkerCallTest {
         assertEquals(
                 List.of(), worker.call(AllocationReport.complete(start.id())).start());
         assertEquals(Progress.Outcome.SUCCEEDED, region.progress("build").outcome());
+    }
+
+    @Test
+    void stopsATaskAtItsTimeLimitAndGivesItsLicenceAwayOnlyAfterItsEnd() {
+        Session worker = new Session("a", "first");
+        region.must(region.engine.putLimit("licence", 1));
+        TaskGroup group = TaskGroup.of("g", 1, task().withLimit("licence", 1));
+        GroupPolicies old = group.policies();
+        GroupPolicies limited = new GroupPolicies(old.reschedule(), old.migrate(), old.disconnect(), 10_000, null);
+        region.submit(Job.batch("build", group.toBuilder().policies(limited).build()));
+        Start start = worker.claim();
+        region.submit(Job.batch("other", group));
+
+        region.pass(10_000 + TimeLimits.SESSION_GRACE_MS);
+        assertEquals(List.of(start.id()), worker.call(runs(start)).stop());
+
+        region.pass(2 * 86_400_000L);
+        assertTrue(region.engine.collect());
+        for (int i = 0; i < 5; i++) {
+            region.pass(100);
+        }
+        assertEquals(Progress.Outcome.FAILED, region.progress("build").outcome());
+        assertEquals(List.of(), worker.call(runs(start)).start());
+        assertEquals(List.of(), region.live("other"));
+
+        worker.call(AllocationReport.complete(start.id()));
+        assertEquals(1, region.live("other").size());
     }
 
     @Test

@@ -38,6 +38,7 @@ public final class TimeLimitWatcher {
         for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
             read(view.liveCursorOn(ordinal), view);
         }
+        view.forEachShuttingDown(rows -> read(rows, view));
     }
 
     public void stop() {
@@ -54,7 +55,9 @@ public final class TimeLimitWatcher {
         while (row.next()) {
             long limitMs = TimeLimits.isRunning(row) ? limitMs(row, view) : 0;
             if (limitMs > 0) {
-                deadlines.set(row.id(), TimeLimits.dueMs(row, limitMs));
+                deadlines.set(row.id(), TimeLimits.dueMs(view, row, limitMs));
+            } else if (TimeLimits.isEnding(row)) {
+                deadlines.set(row.id(), TimeLimits.hungMs(view, row));
             } else if (deadlines.nextMs() != DeadlineQueue.NEVER) {
                 deadlines.remove(row.id());
             }
@@ -81,7 +84,7 @@ public final class TimeLimitWatcher {
         List<AllocationId> due = new ArrayList<>();
         for (AllocationId id : deadlines.takeDue(nowMs)) {
             AllocationCursor row = view.cursorAt(id);
-            if (row != null && TimeLimits.isRunning(row)) {
+            if (row != null && (TimeLimits.isRunning(row) || TimeLimits.isEnding(row))) {
                 deadlines.set(id, nowMs + REPEAT_MS);
                 if (TimeLimits.isDue(view, row, nowMs)) {
                     due.add(id);

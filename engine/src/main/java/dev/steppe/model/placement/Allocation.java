@@ -169,12 +169,12 @@ public record Allocation(
 
         /** Whether the servers have stopped it at its time limit, and its worker has not reported its end. */
         public boolean overdue() {
-            return desired != DesiredStatus.RUN && !client.isTerminal() && cause() == StopCause.TIME_LIMIT;
+            return desired != DesiredStatus.RUN && !client.isTerminal() && endedAs(Outcome.TIMED_OUT);
         }
 
         private Outcome ofEnded() {
             return switch (cause) {
-                case TIME_LIMIT -> Outcome.TIMED_OUT;
+                case TIME_LIMIT, HUNG -> Outcome.TIMED_OUT;
                 case INTERRUPTED -> Outcome.STOPPED;
                 case NODE_LOST, ABANDONED -> Outcome.LOST;
                 case AFTER_SUCCESS -> Outcome.SUCCEEDED;

@@ -36,6 +36,8 @@ public enum StopCause {
     ABANDONED("abandoned", "its worker no longer has it"),
     /** A plan has stopped it after it had succeeded. */
     AFTER_SUCCESS("after-success", "stopped after it had succeeded"),
+    /** It had not ended long after the servers stopped it at its time limit. No further attempt follows. */
+    HUNG("hung", "it did not end when it was stopped at its time limit"),
     /** The description is none that Steppe stores. */
     OTHER("other", "");
 

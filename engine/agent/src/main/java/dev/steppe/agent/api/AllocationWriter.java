@@ -176,7 +176,9 @@ public final class AllocationWriter {
         if (isEndedByWorker && !ofClient.isEmpty()) {
             return ofClient;
         } else if (status.isTerminal()
-                && (cause == StopCause.TIME_LIMIT || cause == StopCause.INTERRUPTED || cause == StopCause.ABANDONED)) {
+                && (row.status().endedAs(Allocation.Outcome.TIMED_OUT)
+                        || cause == StopCause.INTERRUPTED
+                        || cause == StopCause.ABANDONED)) {
             return cause.text();
         }
         return switch (status) {

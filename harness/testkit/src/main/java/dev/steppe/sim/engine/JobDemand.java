@@ -14,6 +14,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.History;
+import dev.steppe.model.placement.StopCause;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.state.StateView;
@@ -181,7 +182,7 @@ final class JobDemand {
         boolean hasFailedForGood = row.status().client() == ClientStatus.FAILED
                 && !row.isServerTerminal()
                 && history.next() == null
-                && !group.policies().reschedule().unlimited();
+                && (!group.policies().reschedule().unlimited() || row.status().cause() == StopCause.HUNG);
         if (job == null || !job.spec().type().runsToCompletion()) {
             return hasFailedForGood;
         }
