@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The shell of a reader who follows a page, with the program of the package if it was built. Only the second number of
+ * The shell of a reader who follows a page, with the classes of this build as its program. Only the second number of
  * the loopback addresses is another one, so that other agents of this machine are not met.
  */
 final class PageShell implements AutoCloseable {
@@ -39,7 +39,7 @@ final class PageShell implements AutoCloseable {
                 .directory(directory.toFile())
                 .redirectError(directory.resolve("trace").toFile());
         builder.environment().keySet().removeIf(name -> name.startsWith("NOMAD_"));
-        builder.environment().put("PATH", ProgramDirectory.find(directory) + ":" + System.getenv("PATH"));
+        builder.environment().put("PATH", ProgramDirectory.ofClasses(directory) + ":" + System.getenv("PATH"));
         builder.environment().put("STEPPE_JAVA_OPTIONS", JAVA_OPTIONS);
         Process shell = builder.start();
         input = shell.outputWriter(StandardCharsets.UTF_8);

@@ -51,7 +51,7 @@ final class TutorialTest {
 
     @Test
     void commandsPrintWhatThePageShows() throws Exception {
-        path = ProgramDirectory.find(directory) + ":" + System.getenv("PATH");
+        path = ProgramDirectory.ofClasses(directory) + ":" + System.getenv("PATH");
         for (MatchResult block : BLOCK.matcher(Files.readString(PAGE)).results().toList()) {
             if (block.group(1).equals("hcl")) {
                 saveJob(block.group(2));

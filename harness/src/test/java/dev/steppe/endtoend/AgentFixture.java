@@ -81,7 +81,7 @@ final class AgentFixture implements AutoCloseable {
         List<String> command = new ArrayList<>(program);
         command.addAll(List.of("agent", "-config", file(name).toString()));
         ProcessBuilder builder = new ProcessBuilder(command);
-        builder.environment().put("STEPPE_JAVA_OPTIONS", HEAP);
+        builder.environment().put("STEPPE_JAVA_OPTIONS", HEAP + " -XX:TieredStopAtLevel=1");
         builder.environment().put("CONSUL_HTTP_ADDR", "off"); // Only a file may name a Consul.
         Path log = Files.createTempFile(directory, name + "-", ".err");
         RunningAgent agent = new RunningAgent(ChildServer.start("the agent " + name, builder, log, line -> false));

@@ -36,7 +36,7 @@ public final class ProgramDirectory {
     public static synchronized Path find(Path scratch) throws IOException {
         String named = System.getProperty("steppe.package", "");
         if (named.isEmpty()) {
-            return writeScript(scratch);
+            return ofClasses(scratch);
         }
         Path home = Path.of(named).toAbsolutePath();
         if (!isPackageChecked) {
@@ -78,7 +78,8 @@ public final class ProgramDirectory {
         }
     }
 
-    private static Path writeScript(Path scratch) throws IOException {
+    /** Writes the script for the classes into {@code scratch}. It starts sooner than a package without its cache. */
+    public static Path ofClasses(Path scratch) throws IOException {
         List<String> words = JavaCommand.of(SteppeMain.class)
                 .options("-Xms32m", USER_OPTIONS)
                 .words();
