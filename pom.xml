@@ -731,6 +731,8 @@
             </environmentVariables>
             <systemPropertyVariables>
               <jqwik.database>target/jqwik-${surefire.forkNumber}.db</jqwik.database>
+              <!-- The tables of packages compare names. Importing the libraries too would take most of their time. -->
+              <archunit.resolveMissingDependenciesFromClassPath>false</archunit.resolveMissingDependenciesFromClassPath>
               <steppe.test.poll.max.ms>${steppe.test.poll.max.ms}</steppe.test.poll.max.ms>
               <junit.jupiter.execution.timeout.default>${steppe.test.timeout}</junit.jupiter.execution.timeout.default>
               <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>

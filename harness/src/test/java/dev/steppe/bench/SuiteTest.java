@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
 
 @StartsProcesses
 final class SuiteTest {
@@ -188,12 +189,13 @@ final class SuiteTest {
 
     @Test
     void loadUnderstandsTheOptionsOfEveryPart() {
+        CommandLine steppe = SteppeMain.commandLine();
         for (Part part : Part.values()) {
             for (Fork fork : PartPlan.of(part, false, 3, null).forks()) {
                 if (fork.isLoad()) {
                     List<String> words = fork.program(directory);
                     assertEquals(SteppeMain.class.getName(), words.get(0));
-                    SteppeMain.commandLine().parseArgs(words.stream().skip(1).toArray(String[]::new));
+                    steppe.parseArgs(words.stream().skip(1).toArray(String[]::new));
                 }
             }
         }

@@ -18,6 +18,8 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
 final class OptionValuesTest {
+    private static final CommandLine STEPPE = SteppeMain.commandLine();
+
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
 
@@ -81,7 +83,7 @@ final class OptionValuesTest {
     @ParameterizedTest
     @ValueSource(strings = {"--json", "--seed", "--dir", "--planners", "--servers", "--replicas", "--decimal-mark"})
     void sharedOptionIsDeclaredOnce(String name) {
-        List<Object> fields = withSubcommands(SteppeMain.commandLine())
+        List<Object> fields = withSubcommands(STEPPE)
                 .filter(line -> !line.getCommandSpec().qualifiedName().contains(" tls "))
                 .map(line -> line.getCommandSpec().findOption(name))
                 .filter(Objects::nonNull)
@@ -94,11 +96,8 @@ final class OptionValuesTest {
     @Test
     void everyNumberOfATestRunHasARange() {
         for (String name : new String[] {"load", "demo", "sim"}) {
-            for (OptionSpec option : SteppeMain.commandLine()
-                    .getSubcommands()
-                    .get(name)
-                    .getCommandSpec()
-                    .options()) {
+            for (OptionSpec option :
+                    STEPPE.getSubcommands().get(name).getCommandSpec().options()) {
                 boolean isNumber = (option.type().isPrimitive() && option.type() != boolean.class)
                         || Number.class.isAssignableFrom(option.type());
                 if (isNumber

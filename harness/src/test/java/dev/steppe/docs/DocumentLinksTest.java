@@ -4,8 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -13,7 +17,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -28,11 +32,23 @@ final class DocumentLinksTest {
     private static final Pattern ANCHOR = Pattern.compile("<a id=\"([^\"]+)\">");
 
     private static List<Path> files(String suffix) throws IOException {
-        try (Stream<Path> files = Files.walk(ROOT)) {
-            return files.filter(file -> file.toString().endsWith(suffix))
-                    .filter(file -> !ROOT.relativize(file).toString().matches("(.*/)?(target|\\.git)/.*"))
-                    .toList();
-        }
+        List<Path> files = new ArrayList<>();
+        Files.walkFileTree(ROOT, new SimpleFileVisitor<>() {
+            @Override
+            public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {
+                boolean isSkipped = !folder.equals(ROOT) && (folder.endsWith("target") || folder.endsWith(".git"));
+                return isSkipped ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
+            }
+
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+                if (file.toString().endsWith(suffix)) {
+                    files.add(file);
+                }
+                return FileVisitResult.CONTINUE;
+            }
+        });
+        return files;
     }
 
     private static void check(Path from, Path page, String anchor, Set<String> broken) throws IOException {
@@ -82,7 +98,11 @@ final class DocumentLinksTest {
         Set<String> broken = new TreeSet<>();
         int citationCount = 0;
         for (Path source : files(".java")) {
-            Matcher citation = CITATION.matcher(Files.readString(source));
+            // The pattern is slow, and few lines name a page.
+            Matcher citation = CITATION.matcher(Files.readString(source)
+                    .lines()
+                    .filter(line -> line.contains(".md"))
+                    .collect(Collectors.joining("\n")));
             while (citation.find()) {
                 citationCount++;
                 check(source, ROOT.resolve(citation.group(1)), citation.group(2), broken);

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,14 +23,13 @@ final class MutantsTest {
     @TempDir
     private Path folder;
 
+    /** Every build compiles them, with {@link MutantsJar}. */
     @Test
-    @Tag("campaign")
-    void applyAndCompile() throws Exception {
-        List<Mutant> mutants = MutantSources.all(MutantSources.FOLDER);
-        try (MutantCompiler compiler = new MutantCompiler()) {
-            Map<String, Map<String, byte[]>> compiled = compiler.compileAll(mutants);
-            assertEquals(mutants.size(), compiled.size(), "two mutants of one id");
-            compiled.forEach((id, classes) -> assertFalse(classes.isEmpty(), id));
+    void applyAndHaveDistinctIds() throws Exception {
+        Set<String> ids = new HashSet<>();
+        for (Mutant mutant : MutantSources.all(MutantSources.FOLDER)) {
+            assertTrue(ids.add(mutant.id()), "two mutants are called " + mutant.id());
+            assertFalse(MutantSources.with(mutant).isEmpty(), mutant.id());
         }
     }
 

@@ -45,6 +45,7 @@ final class RouteInputsTest {
             Path.of(System.getProperty("steppe.recordings", "../../../shared/nomad-cli/recordings"));
 
     private static final List<Path> SOURCES = List.of(Path.of("src/main/java"), Path.of("../jobspec/src/main/java"));
+    private static final Pattern ROUTE_DECLARATION = Pattern.compile("Route>? routes?\\(");
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
     private static RouteTable table;
@@ -169,6 +170,10 @@ final class RouteInputsTest {
                 sources.put(file.getFileName().toString().replace(".java", ""), Files.readString(file));
             }
         }
+        Set<String> helpers = sources.keySet().stream()
+                .filter(name -> !name.endsWith("Writer")
+                        && !ROUTE_DECLARATION.matcher(sources.get(name)).find())
+                .collect(Collectors.toSet());
         Map<String, String> handlers = new HashMap<>(); // by class, look-up only
         Set<String> unread = new TreeSet<>();
         for (Route route : table.routes()) {
@@ -176,8 +181,9 @@ final class RouteInputsTest {
                             route.inputs().parameters().stream(),
                             namesToRead(route.inputs().fields()))
                     .toList();
-            String handler =
-                    names.isEmpty() ? "" : handlers.computeIfAbsent(classOf(route), name -> handlerOf(name, sources));
+            String handler = names.isEmpty()
+                    ? ""
+                    : handlers.computeIfAbsent(classOf(route), name -> handlerOf(name, sources, helpers));
             names.stream()
                     .filter(name -> !handler.contains('"' + name + '"'))
                     .forEach(name -> unread.add(route.method() + " " + route.path() + " " + name));
@@ -203,16 +209,11 @@ final class RouteInputsTest {
      * The source of a class and of the helpers that it reaches in two steps, without the names in declarations and in
      * responses.
      */
-    private static String handlerOf(String className, Map<String, String> sources) {
+    private static String handlerOf(String className, Map<String, String> sources, Set<String> helpers) {
         Set<String> classes = new TreeSet<>(Set.of(className));
         for (int step = 0; step < 2; step++) {
             String text = classes.stream().map(sources::get).collect(Collectors.joining());
-            Set<String> words = Set.copyOf(List.of(text.split("\\W+")));
-            sources.forEach((name, source) -> {
-                if (words.contains(name) && !source.matches("(?s).*Route>? routes?\\(.*") && !name.endsWith("Writer")) {
-                    classes.add(name);
-                }
-            });
+            Stream.of(text.split("\\W+")).filter(helpers::contains).forEach(classes::add);
         }
         return classes.stream()
                 .map(sources::get)
