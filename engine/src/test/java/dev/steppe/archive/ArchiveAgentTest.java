@@ -47,6 +47,7 @@ final class ArchiveAgentTest {
 
     @Test
     @Tag("system")
+    @Tag("extended")
     void findsARowAsSoonAsItWasSubmitted() throws Exception {
         try (Archive archive = new Archive(directory, 1, LIMITS)) {
             archive.open();

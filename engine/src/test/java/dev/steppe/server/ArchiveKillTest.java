@@ -29,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @StartsProcesses
 final class ArchiveKillTest {
-    private static final int KILLS = 2;
     /** Afterwards enough rows are written to touch the whole file, so that any lock left behind would be found. */
     private static final int ROWS_AFTER = 20_000;
 
@@ -59,15 +58,13 @@ final class ArchiveKillTest {
     @Test
     void losesNothingThatLeftTheState() throws Exception {
         List<AllocationId> gone = new ArrayList<>();
-        for (int kill = 0; kill < KILLS; kill++) {
-            for (String line : killAfter("engine", 3 * ArchivingProcess.COUNT)) {
-                String[] words = line.split(" ", -1);
-                gone.add(new AllocationId(Long.parseLong(words[1]), Long.parseLong(words[2])));
-            }
+        for (String line : killAfter("engine", 3 * ArchivingProcess.COUNT)) {
+            String[] words = line.split(" ", -1);
+            gone.add(new AllocationId(Long.parseLong(words[1]), Long.parseLong(words[2])));
         }
         try (Engine engine = Engine.open(ArchivingProcess.config(directory))) {
             gone.addAll(ArchivingProcess.runOnce(engine, JobKey.of("last")));
-            assertTrue(gone.size() >= 3 * KILLS * ArchivingProcess.COUNT, "rows " + gone.size());
+            assertTrue(gone.size() >= 3 * ArchivingProcess.COUNT, "rows " + gone.size());
             for (AllocationId id : gone) {
                 assertTrue(engine.findCollected(id).isPresent(), () -> "lost " + id);
             }

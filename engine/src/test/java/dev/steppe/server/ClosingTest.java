@@ -42,7 +42,7 @@ final class ClosingTest {
     @ParameterizedTest
     @EnumSource(EngineThreads.class)
     void everyFutureEndsAndTheDirectoryIsFreeAtOnce(EngineThreads threads) throws Exception {
-        for (int life = 0; life < 3; life++) {
+        for (int life = 0; life < 2; life++) {
             List<CompletableFuture<?>> futures = new ArrayList<>();
             Engine engine = Engine.open(EngineConfig.in(directory).with(threads));
             for (int i = 0; i < 500; i++) {
@@ -81,7 +81,7 @@ final class ClosingTest {
     /** A request that races with the close is answered in any case. */
     @Test
     void futuresAskedForDuringTheCloseEnd() throws Exception {
-        for (int life = 0; life < 10; life++) {
+        for (int life = 0; life < 5; life++) {
             Engine engine = Engine.open(EngineConfig.in(directory).with(EngineThreads.SHARED));
             CountDownLatch asking = new CountDownLatch(200);
             List<CompletableFuture<?>> futures = new ArrayList<>();

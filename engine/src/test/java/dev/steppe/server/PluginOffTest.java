@@ -57,6 +57,7 @@ final class PluginOffTest {
 
     @Test
     @Tag("system")
+    @Tag("extended")
     void everyTestOfOneRegionPasses() throws Exception {
         List<String> passed = new ArrayList<>();
         try (PluginlessLoader loader = new PluginlessLoader()) {

@@ -117,6 +117,7 @@ final class DemoCommandTest {
     }
 
     @Test
+    @Tag("extended")
     void failLocalLetsOtherRegionsContinue() throws Exception {
         CommandRun run = demo("--fail", "bangalore", "--on-failure", "fail_local", "--servers", "1");
         assertRegion(run, "bangalore", "failed", 0);
@@ -133,6 +134,7 @@ final class DemoCommandTest {
      * clients, and {@code DemoJobTest} checks the exact limit.
      */
     @Test
+    @Tag("extended")
     void atMostTwoRunAtOnceAlthoughTheJobAllowsAll(@TempDir Path directory) throws Exception {
         JsonNode job = MAPPER.readTree(Path.of("examples", "multiregion.json").toFile());
         ((ObjectNode) job.findValue("Strategy")).put("MaxParallel", ORDER.size());

@@ -70,6 +70,7 @@ class SimCommandTest {
     }
 
     @Test
+    @Tag("campaign")
     void simulatesEngine() throws IOException {
         assertEquals(0, run("sim", "--world", "engine", "--seed", "2", "--seconds", "5", "--json"));
         JsonNode root = new ObjectMapper().readTree(out.toString());
@@ -94,6 +95,7 @@ class SimCommandTest {
     }
 
     @Test
+    @Tag("campaign")
     void simulatesRegions() throws IOException {
         assertEquals(0, run("sim", "--world", "region", "--seed", "3", "--seconds", "5", "--json"));
         JsonNode root = new ObjectMapper().readTree(out.toString());

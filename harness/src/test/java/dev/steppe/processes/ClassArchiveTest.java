@@ -9,6 +9,7 @@ import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ final class ClassArchiveTest {
     }
 
     @Test
+    @Tag("extended")
     void childThatCannotUseTheArchiveDoesNotSaySo() throws Exception {
         assertPrintsOnlyTheVersion(
                 JavaCommand.of(SteppeMain.class).withoutModuleOptions().options("-XX:-UseCompressedOops"));

@@ -67,6 +67,7 @@ final class GpuReplayTest {
     }
 
     @Test
+    @Tag("campaign")
     void resultIsTheSameWithAndWithoutLog(@TempDir Path directory) throws OperatingFault, IOException {
         GpuTrace trace = trace();
         List<GpuTrace.Pod> arrivals = PodArrivals.of(trace, 60, 5);

@@ -51,6 +51,7 @@ final class SystemCallTest {
     }
 
     @Test
+    @Tag("extended")
     void losesNothingWhenASampledCallFailsOrKills() throws Exception {
         Script script = script("positional");
         killAt(script, "rename", middle(script, "rename"));

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 @Tag("system")
 final class HistoryMainTest {
     @Test
+    @Tag("extended")
     void weighsAllocations() {
         assertPrints("2,000 allocations: ", "heap", "2000");
     }

@@ -24,6 +24,7 @@ final class ComparedGroupTest {
     @ParameterizedTest
     @EnumSource(names = {"STEPPE", "STEPPE_1"})
     @Tag("system")
+    @Tag("extended")
     void commitsEveryCommand(ComparedGroup kind) throws OperatingFault, IOException {
         ClosedLoop client = new ClosedLoop(GroupProcess.COMMAND_BYTES);
         try (GroupUnderLoad group = kind.open(directory, client)) {

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Timeout;
 final class BroadcastMainTest {
     @Test
     @Timeout(120)
+    @Tag("extended")
     void measuresWithAndWithoutSnapshot() {
         String text = Printed.by(new BroadcastMain(), "1", "8");
         assertTrue(text.contains("snapshots of 8 MiB: "), text);

@@ -34,6 +34,7 @@ final class CampaignTest {
     private Path directory;
 
     @Test
+    @Tag("extended")
     void looksToItsClientsLikeOneMachineThatNeverFails() throws Exception {
         Outcome outcome = run(5_000, 1, Flaw.NONE);
         assertEquals("", outcome.fault());

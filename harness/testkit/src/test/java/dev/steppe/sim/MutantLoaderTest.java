@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import org.agrona.DirectBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -74,6 +75,7 @@ class MutantLoaderTest {
     }
 
     @Test
+    @Tag("campaign")
     void findsAMutantOfRolloutsByItsReleasedId() throws Exception {
         try (MutantLoader loader = MutantLoader.open(jar("RM5"), "C5")) {
             Map<?, ?> mutated = loader.run(5, 1, 1_000_000L, null, line -> {});
@@ -82,6 +84,7 @@ class MutantLoaderTest {
     }
 
     @Test
+    @Tag("campaign")
     void harmlessMutantGivesSameRun() throws Exception {
         Map<String, Object> own = Simulation.run(5, 2, 1_000_000_000L, null, line -> {});
         try (MutantLoader loader = MutantLoader.open(jar(), "word")) {

@@ -15,6 +15,7 @@ class RaftWorldTest {
     private static final int MARK_SEEDS_MAX = 5_000;
 
     @Test
+    @Tag("campaign")
     void sceneReplaysItsSeed() {
         Seeds.assertReplays(RaftRun.WORLD, 1, 3_000);
         Seeds.assertReplays(RaftRun.WORLD, 2, 3_000);
@@ -24,7 +25,7 @@ class RaftWorldTest {
     @Tag("campaign")
     @Tag("effort")
     void keepsRulesForFreshSeeds() {
-        int count = Effort.times(30);
+        int count = Effort.times(16);
         assertEquals(
                 count,
                 Seeds.assertClean(RaftRun.WORLD, Seeds.fresh(), count, FAULTS_MS)

@@ -190,6 +190,7 @@ final class SceneTest {
     }
 
     @Test
+    @Tag("campaign")
     void replaysTheLargestCountOfARegion() throws ParseException {
         replay("""
             world region

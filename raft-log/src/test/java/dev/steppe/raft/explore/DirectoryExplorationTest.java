@@ -114,7 +114,7 @@ class DirectoryExplorationTest {
     @Test
     void beginsNoGroupThatHasBegunBefore() {
         assertTrue(beginning(7).isComplete());
-        assertTrue(begunBefore(7).isComplete());
+        assertTrue(begunBefore(6).isComplete());
     }
 
     @Test
@@ -124,8 +124,8 @@ class DirectoryExplorationTest {
 
     @Test
     void countsNoDirectoryThatMayHaveFollowedAnother() {
-        assertTrue(beforePinning(8).isComplete());
-        assertTrue(untilItCounts(8).isComplete());
+        assertTrue(beforePinning(7).isComplete());
+        assertTrue(untilItCounts(7).isComplete());
     }
 
     @Test

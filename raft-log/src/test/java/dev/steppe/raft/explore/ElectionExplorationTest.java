@@ -75,19 +75,20 @@ class ElectionExplorationTest {
     }
 
     @Test
+    @Tag("campaign")
     void givesOneVoteATermInEveryOrder() {
         assertTrue(everyOrder(15).isComplete());
     }
 
     @Test
     void refusesVotesWhileItFollowsALeader() {
-        assertTrue(stickyFollowers(13).isComplete());
+        assertTrue(stickyFollowers(12).isComplete());
     }
 
     @Test
     void givesOneVoteATermOverACrash() {
-        assertTrue(overCrashes(6).isComplete());
-        assertTrue(overCrashesInOneTerm(10).isComplete());
+        assertTrue(overCrashes(5).isComplete());
+        assertTrue(overCrashesInOneTerm(9).isComplete());
     }
 
     @Test

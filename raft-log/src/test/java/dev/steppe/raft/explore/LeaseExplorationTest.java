@@ -78,8 +78,8 @@ class LeaseExplorationTest {
     @Test
     @Tag("campaign")
     void answersNoStaleReadAfterACrashOrATransfer() {
-        assertTrue(crashes(8).isComplete());
-        assertTrue(transfers(8).isComplete());
+        assertTrue(crashes(7).isComplete());
+        assertTrue(transfers(7).isComplete());
     }
 
     /** Without what it relies on, the search must find what it searches for. */

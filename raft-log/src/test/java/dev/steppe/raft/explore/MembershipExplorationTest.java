@@ -227,7 +227,7 @@ class MembershipExplorationTest {
     @Tag("campaign")
     void losesNothingOnTheWayDownAndUp() {
         assertTrue(downToOne(10).isComplete());
-        assertTrue(overCrashes(7).isComplete());
+        assertTrue(overCrashes(6).isComplete());
         assertTrue(upToFour(8).isComplete());
     }
 

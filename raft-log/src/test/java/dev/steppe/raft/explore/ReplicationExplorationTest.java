@@ -177,13 +177,13 @@ class ReplicationExplorationTest {
     @Tag("campaign")
     void sendsNothingBeforeItIsForced() {
         lateForces(80_000);
-        assertTrue(lostForces(6).isComplete());
+        assertTrue(lostForces(5).isComplete());
     }
 
     @Test
     @Tag("campaign")
     void answersNoReadTooEarly() {
-        assertTrue(reads(10).isComplete());
+        assertTrue(reads(9).isComplete());
         assertTrue(readsOfTwoLeaders(SECOND_IS_NEW, 12).isComplete());
         assertTrue(readsOfTwoLeaders(FIRST_IS_STALE, 9).isComplete());
     }

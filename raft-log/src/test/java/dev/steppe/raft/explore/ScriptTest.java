@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Ongaro, Ousterhout: In Search of an Understandable Consensus Algorithm (extended version), Figure 8, verbatim. */
@@ -88,6 +89,7 @@ class ScriptTest {
     }
 
     @Test
+    @Tag("campaign")
     void findsNoViolationAfterFigure8() {
         Bounds bounds = Bounds.of(5)
                 .terms(5)

@@ -33,6 +33,7 @@ class SymmetryTest {
     }
 
     @Test
+    @Tag("extended")
     void holdsForLoyalFollowersAndReads() {
         Bounds bounds = Bounds.of(3).terms(2).ballots(4).rounds(2).proposals(1).reads(1);
         classesAddUp(bounds.sticky().withoutHeartbeats().packets(9));

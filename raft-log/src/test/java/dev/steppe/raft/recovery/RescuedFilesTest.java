@@ -17,11 +17,13 @@ import dev.steppe.realdisk.server.LoggedServer;
 import dev.steppe.runtime.SeededEntropy;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** New groups from directories of killed processes, and from copies of them. */
 @StartsProcesses
+@Tag("extended")
 final class RescuedFilesTest {
     private final AcknowledgedEntries acknowledged = new AcknowledgedEntries();
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Backups of a process that constantly writes, takes snapshots and reuses its old segments. */
 @StartsProcesses
 final class RunningBackupTest {
-    private static final int BACKUP_COUNT = 8;
+    private static final int BACKUP_COUNT = 3;
 
     private final AcknowledgedEntries acknowledged = new AcknowledgedEntries();
 

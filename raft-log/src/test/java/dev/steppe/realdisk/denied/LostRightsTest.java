@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * ({@code raft-log/FAULTS.md#storage}). Root ignores rights, so its servers run without the capabilities to.
  */
 @StartsProcesses
+@Tag("extended")
 final class LostRightsTest {
     private static final String WHY = "AccessDeniedException";
     private static final List<String> WITHOUT_OVERRIDE = List.of(

@@ -56,7 +56,7 @@ class EngineMutantTest {
     /** A checker that excuses a case must still find the mistake that is most like it. */
     @ParameterizedTest
     @CsvSource({"EM12, PL10, update", "EM13, PL10, drain", "EM26, PL10, drain", "EM17, PL9, crash"})
-    @Tag("campaign")
+    @Tag("extended")
     void findsTheMistakeBesideEachExemption(String mutant, String rule, String scene) throws Exception {
         assertEquals(rule, Mutants.violatedRule(mutant, EngineMutantTest.class, scene));
         assertEquals("", violatedRule(scene));
@@ -64,7 +64,7 @@ class EngineMutantTest {
 
     @ParameterizedTest
     @EnumSource(names = {"UNHEALTHY", "CRASHES"})
-    @Tag("campaign")
+    @Tag("extended")
     void findsABadSystemVersionThatSpreads(SimClient.Fate fate) throws Exception {
         assertEquals("PL10", Mutants.violatedRule("EM50", EngineMutantTest.class, "system " + fate));
         assertEquals("", violatedRule("system " + fate));

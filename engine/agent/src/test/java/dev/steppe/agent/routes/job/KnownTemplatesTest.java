@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.client.jobcheck.CachedJobCheck;
 import dev.steppe.client.jobcheck.JobCheck;
+import dev.steppe.effort.Effort;
 import dev.steppe.jobspec.JobBody;
 import dev.steppe.jobspec.JobReading;
 import dev.steppe.jobspec.JobRequest;
@@ -18,11 +19,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A request gets the same job, problems, warnings and findings whether or not its template is known. */
 final class KnownTemplatesTest {
-    private static final int REQUEST_COUNT = 6_000;
+    private static final int REQUEST_COUNT = Effort.times(3_000);
 
     /** In each list, the first choice is the most frequent. Quotes are written as apostrophes. */
     private static final List<String> IDS = List.of(
@@ -89,6 +91,7 @@ final class KnownTemplatesTest {
     private final Random random = new Random(seed);
 
     @Test
+    @Tag("effort")
     void changeNoResult() throws Exception {
         JobRequestReader reader = new JobRequestReader();
         CachedJobCheck cachedCheck = new CachedJobCheck();
