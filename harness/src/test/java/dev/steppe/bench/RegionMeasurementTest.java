@@ -44,7 +44,7 @@ final class RegionMeasurementTest {
     }
 
     @Test
-    @Tag("extended")
+    @Tag("system")
     void threeProcessesYieldEachFigure() throws Exception {
         yieldsEachFigure(forks(directory).get(0));
     }

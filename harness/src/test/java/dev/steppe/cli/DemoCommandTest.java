@@ -155,7 +155,7 @@ final class DemoCommandTest {
 
     /** In a process of its own, because the command takes over the handlers of signals. */
     @Test
-    @Tag("extended")
+    @Tag("system")
     void servesThePageUntilASignal(@TempDir Path directory) throws Exception {
         Path out = directory.resolve("out");
         Path err = directory.resolve("err");

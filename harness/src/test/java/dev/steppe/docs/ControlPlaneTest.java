@@ -20,7 +20,7 @@ final class ControlPlaneTest {
     private static final Path PROGRAM = Path.of("examples", "ControlPlane.java");
 
     @Test
-    @Tag("extended")
+    @Tag("system")
     void doesWhatItSays() throws Exception {
         int port = PortReservations.reserve(8); // It uses the ports from 2 to 7 after this one.
         Process program = JavaCommand.of(PROGRAM.toString())

@@ -16,7 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** The addresses have the forms that the command of Nomad 1.11 prints, which never name a region. */
 @ExtendWith(PageRig.class)
 @Tag("system")
-@Tag("extended")
 final class AddressesPageTest {
     @TempDir
     private Path directory;
@@ -28,6 +27,7 @@ final class AddressesPageTest {
     }
 
     @Test
+    @Tag("extended")
     void findsWhatAnAddressNamesInAnotherRegionOrNamespace(Page page, Site site) throws Exception {
         page.allowFailedRequests();
         site.write("/v1/namespace/printed?region=west", "{\"Name\": \"printed\"}");

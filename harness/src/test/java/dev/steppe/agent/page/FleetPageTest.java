@@ -21,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** The views of the fleet and of a node. Every node whose number ends in 5 has GPUs, and a pool of its own. */
 @ExtendWith(PageRig.class)
 @Tag("system")
-@Tag("extended")
 final class FleetPageTest {
     private static final String MARKUP = "<u>node";
 
@@ -95,6 +94,7 @@ final class FleetPageTest {
     }
 
     @Test
+    @Tag("extended")
     void ordersByFullnessAndRunsOnlyThePlanThatItShows(Page page) throws Exception {
         try (Site site = start(3)) {
             List<String> nodeIds = site.api()
@@ -178,6 +178,7 @@ final class FleetPageTest {
     }
 
     @Test
+    @Tag("extended")
     void showsTenThousandNodesWithFewElements(Page page) throws Exception {
         try (Site site = start(10_000)) {
             site.run(job("web", "default", 12_000, "cpu = 3500\nmemory = 4000"));
