@@ -305,7 +305,7 @@ public final class LeaderRequests {
 
     /** Sends delayed requests again in the next {@link #doWork}: another server leads. */
     public void onNewLeader() {
-        delayed.forEach(request -> request.notBeforeMs = 0);
+        delayed.forEach(request -> request.notBeforeMs = Long.MIN_VALUE);
     }
 
     void onUp(int memberId, Link link) {

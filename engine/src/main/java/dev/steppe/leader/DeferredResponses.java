@@ -20,7 +20,7 @@ final class DeferredResponses {
     private static final long CHECK_MS = 1_000;
 
     private final PriorityQueue<Waiting> waiting = new PriorityQueue<>(Comparator.comparingLong(Waiting::index));
-    private long checkDueMs;
+    private long checkDueMs = Long.MIN_VALUE; // A monotonic clock may be negative.
 
     private record Waiting(long index, Answer response, Consumer<Answer> onResponse, long deadlineMs) {}
 

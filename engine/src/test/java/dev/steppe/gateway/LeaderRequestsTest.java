@@ -123,6 +123,15 @@ final class LeaderRequestsTest {
     }
 
     @Test
+    void sendsToANewLeaderWhileItsClockIsNegative() throws Exception {
+        nowMs = -1_000_000;
+        request(5);
+        connect(BuildVersions.VERSION);
+        work();
+        assertEquals(List.of(5L), server.received);
+    }
+
+    @Test
     void requestsNoRightsFromAServerWithoutTokens() throws Exception {
         connect(BuildVersions.VERSION);
         requests.ask(new GatewayMessage.ReadRights(5, ""), responses::add);

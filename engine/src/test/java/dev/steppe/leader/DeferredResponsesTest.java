@@ -36,6 +36,12 @@ final class DeferredResponsesTest {
     }
 
     @Test
+    void givesUpWhileItsClockIsNegative() {
+        deferred.add(new Accepted(1, 6, -1), responses::add, 5, -50_000);
+        assertEquals(1, deferred.doWork(5, -40_000));
+    }
+
+    @Test
     void givesUpAfterTenSecondsAndChecksThatOnceASecond() {
         deferred.add(new Accepted(1, 6, -1), responses::add, 5, 0);
         deferred.add(new Accepted(2, 7, -1), responses::add, 5, 1);
