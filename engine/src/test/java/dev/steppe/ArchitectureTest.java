@@ -69,7 +69,7 @@ final class ArchitectureTest extends ArchitectureContract {
                 server.planning  | IO            | applier metrics model.job raft.node.flight
                 leader.broker    | DETERMINISTIC | model.* command feasible planner queue state
                 leader.job       | AGENT         | model.* command deadline fsm keyvalue reconcile state
-                leader.node      | AGENT         | model.* command feasible fsm gateway reconcile state state.table
+                leader.node      | AGENT         | model.* command feasible fsm gateway keyvalue reconcile state state.table
                 leader.retention | AGENT         | model.* command fsm gateway keyvalue leader.node metrics raft.api raft.quorum state state.table
                 leader           | AGENT         | model.* access applier codec command deadline feasible fsm gateway keyvalue leader.broker leader.job leader.node leader.retention metrics planner queue raft.api raft.api.machine raft.quorum rebalance reconcile region region.spi replication runtime server.planning state state.table transport verify
                 multiregion      | DETERMINISTIC | model.* deadline region.spi

@@ -23,7 +23,9 @@ import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.GroupPolicies;
+import dev.steppe.model.node.DrainSpec;
 import dev.steppe.model.node.Node;
+import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
@@ -155,6 +157,25 @@ final class WorkerCallTest {
 
         worker.call(AllocationReport.complete(start.id()));
         assertEquals(1, region.live("other").size());
+    }
+
+    @Test
+    void aDrainAwaitsOnlyTheEndOfWhatWasClaimed() {
+        Session worker = new Session("a", "first");
+        region.submit(batch("claimed", 1, task()));
+        Start start = worker.claim();
+        region.submit(batch("unclaimed", 1, task()));
+        region.must(region.engine.drain("a", DrainSpec.atOnce()));
+        region.pass(2_000);
+        assertEquals(NodeRow.Eligibility.DRAINING, eligibilityOf("a"));
+
+        worker.call(AllocationReport.complete(start.id()));
+        region.pass(2_000);
+        assertEquals(NodeRow.Eligibility.INELIGIBLE, eligibilityOf("a"));
+    }
+
+    private NodeRow.Eligibility eligibilityOf(String nodeId) {
+        return region.engine.view().node(nodeId).orElseThrow().eligibility();
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.steppe.leader.node;
 
 import dev.steppe.command.Command;
+import dev.steppe.keyvalue.WorkerSessions;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.node.NodeRow;
@@ -118,13 +119,16 @@ public final class NodeDrainer {
         StateContent content = newView.content();
         int ordinal = content.allocationFrom(0);
         while (ordinal != StateContent.NONE) {
-            follow(content.allocationCursorAt(ordinal));
+            follow(content.allocationCursorAt(ordinal), newView);
             ordinal = content.allocationFrom(ordinal + 1);
         }
     }
 
-    private void follow(AllocationCursor row) {
-        if (isEnding(row.status()) && draining.contains(row.nodeId())) {
+    /** A worker with a session never starts or reports an allocation that was stopped before its claim. */
+    private void follow(AllocationCursor row, StateView newView) {
+        if (isEnding(row.status())
+                && draining.contains(row.nodeId())
+                && (row.isShuttingDown() || WorkerSessions.openIndex(newView, row.nodeId()) == 0)) {
             ending.add(row.id());
         }
     }
@@ -148,7 +152,7 @@ public final class NodeDrainer {
             return false;
         }
         for (AllocationCursor row = newView.journal().allocationCursor(); row.next(); ) {
-            follow(row);
+            follow(row, newView);
             isConcerned |= waitingJobs.contains(row.job()) || (!ending.isEmpty() && ending.contains(row.id()));
         }
         return isConcerned || newView.journal().jobs().stream().anyMatch(waitingJobs::contains);
