@@ -4,6 +4,7 @@ import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.fsm.EntryTx.EvaluationRequest;
 import dev.steppe.keyvalue.BatchRun;
+import dev.steppe.keyvalue.RunOutcomes;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.ImpossibleConditions;
@@ -135,11 +136,22 @@ final class JobCommands {
         }
         JobVersion row = entry.state().job(job.key());
         if (row == null || !isUnchanged(row, hash)) {
+            JobVersion before = row;
             row = nextVersion(entry, job, specVersion, hash, submitTimeMs);
-            JobRecords.putCurrent(entry, row);
+            if (before != null && trigger == Trigger.JOB_SCALING && isResumable(entry, before)) {
+                JobRecords.putCurrent(
+                        entry, row, BatchRun.of(entry.state(), before).recorded(), Set.of());
+            } else {
+                JobRecords.putCurrent(entry, row);
+            }
         }
         long evalId = entry.createEvaluation(row, trigger, 0, 0);
         return registered(entry, row, evalId);
+    }
+
+    /** Scaling leaves such a job stopped, and must not discard the finished work that a resumption keeps. */
+    private static boolean isResumable(EntryTx entry, JobVersion job) {
+        return job.stopped() && RunOutcomes.isFor(job) && entry.state().follows(ApplyRule.RUNS_HAVE_OUTCOMES);
     }
 
     /** The row of the job's next version, which the caller must store; it supersedes a staged version. */

@@ -117,8 +117,7 @@ public final class Pipeline {
             Opaque source = JobRecords.sourceOf(entry, job.key(), job.version());
             JobVersion next = JobCommands.nextVersion(
                     entry, job.spec(), job.specVersion(), job.specHash(), command.submitTimeMs());
-            BatchRun run = BatchRun.of(state, job);
-            JobRecords.putCurrent(entry, next, run.isRecorded() ? run : new BatchRun(0), pipeline.undone.keySet());
+            JobRecords.putCurrent(entry, next, BatchRun.of(state, job).recorded(), pipeline.undone.keySet());
             JobRecords.putSource(entry, job.key(), next.version(), source);
             entry.createEvaluation(next, Trigger.JOB_REGISTER, 0, 0);
         }

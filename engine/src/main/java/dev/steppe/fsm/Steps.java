@@ -8,6 +8,7 @@ import dev.steppe.keyvalue.JobGate;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.keyvalue.KeyValue;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateReads;
 import java.util.List;
 
@@ -22,17 +23,39 @@ final class Steps {
     /**
      * Whether one of the jobs {@code togetherIds} has begun a run since it met the dependency of {@code job} on it; or,
      * if that dependency is new, since the run of {@code job} began.
+     *
+     * <p>A resumption opens a met dependency again, which forgets when it was met. Work from before that counts as
+     * outdated if the awaited run is younger than that of {@code job}.
      */
     static boolean hasOutdatedInput(StateReads state, JobVersion job, List<String> togetherIds) {
         long ownIndex = beginIndexOf(state, job);
+        long lastMetIndex = 0; // among the younger runs
         for (String id : togetherIds) {
             JobVersion awaited =
                     id.isEmpty() ? null : state.job(new JobKey(job.key().namespace(), id));
-            if (awaited != null && state.keyValue(Dependencies.keyOf(job.key(), Role.AWAITS, awaited.key())) == null) {
+            if (awaited == null) {
+                continue;
+            }
+            long metIndex = Long.MAX_VALUE;
+            if (state.keyValue(Dependencies.keyOf(job.key(), Role.AWAITS, awaited.key())) == null) {
                 KeyValue met = state.keyValue(Dependencies.keyOf(job.key(), Role.FOLLOWS, awaited.key()));
-                if (beginIndexOf(state, awaited) > (met == null ? ownIndex : met.modifyIndex())) {
-                    return true;
-                }
+                metIndex = met == null ? ownIndex : met.modifyIndex();
+            }
+            long beginIndex = beginIndexOf(state, awaited);
+            if (beginIndex > metIndex) {
+                return true;
+            } else if (beginIndex > ownIndex) {
+                lastMetIndex = Math.max(lastMetIndex, metIndex);
+            }
+        }
+        return lastMetIndex > 0 && keepsWorkFromBefore(state, job, lastMetIndex);
+    }
+
+    private static boolean keepsWorkFromBefore(StateReads state, JobVersion job, long index) {
+        BatchRun run = BatchRun.of(state, job);
+        for (AllocationCursor row = state.cursorOfJob(job.key()); row.next(); ) {
+            if (row.createIndex() < index && run.includes(job, row) && (row.hasSucceeded() || !row.isTerminal())) {
+                return true;
             }
         }
         return false;

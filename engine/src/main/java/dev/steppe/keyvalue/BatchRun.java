@@ -64,6 +64,11 @@ public record BatchRun(long firstVersion, SortedMap<String, Long> inherited) imp
         return firstVersion != UNRECORDED;
     }
 
+    /** This run as it is stored with a further version. */
+    public BatchRun recorded() {
+        return isRecorded() ? this : new BatchRun(0);
+    }
+
     /** Whether the work of the allocation counts for this run of {@code job}, if it succeeds. */
     public boolean includes(JobVersion job, AllocationCursor row) {
         return row.origin().jobCreateIndex() == job.indexes().createIndex()
@@ -144,7 +149,7 @@ public record BatchRun(long firstVersion, SortedMap<String, Long> inherited) imp
     /** The run once {@code next} has replaced {@code before}, whose run this is. */
     private BatchRun followedBy(StateReads state, JobVersion before, JobVersion next) {
         if (continues(state, before, next.spec())) {
-            return isRecorded() ? this : new BatchRun(0);
+            return recorded();
         }
         SortedMap<String, Long> kept = new TreeMap<>();
         // The groups of a gang work together, so none could repeat its work alone.

@@ -16,6 +16,7 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.DrainSpec;
+import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.DependencyStatus;
 import dev.steppe.model.placement.Progress;
 import dev.steppe.model.placement.Progress.Outcome;
@@ -28,6 +29,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Stored outcomes, joint submissions and resumed pipelines, as an embedder sees them. */
 final class PipelinesTest {
@@ -235,6 +238,41 @@ final class PipelinesTest {
         assertEquals(List.of("first", "second"), resume("second"));
         assertEquals(1, manual.live("first").size());
         runInOrder("first", "second");
+    }
+
+    @Test
+    void keepsTheFinishedWorkOfAStoppedJobThatIsScaled() {
+        manual.submit(batch("first", 2, task()));
+        manual.report(manual.live("first").subList(0, 1), AllocationReport::complete);
+        manual.must(engine.stop(JobKey.of("first")));
+        manual.must(engine.scale(JobKey.of("first"), "g", 3));
+
+        assertEquals(List.of("first"), resume("first"));
+        assertEquals(2, manual.live("first").size());
+    }
+
+    /** The resumption has the second job await the first anew, although half of its work is of the older input. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void repeatsAResumedStepWhoseFinishedWorkHadAnOlderInput(boolean hasInputEnded) {
+        Job array = batch("second", 2, task()).afterSuccessOf("first");
+        submitAll(job("first"), array);
+        manual.complete("first");
+        manual.report(manual.live("second").subList(0, 1), AllocationReport::complete);
+        manual.fail("second");
+        manual.submit(changed("first", "2"));
+        manual.fail("first");
+        assertEquals(List.of("first", "second"), resume("first"));
+        if (hasInputEnded) {
+            manual.complete("first");
+        }
+
+        submitAll(changed("first", "2"), array);
+        manual.complete("first");
+        List<Allocation> repeated = manual.live("second");
+        assertEquals(2, repeated.size());
+        submitAll(changed("first", "2"), array);
+        assertEquals(repeated, manual.live("second"));
     }
 
     @Test
