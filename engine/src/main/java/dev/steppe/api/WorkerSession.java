@@ -1,6 +1,7 @@
 package dev.steppe.api;
 
 import dev.steppe.api.WorkerResponse.Start;
+import dev.steppe.base.Internal;
 import dev.steppe.model.job.policy.Disconnect;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation.ClientStatus;
@@ -20,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * <p>It remembers each allocation from its start until a response has accepted its end. The engine offers an allocation
  * only until then, so nothing starts twice.
  */
-final class WorkerSession {
+@Internal
+public final class WorkerSession {
     private final Node node;
     private final String id;
     private final Tasks tasks;
@@ -35,7 +37,8 @@ final class WorkerSession {
     private long leaseMs;
 
     /** Starts and stops tasks; calls {@link #onEnd} later for each start. */
-    interface Tasks {
+    @Internal
+    public interface Tasks {
         void start(Start start);
 
         void stop(AllocationId id);
@@ -62,14 +65,14 @@ final class WorkerSession {
         }
     }
 
-    WorkerSession(Node node, String id, Tasks tasks) {
+    public WorkerSession(Node node, String id, Tasks tasks) {
         this.node = node;
         this.id = id;
         this.tasks = tasks;
     }
 
     /** The next request. It waits only without ends, as the ends after them would wait too. */
-    WorkerRequest request(long waitMs) {
+    public WorkerRequest request(long waitMs) {
         List<AllocationReport> reports = new ArrayList<>(ended.values());
         List<AllocationId> stopping = new ArrayList<>();
         for (Running task : running.values()) {
@@ -90,7 +93,7 @@ final class WorkerSession {
     }
 
     /** The newest request, which was sent at {@code sentMs}, was accepted. */
-    void onAccepted(WorkerRequest request, WorkerResponse response, long sentMs, long nowMs) {
+    public void onAccepted(WorkerRequest request, WorkerResponse response, long sentMs, long nowMs) {
         onTime(nowMs); // A renewal does not revive what has lapsed meanwhile.
         isOpen = true;
         index = Math.max(index, response.index());
@@ -127,14 +130,14 @@ final class WorkerSession {
     }
 
     /** The engine does not know the session; the next request opens it. */
-    void onNoSession(WorkerResponse response) {
+    public void onNoSession(WorkerResponse response) {
         isOpen = false;
         index = response.index();
         giveUpAll("its node was removed");
     }
 
     /** A task has returned, or has thrown {@code failure}. */
-    void onEnd(AllocationId allocation, @Nullable String failure) {
+    public void onEnd(AllocationId allocation, @Nullable String failure) {
         Running task = running.remove(allocation);
         AllocationReport own =
                 failure == null ? AllocationReport.complete(allocation) : AllocationReport.failed(allocation, failure);
@@ -142,7 +145,7 @@ final class WorkerSession {
     }
 
     /** Stops the tasks whose lease has ended; returns when to call it again, or {@code Long.MAX_VALUE}. */
-    long onTime(long nowMs) {
+    public long onTime(long nowMs) {
         long nextMs = Long.MAX_VALUE;
         for (Running task : running.values()) {
             long endMs = contactMs + task.silenceMaxMs(leaseMs);
@@ -156,7 +159,7 @@ final class WorkerSession {
     }
 
     /** Stops all tasks, and starts no more. */
-    void close() {
+    public void close() {
         isClosing = true;
         giveUpAll("its worker was closed");
     }
@@ -169,12 +172,12 @@ final class WorkerSession {
         return AllocationReport.ended(allocation, Outcome.LOST).withMessage(reason);
     }
 
-    boolean hasTasks() {
+    public boolean hasTasks() {
         return !running.isEmpty();
     }
 
     /** Whether the engine still has to learn of an end. */
-    boolean hasEnds() {
+    public boolean hasEnds() {
         return !ended.isEmpty();
     }
 }

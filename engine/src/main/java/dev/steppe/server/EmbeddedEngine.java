@@ -464,7 +464,7 @@ final class EmbeddedEngine implements Engine {
 
     @Override
     public CompletableFuture<WorkerResponse> sync(WorkerRequest request) {
-        return new WorkerCall(server, leader, waits, Required.value("request", request))
+        return new WorkerCall(new EmbeddedCallHost(server, leader, waits), Required.value("request", request))
                 .run(view -> sender.rights(view).isManagement());
     }
 

@@ -70,7 +70,8 @@ public final class EmbeddedEngineProvider implements EngineProvider {
         }
     }
 
-    static Engine open(EngineConfig config, ServerWorld world, @Nullable ClusterLoops loops) throws OperatingFault {
+    private static Engine open(EngineConfig config, ServerWorld world, @Nullable ClusterLoops loops)
+            throws OperatingFault {
         ChangeFeed changes = new ChangeFeed(config.region(), layout(config) == ThreadLayout.INVOKED);
         OpenRequests requests = new OpenRequests(config);
         RegionServer.FaultListener faults = (fault, isDirectoryFree) -> {
@@ -91,7 +92,7 @@ public final class EmbeddedEngineProvider implements EngineProvider {
     }
 
     /** The platform, with the embedder's clock for both time-outs and dates if there is one. */
-    static ServerWorld worldOf(EngineConfig config) {
+    private static ServerWorld worldOf(EngineConfig config) {
         ServerWorld real = ServerWorld.real();
         InstantSource clock = config.environment().clock();
         if (clock == null) {

@@ -299,10 +299,10 @@ public final class RegionServer implements AutoCloseable {
         return heartbeats == null ? 0 : heartbeats.ttlMs(view().nodes().nodeCount());
     }
 
-    /** How long no leader declares a node down after a heartbeat, less half of the grace; 0 if nodes never time out. */
-    long workerLeaseMs() {
-        HeartbeatConfig heartbeats = tuning.heartbeatConfig(work);
-        return heartbeats == null ? 0 : heartbeats.ttlMs(view().nodes().nodeCount()) + heartbeats.graceMs() / 2;
+    /** Null if nodes never time out. */
+    @Nullable
+    HeartbeatConfig heartbeatConfig() {
+        return tuning.heartbeatConfig(work);
     }
 
     /** How long this server keeps ended rows while it leads. */

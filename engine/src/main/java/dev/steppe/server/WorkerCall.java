@@ -8,6 +8,7 @@ import dev.steppe.api.WorkerResponse.Status;
 import dev.steppe.command.Command;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.keyvalue.WorkerSessions;
+import dev.steppe.leader.node.HeartbeatConfig;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
@@ -19,8 +20,10 @@ import dev.steppe.state.StateView;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One call of a worker at any member ({@code engine/docs/embed/workers.md#the-call}): opens the session, renews the
@@ -30,7 +33,7 @@ import java.util.function.Supplier;
  * <p>The heartbeat stands between two reads. The first ensures that it reaches a server that has led since the call was
  * sent, so that every later leader starts the lease later. The second shows a loss of the node that was decided before.
  */
-final class WorkerCall {
+public final class WorkerCall {
     private static final long WAIT_MAX_MS = 60_000;
     /** A lease counts from the sending of a call, so it has to cover two waits, and an election besides. */
     private static final int WAITS_IN_TTL = 4;
@@ -39,24 +42,47 @@ final class WorkerCall {
 
     private static final int REPORT_BYTES = 64;
 
-    private final RegionServer server;
-    private final LeaderClient leader;
-    private final WorkerWaits waits;
+    private final Host host;
     private final WorkerRequest request;
 
-    WorkerCall(RegionServer server, LeaderClient leader, WorkerWaits waits, WorkerRequest request) {
-        this.server = server;
-        this.leader = leader;
-        this.waits = waits;
+    /** The member that serves a call: an engine, or a simulated server. */
+    public interface Host {
+        /** Its newest view. */
+        StateView view();
+
+        /** A view with all that was committed before; fails if no leader confirms that. */
+        CompletableFuture<StateView> current();
+
+        /** Sends a request to the leader. After {@code Accepted}, {@link #view} has the entry. */
+        CompletableFuture<EngineAnswer> send(LongFunction<GatewayMessage.Ask> message);
+
+        /** Completes with true once the worker {@linkplain #hasNews has news}, or with false after {@code waitMs}. */
+        CompletableFuture<Boolean> await(WorkerRequest request, long waitMs);
+
+        /** Null if nodes never time out. */
+        @Nullable
+        HeartbeatConfig heartbeats();
+
+        /** Why a request was not taken. */
+        String busyReason();
+    }
+
+    public WorkerCall(Host host, WorkerRequest request) {
+        this.host = host;
         this.request = request;
     }
 
-    /** @param isAllowed whether the caller may speak for nodes in a view */
-    CompletableFuture<WorkerResponse> run(Predicate<StateView> isAllowed) {
-        return leader.current()
+    /** Whether the worker has something to learn from the view. */
+    public static boolean hasNews(WorkerRequest request, StateView view) {
+        return !new WorkerDifference(request, view).isIdle();
+    }
+
+    /** {@code isAllowed} tests whether the caller may speak for nodes in a view. */
+    public CompletableFuture<WorkerResponse> run(Predicate<StateView> isAllowed) {
+        return host.current()
                 .thenCompose(
                         view -> isAllowed.test(view) ? enter(view) : completed(Status.REFUSED, 0, EngineSender.DENIED))
-                .exceptionally(fault -> response(Status.BUSY, 0, leader.busyReason()));
+                .exceptionally(fault -> response(Status.BUSY, 0, host.busyReason()));
     }
 
     private CompletableFuture<WorkerResponse> enter(StateView view) {
@@ -75,18 +101,18 @@ final class WorkerCall {
                 request.reports().stream().map(AllocationReport::id).toList();
         Command open = new Command.OpenSession(request.nodeId(), request.session(), request.index(), kept);
         return propose(
-                new Command.RegisterNodes(List.of(node)), () -> proposeInSession(open, () -> renew(server.view())));
+                new Command.RegisterNodes(List.of(node)), () -> proposeInSession(open, () -> renew(host.view())));
     }
 
     private CompletableFuture<WorkerResponse> renew(StateView view) {
         NodeRow row = view.node(request.nodeId());
-        if (server.workerLeaseMs() > 0) {
-            return leader.send(requestId -> new GatewayMessage.Beat(requestId, List.of(request.nodeId())))
+        if (host.heartbeats() != null) {
+            return host.send(requestId -> new GatewayMessage.Beat(requestId, List.of(request.nodeId())))
                     .thenCompose(answer -> answer instanceof EngineAnswer.Accepted
-                            ? leader.current().thenCompose(this::report)
-                            : completed(Status.BUSY, 0, leader.busyReason()));
+                            ? host.current().thenCompose(this::report)
+                            : completed(Status.BUSY, 0, host.busyReason()));
         } else if (row != null && row.status() == NodeStatus.DOWN) { // Without heartbeats, only this brings it back.
-            return propose(new Command.RegisterNodes(List.of(row.node())), () -> report(server.view()));
+            return propose(new Command.RegisterNodes(List.of(row.node())), () -> report(host.view()));
         }
         return report(view);
     }
@@ -96,14 +122,14 @@ final class WorkerCall {
     }
 
     private CompletableFuture<WorkerResponse> awaitWork(WorkerDifference difference) {
-        long ttlMs = server.heartbeatTtlMs();
-        long waitMs =
-                Math.min(Math.min(request.waitMs(), WAIT_MAX_MS), ttlMs == 0 ? WAIT_MAX_MS : ttlMs / WAITS_IN_TTL);
+        HeartbeatConfig heartbeats = host.heartbeats();
+        long limitMs = heartbeats == null ? WAIT_MAX_MS : ttlMs(heartbeats) / WAITS_IN_TTL;
+        long waitMs = Math.min(Math.min(request.waitMs(), WAIT_MAX_MS), limitMs);
         if (waitMs == 0 || !difference.isOpen() || !difference.starts().isEmpty()) {
             return respond(difference);
         }
-        return waits.await(request, waitMs)
-                .thenCompose(hasNews -> leader.current().thenCompose(view -> {
+        return host.await(request, waitMs)
+                .thenCompose(hasNews -> host.current().thenCompose(view -> {
                     WorkerDifference later = new WorkerDifference(request, view);
                     return hasNews ? store(later, 0, this::respond) : respond(later);
                 }));
@@ -125,7 +151,7 @@ final class WorkerCall {
                 isLast ? difference.claimable() : List.of());
         return proposeInSession(
                 command,
-                () -> isLast ? next.apply(new WorkerDifference(request, server.view())) : store(difference, end, next));
+                () -> isLast ? next.apply(new WorkerDifference(request, host.view())) : store(difference, end, next));
     }
 
     private static int endOfEntry(List<AllocationReport> reports, int from) {
@@ -137,17 +163,26 @@ final class WorkerCall {
     }
 
     private CompletableFuture<WorkerResponse> respond(WorkerDifference difference) {
-        long leaseMs = server.workerLeaseMs();
         return CompletableFuture.completedFuture(
                 difference.isOpen()
                         ? new WorkerResponse(
                                 Status.ACCEPTED,
                                 difference.view().index(),
-                                leaseMs == 0 ? WorkerResponse.UNLIMITED : leaseMs,
+                                leaseMs(),
                                 difference.starts(),
                                 difference.stops(),
                                 "")
                         : notOpen(difference.view()));
+    }
+
+    /** How long no leader declares a node down after a heartbeat, less half of the grace. */
+    private long leaseMs() {
+        HeartbeatConfig heartbeats = host.heartbeats();
+        return heartbeats == null ? WorkerResponse.UNLIMITED : ttlMs(heartbeats) + heartbeats.graceMs() / 2;
+    }
+
+    private long ttlMs(HeartbeatConfig heartbeats) {
+        return heartbeats.ttlMs(host.view().nodes().nodeCount());
     }
 
     private WorkerResponse notOpen(StateView view) {
@@ -172,7 +207,7 @@ final class WorkerCall {
             Command command, Supplier<CompletableFuture<WorkerResponse>> next) {
         return send(command)
                 .thenCompose(answer ->
-                        isAboutSession(answer) ? leader.current().thenApply(this::notOpen) : after(answer, next));
+                        isAboutSession(answer) ? host.current().thenApply(this::notOpen) : after(answer, next));
     }
 
     private static boolean isAboutSession(EngineAnswer answer) {
@@ -186,7 +221,7 @@ final class WorkerCall {
     }
 
     private CompletableFuture<EngineAnswer> send(Command command) {
-        return leader.send(requestId -> new GatewayMessage.Propose(requestId, command));
+        return host.send(requestId -> new GatewayMessage.Propose(requestId, command));
     }
 
     private CompletableFuture<WorkerResponse> after(
@@ -196,7 +231,7 @@ final class WorkerCall {
                     && refused.code().category() != RefusalCode.Category.STALE_TERM;
             return completed(isPermanent ? Status.REFUSED : Status.BUSY, 0, refused.sentence());
         }
-        return answer instanceof EngineAnswer.Accepted ? next.get() : completed(Status.BUSY, 0, leader.busyReason());
+        return answer instanceof EngineAnswer.Accepted ? next.get() : completed(Status.BUSY, 0, host.busyReason());
     }
 
     private static CompletableFuture<WorkerResponse> completed(Status status, long index, String message) {

@@ -51,7 +51,7 @@ final class OptionValuesTest {
                 "demo --servers=4             | --servers: a region has 1, 3, 5 or 7 servers, not 4",
                 "demo --speed 0.5             | --speed must be 1 to 10000, not 0.5",
                 "demo --on-failure fail       | --on-failure must be default, fail_all or fail_local, not fail",
-                "sim --world moon             | --world must be raft, region or engine, not moon",
+                "sim --world moon             | --world must be raft, region, engine or pipeline, not moon",
                 "sim --world raft --seconds 0 | --seconds must be above 0 and at most 3600, not 0",
                 "place --world nowhere.json   | --world: cannot read nowhere.json: name a readable file",
                 "replay azure --flavors .     | --flavors: cannot read .: name a readable file",

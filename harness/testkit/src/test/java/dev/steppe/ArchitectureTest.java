@@ -13,7 +13,7 @@ final class ArchitectureTest extends ArchitectureContract {
             raft.message raft.node raft.node.flight raft.quorum raft.snapshot
             raft.storage.memory rank region region.spi runtime server.planning state state.proposal
             transport transport.memory keyvalue model.acl model.quota replication model.condition model.refusal
-            raft.storage queue rebalance model.volume
+            raft.storage queue rebalance model.volume leader.node server
             """).packages("""
             check.driver     | IO |
             check.scheduling | IO |

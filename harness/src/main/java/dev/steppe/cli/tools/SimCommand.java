@@ -8,6 +8,7 @@ import dev.steppe.sim.MutantLoader;
 import dev.steppe.sim.SceneFormat;
 import dev.steppe.sim.Simulation;
 import dev.steppe.sim.engine.EngineSimulation;
+import dev.steppe.sim.engine.PipelineSimulation;
 import dev.steppe.sim.region.RegionSimulation;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -49,7 +50,9 @@ public final class SimCommand implements Callable<Integer> {
         /** Rollouts over several regions. */
         REGION(RegionSimulation.class, 60, "[RSAT]M|C"),
         /** The scheduling of one region, on three servers. */
-        ENGINE(EngineSimulation.class, 40, "[EQ]M");
+        ENGINE(EngineSimulation.class, 40, "[EQ]M"),
+        /** Workers that run pipelines, with three servers. */
+        PIPELINE(PipelineSimulation.class, 20, "WM");
 
         private final Class<?> simulation;
         private final double seconds;
@@ -66,9 +69,14 @@ public final class SimCommand implements Callable<Integer> {
             return name().toLowerCase(Locale.ROOT);
         }
 
-        /** The engine runs on Raft, and the regions run the engine on a simplified log. */
+        /** The engine runs on Raft, the regions run it on a simplified log, and only pipelines have workers. */
         private boolean runsCodeOf(World other) {
-            return this == other || this == ENGINE || (this == REGION && other == ENGINE);
+            return switch (this) {
+                case RAFT -> other == RAFT;
+                case REGION -> other == REGION || other == ENGINE;
+                case ENGINE -> other != PIPELINE;
+                case PIPELINE -> other != REGION;
+            };
         }
 
         private Map<String, Object> run(
@@ -77,6 +85,7 @@ public final class SimCommand implements Callable<Integer> {
                 case RAFT -> Simulation.run(firstSeed, seeds, safetyNs, lines, narrator);
                 case REGION -> RegionSimulation.run(firstSeed, seeds, safetyNs, lines, narrator);
                 case ENGINE -> EngineSimulation.run(firstSeed, seeds, safetyNs, lines, narrator);
+                case PIPELINE -> PipelineSimulation.run(firstSeed, seeds, safetyNs, lines, narrator);
             };
         }
 
@@ -86,14 +95,16 @@ public final class SimCommand implements Callable<Integer> {
                 case RAFT -> Simulation.replay(scene, lines, narrator);
                 case REGION -> RegionSimulation.replay(scene, lines, narrator);
                 case ENGINE -> EngineSimulation.replay(scene, lines, narrator);
+                case PIPELINE -> PipelineSimulation.replay(scene, lines, narrator);
             };
         }
 
         /** The world of regions also has scenes of replication. */
         private static World of(String scene) throws ParseException {
-            return switch (SceneFormat.worldOf(scene, List.of("raft", "engine", "region", "replication"))) {
+            return switch (SceneFormat.worldOf(scene, List.of("raft", "engine", "region", "replication", "pipeline"))) {
                 case "raft" -> RAFT;
                 case "engine" -> ENGINE;
+                case "pipeline" -> PIPELINE;
                 default -> REGION;
             };
         }
@@ -135,7 +146,7 @@ public final class SimCommand implements Callable<Integer> {
     @Option(
             names = "--seeds",
             paramLabel = "N",
-            description = "Number of seeds to run, from --seed on; 1 by default. Region and engine look for a mutant"
+            description = "Number of seeds to run, from --seed on; 1 by default. All but raft look for a mutant"
                     + " until the first failure, in up to 1000 seeds.")
     @Range
     private @Nullable Long seeds;
@@ -143,7 +154,8 @@ public final class SimCommand implements Callable<Integer> {
     @Option(
             names = "--seconds",
             paramLabel = "S",
-            description = "Simulated seconds of faults in each seed: 8 for raft, 60 for region, 40 for engine.")
+            description = "Simulated seconds of faults in each seed: 8 for raft, 60 for region, 40 for engine,"
+                    + " 20 for pipeline.")
     @Range(from = 0, isAbove = true, to = 3_600)
     private @Nullable Double seconds;
 

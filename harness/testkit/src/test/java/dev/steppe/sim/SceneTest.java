@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.sim.engine.EngineSimulation;
+import dev.steppe.sim.engine.PipelineSimulation;
 import dev.steppe.sim.region.RegionSimulation;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,6 +28,7 @@ final class SceneTest {
     private static final Map<String, Class<?>> SIMULATIONS = Map.of(
             "raft", Simulation.class,
             "engine", EngineSimulation.class,
+            "pipeline", PipelineSimulation.class,
             "region", RegionSimulation.class,
             "replication", RegionSimulation.class);
 
@@ -47,13 +49,14 @@ final class SceneTest {
     }
 
     private static String worldOf(String scene) throws ParseException {
-        return SceneFormat.worldOf(scene, List.of("raft", "engine", "region", "replication"));
+        return SceneFormat.worldOf(scene, List.of("raft", "engine", "region", "replication", "pipeline"));
     }
 
     private Map<String, Object> replay(String scene) throws ParseException {
         return switch (worldOf(scene)) {
             case "raft" -> Simulation.replay(scene, null, told::add);
             case "engine" -> EngineSimulation.replay(scene, null, told::add);
+            case "pipeline" -> PipelineSimulation.replay(scene, null, told::add);
             default -> RegionSimulation.replay(scene, null, told::add);
         };
     }
@@ -170,6 +173,9 @@ final class SceneTest {
         2 | each time of its pace | world engine;setup {"pace":{"turnNs":0}}
         2 | needs hasServerFaults | world engine;when leader after planned 1: kill
         2 | this action needs a time | world engine;given collect
+        2 | this action needs a time | world pipeline;given collect
+        2 | a batch job with one group | world pipeline;at 0 submit-all {"jobs":[{"type":"service"}]}
+        2 | workers need a heartbeatMs of 1000 | world pipeline;setup {"scheduling":{"heartbeatMs":10}}
         2 | no region "oslo" among [tokyo] | world region;at 0 in-region {"region":"oslo","event":"submit"}
         2 | no node "tokyo-3" among [tokyo-1, tokyo-2] | world region;at 0 on-node {"node":"tokyo-3","event":"cut"}
         2 | among [tokyo, bangalore, amsterdam] | world replication;at 0 disturb {"region":"oslo","outage":"cut-off"}

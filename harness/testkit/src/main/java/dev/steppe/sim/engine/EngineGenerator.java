@@ -14,7 +14,7 @@ final class EngineGenerator {
     private static final List<Long> GAPS_MS = List.of(400L, 0L, 3L, 30L);
 
     /** Faults that damage disks are left to the simulation of the log. */
-    private static final List<Nemesis> NEMESES = List.of(
+    static final List<Nemesis> NEMESES = List.of(
             Nemesis.KILL,
             Nemesis.POWER_LOSS,
             Nemesis.POWER_LOSS_EVERYWHERE,

@@ -8,6 +8,7 @@ import dev.steppe.command.CommandOutcome;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
+import dev.steppe.gateway.LinkEvent;
 import dev.steppe.leader.AgentWiring;
 import dev.steppe.leader.LeaderAgent;
 import dev.steppe.leader.LeaderMessage;
@@ -40,6 +41,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
@@ -56,7 +58,10 @@ final class EngineServer implements ServerProgram.ServerProcess {
     private final RaftNode<CommandOutcome> node;
     private final LeaderAgent leader;
     private final List<Agent> agents;
-    private final SortedMap<Long, Consumer<Answer>> openRequests = new TreeMap<>();
+    /** By the number of its arrival, how each open request ends if this server dies. */
+    private final SortedMap<Long, Runnable> openRequests = new TreeMap<>();
+
+    private long requestCount;
     private int activeAgentCount;
     private long ledTerm;
     private boolean isAlive = true;
@@ -86,6 +91,9 @@ final class EngineServer implements ServerProgram.ServerProcess {
         wired.connect(null);
         leader = wired.leader();
         leader.beginEpochs(wallClock, host.entropy());
+        if (world.servesAtEveryMember()) {
+            leader.connect(new ForwardLinks(world, this, host.clock()));
+        }
         agents = Stream.concat(node.agents().stream(), wired.all().stream()).toList();
         activeAgentCount = agents.indexOf(leader) + 1; // Planners and applier follow.
     }
@@ -166,18 +174,40 @@ final class EngineServer implements ServerProgram.ServerProcess {
 
     /** Passes a request to the leader agent; {@code onResponse} is called once. */
     void post(Ask request, Consumer<Answer> onResponse) {
+        post(request, onResponse, respond -> new LeaderMessage.Request(request, false, respond));
+    }
+
+    /** The same for a request of this process, which a follower forwards. */
+    void request(Ask request, Consumer<Answer> onResponse) {
+        post(request, onResponse, respond -> new LeaderMessage.ToLeader(request, respond));
+    }
+
+    private void post(
+            Ask request, Consumer<Answer> onResponse, Function<Consumer<Answer>, LeaderMessage.External> message) {
         long id = request.requestId();
-        openRequests.put(id, onResponse);
+        Runnable giveUp = () -> onResponse.accept(new GatewayMessage.Unknown(id, "the server died"));
+        if (!isAlive) {
+            giveUp.run();
+            return;
+        }
+        long number = ++requestCount;
+        openRequests.put(number, giveUp);
         Consumer<Answer> respond = response -> {
-            world.findings().check(openRequests.remove(id) != null, "C2", "a second response", response);
+            world.findings().check(openRequests.remove(number) != null, "C2", "a second response", response);
             checkCommitted(response);
             world.leadership().responded(request, response, ledTerm, node.entryTimeMs());
             onResponse.accept(response);
         };
-        if (!leader.post(new LeaderMessage.Request(request, false, respond))) {
+        if (!leader.post(message.apply(respond))) {
             respond.accept(new GatewayMessage.Busy(id));
         }
         world.group().wake(memberId);
+    }
+
+    void onLinkEvent(LinkEvent event) {
+        if (isAlive && leader.postInternal(new LeaderMessage.FromServer(event))) {
+            world.group().wake(memberId);
+        }
     }
 
     void transferLeadership(int targetId) {
@@ -218,7 +248,7 @@ final class EngineServer implements ServerProgram.ServerProcess {
     public void ended() {
         isAlive = false;
         ledTerm = 0;
-        openRequests.forEach((id, onResponse) -> onResponse.accept(new GatewayMessage.Unknown(id, "the server died")));
+        openRequests.values().forEach(Runnable::run);
         openRequests.clear();
     }
 

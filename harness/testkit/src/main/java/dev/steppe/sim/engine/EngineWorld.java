@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -46,6 +47,7 @@ final class EngineWorld {
             CoverageMark.POWER_LOST);
 
     private final Setup setup;
+    private final boolean servesAtEveryMember;
     private final Course course;
     private final Trace trace;
     private final SimGroup group;
@@ -65,13 +67,19 @@ final class EngineWorld {
     private int restartLevel = ApplyRule.NEWEST_LEVEL;
 
     EngineWorld(Setup setup, Course course, Trace trace) {
+        this(setup, course, trace, false);
+    }
+
+    /** With {@code servesAtEveryMember}, followers forward requests, and leaders read under a lease. */
+    EngineWorld(Setup setup, Course course, Trace trace, boolean servesAtEveryMember) {
+        this.servesAtEveryMember = servesAtEveryMember;
         this.setup = setup;
         this.course = course;
         this.trace = trace;
         random = new SeededRandom(setup.seed());
         leadership = new LeadershipChecker(findings, setup.scheduling().heartbeatMs());
         reference = new ReferenceReplica(this);
-        group = new SimGroup(setup.swarm(), Setup.LIMITS, random.split(), trace, this::open);
+        group = new SimGroup(setup.swarm(servesAtEveryMember), Setup.LIMITS, random.split(), trace, this::open);
         tell("world", setup.toString());
     }
 
@@ -119,6 +127,10 @@ final class EngineWorld {
         return setup;
     }
 
+    boolean servesAtEveryMember() {
+        return servesAtEveryMember;
+    }
+
     Course course() {
         return course;
     }
@@ -150,6 +162,11 @@ final class EngineWorld {
 
     Collection<EngineServer> servers() {
         return servers.values();
+    }
+
+    /** The newest process of a member, which may be dead. */
+    EngineServer server(int memberId) {
+        return Objects.requireNonNull(servers.get(memberId));
     }
 
     /** The running server that leads the highest term, as far as it knows; null if none does. */
@@ -224,6 +241,11 @@ final class EngineWorld {
         } else {
             random.of(leaders).post(message, respond);
         }
+    }
+
+    /** Sends a request from the process of {@code server}, which finds the leader. */
+    void requestAt(EngineServer server, LongFunction<Ask> request, Consumer<Answer> onResponse) {
+        server.request(request.apply(++requestCount), onResponse);
     }
 
     /** Proposes a command once, and ignores the response. */

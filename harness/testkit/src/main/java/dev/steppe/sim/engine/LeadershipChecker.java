@@ -100,18 +100,27 @@ final class LeadershipChecker {
 
     /** A server that leads {@code ledTerm}, or follows if that is 0, responds to a request. */
     void responded(Ask request, Answer response, long ledTerm, long logTimeMs) {
-        if (response instanceof GatewayMessage.Accepted accepted) {
+        // The index of a read may be that of an entry without a command.
+        if (response instanceof GatewayMessage.Accepted accepted && !(request instanceof GatewayMessage.Read)) {
             findings.check(accepted.index() <= appliedIndex, "C3", "acknowledged before its commit", request);
         }
         Term term = terms.get(ledTerm);
         if (term != null
                 && request instanceof GatewayMessage.Renew renew
                 && response instanceof GatewayMessage.Renewed renewed) {
-            for (String nodeId : renew.nodeIds()) {
-                // The entry that follows from a missed heartbeat may be appended long after the next one has come.
-                boolean isLate = keptUntilMs(term, nodeId) < logTimeMs;
-                term.keptUntilMs().put(nodeId, isLate ? EXPIRED : logTimeMs + renewed.ttlMs());
-            }
+            keep(term, renew.nodeIds(), logTimeMs, renewed.ttlMs());
+        } else if (term != null
+                && request instanceof GatewayMessage.Beat beat
+                && response instanceof GatewayMessage.Accepted) {
+            keep(term, beat.nodeIds(), logTimeMs, heartbeatMs);
+        }
+    }
+
+    private void keep(Term term, List<String> nodeIds, long logTimeMs, long ttlMs) {
+        for (String nodeId : nodeIds) {
+            // The entry that follows from a missed heartbeat may be appended long after the next one has come.
+            boolean isLate = keptUntilMs(term, nodeId) < logTimeMs;
+            term.keptUntilMs().put(nodeId, isLate ? EXPIRED : logTimeMs + ttlMs);
         }
     }
 

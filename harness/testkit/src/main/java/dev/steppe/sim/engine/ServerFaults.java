@@ -39,6 +39,7 @@ final class ServerFaults {
 
     private final EngineWorld world;
     private int leaderPermille;
+    private int callPermille;
 
     ServerFaults(EngineWorld world) {
         this.world = world;
@@ -47,6 +48,15 @@ final class ServerFaults {
     /** Sets how often a course that is drawn lets the leader fail after a step. */
     void failLeader(int permille) {
         leaderPermille = permille;
+    }
+
+    /** Sets how often a course that is drawn disturbs a call of a worker, and each of its steps. */
+    void disturbCalls(int permille) {
+        callPermille = permille;
+    }
+
+    int callPermille() {
+        return callPermille;
     }
 
     /** The roles of the agents that schedule, with one of the planners. */

@@ -108,7 +108,7 @@ record Setup(
     }
 
     /** The machines and the network of the servers. */
-    Swarm swarm() {
+    Swarm swarm(boolean hasReadLeases) {
         return new Swarm(
                 SERVER_COUNT,
                 List.of(),
@@ -117,6 +117,6 @@ record Setup(
                 pace,
                 new Swarm.Load(0, 0, 0, 0, 0, 1),
                 new Swarm.Compaction(snapshotEveryBytes, snapshotEveryBytes / 8, 0),
-                Swarm.Operation.NONE);
+                hasReadLeases ? new Swarm.Operation(0, 0, 0, 0) : Swarm.Operation.NONE);
     }
 }

@@ -1,0 +1,102 @@
+package dev.steppe.sim.engine;
+
+import dev.steppe.command.Command;
+import dev.steppe.gateway.GatewayMessage;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobType;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.History;
+import java.util.List;
+
+/**
+ * What workers and a dispatcher do in the world of pipelines, besides the {@link Command}s that are proposed as they
+ * are. An action does nothing if its subject is gone.
+ */
+sealed interface PipelineAction {
+    void applyTo(PipelineRun run);
+
+    /** Submits jobs together, or one alone. */
+    record SubmitAll(List<Job> jobs) implements PipelineAction {
+        public SubmitAll {
+            if (jobs.stream()
+                    .anyMatch(job -> job.type() != JobType.BATCH || job.groups().size() != 1)) {
+                throw new IllegalArgumentException("a job of a pipeline must be a batch job with one group");
+            }
+        }
+
+        @Override
+        public void applyTo(PipelineRun run) {
+            run.operator().submitAll(jobs);
+        }
+    }
+
+    /** Stops the live allocations of a name, which then run elsewhere. */
+    record StopAllocation(JobKey job, int ordinal) implements PipelineAction {
+        private static final History.Transition MIGRATE = new History.Transition(true, false, false, false);
+
+        @Override
+        public void applyTo(PipelineRun run) {
+            for (Allocation row : new JobDemand(run.world().view(), job).live()) {
+                if (row.slot().ordinal() == ordinal) {
+                    run.operator()
+                            .propose(new Command.MarkAllocations(
+                                    List.of(row.id()), MIGRATE, Evaluation.Trigger.ALLOC_STOP));
+                }
+            }
+        }
+    }
+
+    /** Collects the garbage. */
+    record Collect() implements PipelineAction {
+        @Override
+        public void applyTo(PipelineRun run) {
+            run.operator().send(GatewayMessage.Collect::new);
+        }
+    }
+
+    /** Starts a worker, unless the node has one. */
+    record StartWorker(String node) implements PipelineAction {
+        @Override
+        public void applyTo(PipelineRun run) {
+            run.fleet().start(node);
+        }
+    }
+
+    /** A worker dies with its tasks, and the next one starts {@code afterMs} later; 0 = never. */
+    record KillWorker(String node, long afterMs) implements PipelineAction {
+        @Override
+        public void applyTo(PipelineRun run) {
+            if (afterMs == 0) {
+                run.fleet().kill(node);
+            } else if (run.fleet().worker(node).isPresent()) {
+                run.fleet().restart(node, afterMs);
+            }
+        }
+    }
+
+    /** A worker ends in order, and the next one starts at once. */
+    record CloseWorker(String node) implements PipelineAction {
+        @Override
+        public void applyTo(PipelineRun run) {
+            run.fleet().worker(node).ifPresent(SimWorker::close);
+        }
+    }
+
+    /** A worker stands still with its tasks, while its clock goes on. */
+    record FreezeWorker(String node, long durationMs) implements PipelineAction {
+        @Override
+        public void applyTo(PipelineRun run) {
+            run.fleet().worker(node).ifPresent(worker -> worker.freeze(durationMs));
+        }
+    }
+
+    /** A worker loses all calls and responses. */
+    record SilenceWorker(String node, long durationMs) implements PipelineAction {
+        @Override
+        public void applyTo(PipelineRun run) {
+            run.fleet().worker(node).ifPresent(worker -> worker.silence(durationMs));
+        }
+    }
+}

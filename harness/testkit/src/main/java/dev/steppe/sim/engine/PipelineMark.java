@@ -1,0 +1,26 @@
+package dev.steppe.sim.engine;
+
+/** An event that some runs of pipelines should have. */
+enum PipelineMark {
+    CALL_LOST,
+    CALL_LATE,
+    CALL_REPEATED,
+    WORKER_RESTARTED,
+    TASK_COMPLETED,
+    TASK_INTERRUPTED,
+    TASK_TIMED_OUT,
+    /** A task started beside one whose worker was frozen beyond its lease. */
+    TASK_OUTLIVED_LEASE,
+    ALL_LICENCES_USED,
+    DEPENDENT_STARTED,
+    JOB_SUCCEEDED,
+    JOB_FAILED,
+    JOB_CANCELED,
+    JOB_RESUMED,
+    /** A name was lost as often as its group allows. */
+    LOSSES_EXHAUSTED,
+    /** A joint submission was sent again after an unknown outcome. */
+    SUBMISSION_REPEATED,
+    /** An unchanged step ran again, as its input was outdated. */
+    STEP_REPEATED
+}

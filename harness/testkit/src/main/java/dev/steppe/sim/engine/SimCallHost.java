@@ -1,0 +1,114 @@
+package dev.steppe.sim.engine;
+
+import dev.steppe.api.EngineAnswer;
+import dev.steppe.api.WorkerRequest;
+import dev.steppe.api.WorkerResponse;
+import dev.steppe.gateway.GatewayMessage;
+import dev.steppe.gateway.GatewayMessage.Answer;
+import dev.steppe.gateway.GatewayMessage.Ask;
+import dev.steppe.leader.node.HeartbeatConfig;
+import dev.steppe.server.WorkerCall;
+import dev.steppe.state.StateView;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+
+/**
+ * One process of a server, as one {@link WorkerCall} or one request of the operator uses it. Like the thread of a
+ * callback, it may be slow to take the next step after a response.
+ */
+final class SimCallHost implements WorkerCall.Host {
+    private static final long POLL_MS = 25;
+    private static final List<Long> CALLBACK_DELAYS_MS = List.of(0L, 20L, 300L, 2_000L, 7_000L);
+    /** A call has several steps. */
+    private static final int RARER = 5;
+
+    private final EngineWorld world;
+    private final EngineServer server;
+    private boolean hasFailed;
+
+    SimCallHost(EngineWorld world, int memberId) {
+        this.world = world;
+        server = world.server(memberId);
+    }
+
+    /** Serves a call; there is no response if the server is dead by then. */
+    void serve(WorkerRequest request, Consumer<WorkerResponse> onResponse) {
+        CompletableFuture<Void> unused = new WorkerCall(this, request)
+                .run(view -> true)
+                .thenAccept(response -> {
+                    // The call turns its own exceptions into this status too.
+                    boolean hasCause = hasFailed || response.status() != WorkerResponse.Status.BUSY;
+                    world.findings().check(hasCause, "W8", "is busy although no step has failed", request);
+                    if (server.isAlive()) {
+                        onResponse.accept(response);
+                    }
+                });
+    }
+
+    @Override
+    public StateView view() {
+        return server.view();
+    }
+
+    @Override
+    public CompletableFuture<StateView> current() {
+        return send(GatewayMessage.Read::new).thenApply(answer -> {
+            if (!(answer instanceof EngineAnswer.Accepted)) {
+                throw new CancellationException(busyReason());
+            }
+            return view();
+        });
+    }
+
+    @Override
+    public CompletableFuture<EngineAnswer> send(LongFunction<Ask> message) {
+        CompletableFuture<EngineAnswer> future = new CompletableFuture<>();
+        world.requestAt(server, message, response -> {
+            hasFailed |= !(response instanceof GatewayMessage.Accepted);
+            int permille = world.faults().callPermille() / RARER;
+            long delayMs = world.course().choose("callback's delay in ms", permille, CALLBACK_DELAYS_MS);
+            world.after(delayMs, () -> future.complete(answerOf(response)));
+        });
+        return future;
+    }
+
+    private static EngineAnswer answerOf(Answer response) {
+        if (response instanceof GatewayMessage.Accepted accepted) {
+            return new EngineAnswer.Accepted(accepted.index(), accepted.version());
+        }
+        return response instanceof GatewayMessage.Refused refused
+                ? EngineAnswer.Refused.of(refused.refusal())
+                : new EngineAnswer.Unknown(response.toString());
+    }
+
+    @Override
+    public CompletableFuture<Boolean> await(WorkerRequest request, long waitMs) {
+        CompletableFuture<Boolean> hasNews = new CompletableFuture<>();
+        poll(request, -1, world.nowMs() + waitMs, hasNews);
+        return hasNews;
+    }
+
+    private void poll(WorkerRequest request, long seenIndex, long endMs, CompletableFuture<Boolean> hasNews) {
+        long index = view().index();
+        if (index > seenIndex && WorkerCall.hasNews(request, view())) {
+            hasNews.complete(true);
+        } else if (world.nowMs() >= endMs) {
+            hasNews.complete(false);
+        } else {
+            world.after(POLL_MS, () -> poll(request, index, endMs, hasNews));
+        }
+    }
+
+    @Override
+    public HeartbeatConfig heartbeats() {
+        return HeartbeatConfig.every(world.setup().scheduling().heartbeatMs());
+    }
+
+    @Override
+    public String busyReason() {
+        return "no leader has responded";
+    }
+}

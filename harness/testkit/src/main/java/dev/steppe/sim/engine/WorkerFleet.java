@@ -1,0 +1,69 @@
+package dev.steppe.sim.engine;
+
+import dev.steppe.model.job.Resources;
+import dev.steppe.model.node.Node;
+import dev.steppe.model.node.NodeStatus;
+import dev.steppe.state.StateView;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** The workers of a run, at most one process for each node. */
+final class WorkerFleet {
+    /** For three allocations of the default size. */
+    private static final Resources CAPACITY = new Resources(4_000, 360, 100_000);
+
+    private final PipelineRun run;
+    private final SortedMap<String, SimWorker> running = new TreeMap<>();
+    private int sessionCount;
+    private int taskPermille;
+
+    WorkerFleet(PipelineRun run) {
+        this.run = run;
+    }
+
+    /** Sets how often a course that is drawn lets a task fail, hang or kill its worker. */
+    void disturbTasks(int permille) {
+        taskPermille = permille;
+    }
+
+    int taskPermille() {
+        return taskPermille;
+    }
+
+    /** Starts a worker with a new session, unless the node has one. */
+    void start(String nodeId) {
+        if (!running.containsKey(nodeId)) {
+            running.put(nodeId, new SimWorker(run, Node.of(nodeId, "dc1", CAPACITY), nodeId + "-" + ++sessionCount));
+        }
+    }
+
+    void kill(String nodeId) {
+        SimWorker worker = running.remove(nodeId);
+        if (worker != null) {
+            run.world().tell(nodeId, "ends");
+            worker.kill();
+        }
+    }
+
+    void restart(String nodeId, long afterMs) {
+        kill(nodeId);
+        run.checker().metIf(true, PipelineMark.WORKER_RESTARTED);
+        run.world().after(afterMs, () -> start(nodeId));
+    }
+
+    Optional<SimWorker> worker(String nodeId) {
+        return Optional.ofNullable(running.get(nodeId));
+    }
+
+    /** Whether the node of each worker is ready. */
+    boolean isReadyIn(StateView view) {
+        return running.keySet().stream()
+                .map(view::node)
+                .allMatch(row -> row != null && row.status() == NodeStatus.READY);
+    }
+
+    boolean isEmpty() {
+        return running.isEmpty();
+    }
+}
