@@ -70,8 +70,7 @@ public final class EmbeddedEngineProvider implements EngineProvider {
         }
     }
 
-    private static Engine open(EngineConfig config, ServerWorld world, @Nullable ClusterLoops loops)
-            throws OperatingFault {
+    static Engine open(EngineConfig config, ServerWorld world, @Nullable ClusterLoops loops) throws OperatingFault {
         ChangeFeed changes = new ChangeFeed(config.region(), layout(config) == ThreadLayout.INVOKED);
         OpenRequests requests = new OpenRequests(config);
         RegionServer.FaultListener faults = (fault, isDirectoryFree) -> {
@@ -92,7 +91,7 @@ public final class EmbeddedEngineProvider implements EngineProvider {
     }
 
     /** The platform, with the embedder's clock for both time-outs and dates if there is one. */
-    private static ServerWorld worldOf(EngineConfig config) {
+    static ServerWorld worldOf(EngineConfig config) {
         ServerWorld real = ServerWorld.real();
         InstantSource clock = config.environment().clock();
         if (clock == null) {
