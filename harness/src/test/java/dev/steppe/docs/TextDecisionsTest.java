@@ -55,6 +55,22 @@ final class TextDecisionsTest {
         assertEquals(new TreeSet<>(EXCUSED.keySet()), found, "give the value a type where it enters");
     }
 
+    /** {@code attention.js} recognizes a body of JSON, and {@code verbs.js} a refusal of release 0.3.0. */
+    @Test
+    void thePageGivesErrorsTheirKindsWhereTheyEnter() throws IOException {
+        Pattern decision = Pattern.compile("message(\\.(startsWith|endsWith|includes)\\(| [!=]== ')");
+        Set<String> found = new TreeSet<>();
+        try (Stream<Path> files = Files.walk(ROOT.resolve("engine/agent/src/main/resources/dev/steppe/agent/ui"))) {
+            for (Path file :
+                    files.filter(path -> path.toString().endsWith(".js")).toList()) {
+                if (decision.matcher(Files.readString(file)).find()) {
+                    found.add(file.getFileName().toString());
+                }
+            }
+        }
+        assertEquals(Set.of("api.js", "attention.js", "verbs.js"), found, "use the kind of the ApiError");
+    }
+
     @Test
     void recognizesSuchDecisions() {
         assertTrue(decides("row.status().description().equals(\"not needed\")"));

@@ -48,7 +48,9 @@ public final class RevocationCheck {
     /** How long a region waits for the authoritative one before it revokes its copy by itself. */
     private static final long HEAD_START_MS = 1_000;
 
+    /** Part of the protocol: regions of released builds mark that refusal only by these words, and look for them. */
     private static final String NOT_CONFIRMED = " is deleted in region ";
+
     private static final String ADVICE =
             ": see steppe acl replication status, and remove a region that is lost with steppe server force-leave";
 

@@ -6,16 +6,25 @@ import { currentSecret } from './token.js';
 /** Counts responses with status 403: the token may have expired, or lost a right. */
 export const denials = new Store(0);
 
+/** The errors that Nomad's protocol tells apart only by their first words. They are read here, and nowhere else. */
+const KINDS = [
+  ['No cluster leader', 'no-leader'],
+  ['Permission denied', 'token-rejected'],
+  ['ACL token expired', 'token-rejected'],
+  ['ACL support disabled', 'acls-disabled'],
+];
+
 /** A refusal or, with status 0, no response at all. */
 export class ApiError extends Error {
   constructor(status, message) {
     super(message);
     this.status = status;
+    this.kind = KINDS.find(([words]) => message.startsWith(words))?.[1] ?? 'other';
   }
 
   /** Whether the agent or its region is away, as opposed to having refused this request. */
   get isTransient() {
-    return [0, 429, 502, 503, 504].includes(this.status) || this.message.startsWith('No cluster leader');
+    return [0, 429, 502, 503, 504].includes(this.status) || this.kind === 'no-leader';
   }
 }
 

@@ -78,7 +78,7 @@ async function check(problem) {
 
 /** A rejected secret is kept, as it may be a local token of another region. */
 function withoutIdentity(error) {
-  if (!error.message.startsWith('Permission denied') && error.message !== 'ACL token expired') {
+  if (error.kind !== 'token-rejected') {
     return { status: 'unreachable', allows: NO_RIGHTS, problem: error.message };
   }
   const problem = `Region ${currentRegion()} does not accept your token (${error.message}).`;
@@ -98,7 +98,7 @@ async function identify(secret) {
     const policies = await Promise.all(names.map((name) => read(path`/v1/acl/policy/${name}`)));
     return { status, token, allows: rightsOf(policies.map((policy) => policy.RulesJSON)) };
   } catch (error) {
-    if (error.message === 'ACL support disabled') return open;
+    if (error.kind === 'acls-disabled') return open;
     throw error;
   }
 }

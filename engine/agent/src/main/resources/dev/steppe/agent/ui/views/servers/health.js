@@ -63,7 +63,7 @@ export function problemsOf(scrape) {
 
 /** One word for the read of `useLeaderScrapes`. */
 export function LogStatus({ read: { data, error } }) {
-  if (error?.message.startsWith('No cluster leader')) return html`<${Status} tone="bad" label="no leader" />`;
+  if (error?.kind === 'no-leader') return html`<${Status} tone="bad" label="no leader" />`;
   if (error) return html`<${Status} status="unknown" />`;
   if (!data) return null;
   const tones = problemsOf(data.at(-1)).map((problem) => problem.tone);
