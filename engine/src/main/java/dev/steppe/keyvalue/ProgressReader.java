@@ -1,6 +1,8 @@
 package dev.steppe.keyvalue;
 
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.Dependency;
+import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
@@ -93,8 +95,31 @@ public final class ProgressReader {
 
     /** What {@link #derivedOf} finds; null if the job is unfinished, which mostly takes no reading of allocations. */
     public static @Nullable Progress endOf(StateReads state, JobVersion job) {
-        Progress progress = UnfinishedWork.isFound(state, job) ? null : derivedOf(state, job);
-        return progress == null || progress.outcome() == Outcome.UNFINISHED ? null : progress;
+        if (UnfinishedWork.isFound(state, job)) {
+            return null;
+        }
+        Progress progress = isSoleSuccess(state, job) ? RunOutcomes.ONE_SUCCESS : derivedOf(state, job);
+        return progress.outcome() == Outcome.UNFINISHED ? null : progress;
+    }
+
+    /** Whether a plain job has succeeded with its only allocation. That is the usual end, and needs no reader. */
+    private static boolean isSoleSuccess(StateReads state, JobVersion job) {
+        Job spec = job.spec();
+        if (spec.type() != JobType.BATCH
+                || job.stopped()
+                || spec.groups().size() != 1
+                || spec.groups().get(0).count() != 1
+                || spec.lineage().isParent()
+                || !Dependency.allOf(spec).isEmpty()) {
+            return false;
+        }
+        AllocationCursor row = state.cursorOfJob(job.key());
+        return row.count() == 1
+                && row.next()
+                && row.hasSucceeded()
+                && !row.isServerTerminal()
+                && row.ordinal() == 0
+                && row.origin().isOf(job);
     }
 
     private void read(AllocationCursor row) {

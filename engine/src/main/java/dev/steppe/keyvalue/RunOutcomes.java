@@ -47,6 +47,11 @@ public final class RunOutcomes {
     private static final List<Outcome> CODES =
             List.of(Outcome.SUCCEEDED, Outcome.FAILED, Outcome.DRAINED, Outcome.STOPPED, Outcome.CANCELED);
 
+    /** The usual value, which is encoded and decoded only once. */
+    static final Progress ONE_SUCCESS = new Progress(Outcome.SUCCEEDED, 0, 0, 1, List.of(), List.of(), "");
+
+    private static final Opaque ONE_SUCCESS_BYTES = bytesOf(ONE_SUCCESS);
+
     private RunOutcomes() {}
 
     /** Whether the job runs to an end, and so gets an outcome. */
@@ -89,6 +94,10 @@ public final class RunOutcomes {
     }
 
     private static Opaque encode(Progress end) {
+        return end.equals(ONE_SUCCESS) ? ONE_SUCCESS_BYTES : bytesOf(end);
+    }
+
+    private static Opaque bytesOf(Progress end) {
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(USUAL_BYTES);
         WireWriter out = new WireWriter(buffer).begin(buffer, 0);
         out.u8(FORMAT).u8(CODES.indexOf(end.outcome())).var(end.waitingCount()).var(end.succeededCount());
@@ -107,6 +116,9 @@ public final class RunOutcomes {
     }
 
     private static Progress decode(Opaque value) {
+        if (value.equals(ONE_SUCCESS_BYTES)) {
+            return ONE_SUCCESS;
+        }
         UnsafeBuffer buffer = new UnsafeBuffer(value.bytes());
         WireReader in = new WireReader(buffer).begin(buffer, 0, value.lengthBytes());
         try {

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CanonicalHash {
     private final MessageDigest digest;
+    private final ByteBuffer scratch = ByteBuffer.allocate(Long.BYTES);
 
     /** @param kind type of the hashed object: equal fields of different kinds have different hashes */
     public CanonicalHash(String kind) {
@@ -41,7 +42,7 @@ public final class CanonicalHash {
     }
 
     public CanonicalHash number(long value) {
-        digest.update(ByteBuffer.allocate(Long.BYTES).putLong(value).flip());
+        digest.update(scratch.putLong(0, value).array());
         return this;
     }
 

@@ -18,14 +18,15 @@ public final class KeyValueRows {
     private final int rowCount;
     private final long rowHashSum;
     private final long lastIndex;
-    private final long hash;
+
+    /** 0 until it is first read: a batch of reports makes a version for each row, and only the last is hashed. */
+    private volatile long hash;
 
     private KeyValueRows(KeyValueTree rows, int rowCount, long rowHashSum, long lastIndex) {
         this.rows = rows;
         this.rowCount = rowCount;
         this.rowHashSum = rowHashSum;
         this.lastIndex = lastIndex;
-        hash = rowHashSum + hashOf(lastIndex);
     }
 
     /** Number of rows. */
@@ -40,7 +41,12 @@ public final class KeyValueRows {
 
     /** Hash of the table; 0 if nothing was ever written. */
     public long hash() {
-        return hash;
+        long known = hash;
+        if (known == 0) {
+            known = rowHashSum + hashOf(lastIndex);
+            hash = known;
+        }
+        return known;
     }
 
     /** The row, or null. */

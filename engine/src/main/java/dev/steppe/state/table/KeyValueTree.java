@@ -73,7 +73,17 @@ final class KeyValueTree {
         }
         int place = floor(row.key(), order);
         KeyValueTree child = child(place).put(row, order);
-        return child.entries.length > ENTRIES_MAX ? spliced(place, 1, child.halves()) : spliced(place, 1, child);
+        return child.entries.length > ENTRIES_MAX ? spliced(place, 1, child.halves()) : replaced(place, child);
+    }
+
+    /** Shares the keys, unless the subtree begins with another one. */
+    private KeyValueTree replaced(int place, KeyValueTree child) {
+        if (!child.keys[0].equals(keys[place])) {
+            return spliced(place, 1, child);
+        }
+        Object[] newEntries = entries.clone();
+        newEntries[place] = child;
+        return new KeyValueTree(keys, newEntries);
     }
 
     /** Joins a subtree that became small with a neighbour if both have half of the entries of a full one at most. */
