@@ -338,8 +338,19 @@ public final class GarbageCollector {
             proposals.accept(new Command.ForgetOutcomes(forgotten, outcomeCutoffIndex));
             awaitMark(current, nowMs);
         }
-        lastKey = page.isEmpty() ? "" : page.get(page.size() - 1).key();
+        lastKey = page.isEmpty() ? "" : skipping(page.get(page.size() - 1).key());
         return page.isEmpty();
+    }
+
+    /**
+     * The key after which the scan goes on. Outcomes and dependencies grow with all jobs of three days, so a pass skips
+     * those of which it would remove none.
+     */
+    private String skipping(String key) {
+        boolean takesOutcomes = outcomeCutoffIndex > 0 && (earlyPass == null || !earlyPass.isOfPurgedJobs());
+        boolean isSkipped = key.startsWith(DependencyRows.TABLE.prefix())
+                || (!takesOutcomes && key.startsWith(RunOutcomes.TABLE.prefix()));
+        return isSkipped ? key.substring(0, key.indexOf('/')) + (char) ('/' + 1) : key;
     }
 
     private int from(StateContent rows, int ordinal) {

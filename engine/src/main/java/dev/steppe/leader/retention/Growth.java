@@ -4,6 +4,7 @@ import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.fsm.RequestedJob;
 import dev.steppe.keyvalue.AclTables;
+import dev.steppe.keyvalue.DependencyRows;
 import dev.steppe.keyvalue.FederatedRegion;
 import dev.steppe.keyvalue.KeyValueTable;
 import dev.steppe.keyvalue.Receipts;
@@ -12,6 +13,7 @@ import dev.steppe.keyvalue.RolloutGrant;
 import dev.steppe.keyvalue.SkippedLaunch;
 import dev.steppe.keyvalue.Tables;
 import dev.steppe.keyvalue.VariableLock;
+import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.HeapSize;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
@@ -97,8 +99,24 @@ public record Growth(long bytes, boolean isNewWork) {
         Job running = current == null || current.stopped() ? null : current.spec();
         long addedCount = Math.max(0, countOf(job) - (running == null ? 0 : countOf(running)));
         return new Growth(
-                ROWS_BYTES + HeapSize.of(job) + HeapSize.of(source) + addedCount * RowSize.ALLOCATION_BYTES,
+                ROWS_BYTES
+                        + HeapSize.of(job)
+                        + HeapSize.of(source)
+                        + addedCount * RowSize.ALLOCATION_BYTES
+                        + dependencyBytes(job),
                 running == null || addedCount > 0);
+    }
+
+    /** Each dependency has two rows, whose keys are longest once it is met. */
+    private static long dependencyBytes(Job job) {
+        List<String> ids = Dependency.allOf(job);
+        long bytes = 0;
+        for (int i = 0; i < ids.size(); i++) {
+            var key = new DependencyRows.Key(job.key(), DependencyRows.Role.FOLLOWED_BY, ids.get(i));
+            Opaque value = DependencyRows.TABLE.values().encode(Dependency.SUCCESS);
+            bytes += 2 * RowSize.of(DependencyRows.TABLE.storedKey(key), value);
+        }
+        return bytes;
     }
 
     private static Growth ofChild(@Nullable JobVersion parent, long ownBytes) {

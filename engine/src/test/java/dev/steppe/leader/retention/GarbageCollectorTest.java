@@ -11,10 +11,12 @@ import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.fsm.EngineFsm;
 import dev.steppe.keyvalue.AclTables;
+import dev.steppe.keyvalue.DependencyRows;
 import dev.steppe.keyvalue.JobSource;
 import dev.steppe.keyvalue.NamespacedName;
 import dev.steppe.keyvalue.NodePoolDetails;
 import dev.steppe.keyvalue.Receipts;
+import dev.steppe.keyvalue.RunOutcomes;
 import dev.steppe.keyvalue.ScalingHistory;
 import dev.steppe.keyvalue.Tables;
 import dev.steppe.keyvalue.VariableLock;
@@ -281,6 +283,29 @@ final class GarbageCollectorTest {
     }
 
     /** Advances the time in steps of a minute, with as many calls as the collector requests. */
+    @Test
+    void aPassSkipsOutcomesThatAreTooYoungAndFindsTheRowsBehindThem() {
+        StateStore store = new StateStore();
+        for (int i = 0; i < 20 * GarbageCollector.LOOKS_MAX_COUNT; i++) {
+            var link = new DependencyRows.Key(JobKey.of("job-" + i), DependencyRows.Role.FOLLOWS, "first");
+            store.tx().putKeyValue(DependencyRows.TABLE.storedKey(link), Opaque.NONE, 1);
+            store.tx().putKeyValue(RunOutcomes.TABLE.storedKey(link.job()), Opaque.NONE, 1);
+        }
+        String orphan = Tables.REPORT_MESSAGES.storedKey(AllocationId.of(1, 1, 0));
+        store.tx().putKeyValue(orphan, Opaque.NONE, 1);
+        store.commit(1, 1);
+        collector.start(store.view(), 0);
+        collector.force(0);
+
+        List<Command> proposals = new ArrayList<>();
+        for (int cycle = 0; cycle < 10; cycle++) {
+            collector.onTime(0, proposals::add);
+        }
+
+        assertTrue(proposals.contains(
+                new Command.WriteKeyValues(List.of(Command.WriteKeyValues.Write.delete(orphan, 1)))));
+    }
+
     private void passUntil(long untilMs) {
         while (nowMs < untilMs) {
             nowMs = Math.min(untilMs, nowMs + 60_000);

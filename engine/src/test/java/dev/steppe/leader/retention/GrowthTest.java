@@ -6,7 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ChangeVariable.Operation;
+import dev.steppe.keyvalue.DependencyRows;
+import dev.steppe.keyvalue.DependencyRows.Role;
 import dev.steppe.keyvalue.Tables;
+import dev.steppe.model.job.HeapSize;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Opaque;
@@ -14,6 +17,8 @@ import dev.steppe.model.job.Preservation;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.state.StateStore;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The commands whose effect depends on stored values. */
@@ -47,6 +52,24 @@ final class GrowthTest {
 
         assertFalse(ofSubmission(new Preservation(true, false)).isNewWork());
         assertTrue(ofSubmission(new Preservation(false, true)).isNewWork());
+    }
+
+    @Test
+    void countsTheRowsOfDependencies() {
+        String[] ids = IntStream.range(0, 100).mapToObj(i -> "job-" + i).toArray(String[]::new);
+        Job waiting = job(1).afterSuccessOf(ids);
+        long beforeBytes = store.view().sizeBytes();
+        long estimateBytes = Growth.of(waiting, Opaque.NONE, store.view()).bytes();
+
+        for (String id : ids) {
+            for (Role role : List.of(Role.FOLLOWS, Role.FOLLOWED_BY)) {
+                String key = DependencyRows.TABLE.storedKey(new DependencyRows.Key(waiting.key(), role, id));
+                store.tx().putKeyValue(key, Opaque.of("s"), 1);
+            }
+        }
+        store.commit(1, 1);
+
+        assertTrue(estimateBytes >= store.view().sizeBytes() - beforeBytes + HeapSize.of(waiting));
     }
 
     private Growth ofVariable(Operation operation, int valueBytes) {
