@@ -4,6 +4,7 @@ import dev.steppe.model.job.Opaque;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.state.StateReads;
+import dev.steppe.state.StateView;
 import org.jspecify.annotations.Nullable;
 
 /** The session of each node that has a worker ({@code engine/docs/embed/workers.md#sessions}). */
@@ -34,6 +35,16 @@ public final class WorkerSessions {
     public static long openIndex(StateReads state, String nodeId) {
         KeyValue row = rowOf(state, nodeId);
         return row == null ? 0 : row.modifyIndex();
+    }
+
+    /**
+     * Whether another worker has the node of one that has seen the state at {@code seenIndex}. A restore may bring back
+     * the session of an earlier worker, which has superseded nobody.
+     */
+    public static boolean isTaken(StateView view, String nodeId, long seenIndex) {
+        long openIndex = openIndex(view, nodeId);
+        boolean isRestored = openIndex < view.shift().restoreIndex();
+        return openIndex > 0 && !(isRestored && mayOpen(view, nodeId, seenIndex));
     }
 
     /**

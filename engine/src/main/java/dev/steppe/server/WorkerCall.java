@@ -187,7 +187,7 @@ public final class WorkerCall {
 
     private WorkerResponse notOpen(StateView view) {
         String nodeId = request.nodeId();
-        return request.node() == null && WorkerSessions.openIndex(view, nodeId) > 0
+        return request.node() == null && WorkerSessions.isTaken(view, nodeId, request.index())
                 ? response(
                         Status.SUPERSEDED,
                         view.index(),

@@ -1,6 +1,7 @@
 package dev.steppe.fsm;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,6 +11,7 @@ import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.command.CommandOutcome.Done;
 import dev.steppe.command.CommandOutcome.Refused;
+import dev.steppe.keyvalue.WorkerSessions;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.refusal.RefusalCode;
@@ -78,6 +80,19 @@ final class SnapshotCommandsTest {
                             .getClass());
         }
         return new Command.RestoreSnapshot(uploadId, count, 0);
+    }
+
+    @Test
+    void aRestoredSessionHasNotSupersededTheWorkerThatCameAfterIt() throws OperatingFault {
+        origin.apply(new Command.OpenSession("n", "old", origin.index(), List.of()));
+        long openIndex = origin.index();
+        assertTrue(WorkerSessions.isTaken(origin.view(), "n", openIndex));
+
+        apply(stage(1, ImageBytes.of(new StateImage(origin.view())), 10_000));
+
+        assertTrue(WorkerSessions.isOpen(view(), "n", "old"));
+        assertFalse(WorkerSessions.isTaken(view(), "n", openIndex + 1));
+        assertTrue(WorkerSessions.isTaken(view(), "n", openIndex - 1));
     }
 
     private void restart() throws OperatingFault {
