@@ -49,7 +49,10 @@ public final class SubmissionRules {
         return problems.isEmpty() ? checkMeta(job) : problems;
     }
 
-    /** The rules that an otherwise valid job violates by the options in its meta. */
+    /**
+     * The rules that an otherwise valid job violates by the options in its meta. Apply checks them for the meta of a
+     * dispatch, so another rule for the job's own meta needs a level.
+     */
     public static List<JobProblem> checkMeta(Job job) {
         JobProblem problem = SchedulingMeta.check(job);
         if (problem != null) {

@@ -2,9 +2,12 @@ package dev.steppe.fsm;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.feasible.SubmissionRules;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.AmountMeta;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobProblem;
 import dev.steppe.model.job.JobRules;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Lineage;
@@ -14,7 +17,10 @@ import dev.steppe.model.job.Opaque;
 import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.state.AllocationCursor;
+import dev.steppe.state.StateReads;
 import java.util.Base64;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -114,7 +120,27 @@ final class ChildCommands {
                 meta,
                 withPayload(spec.opaque(), command.payload()),
                 new Lineage(null, rule, parent.key().id(), true));
-        return jobs.register(entry, ofOneRegion(entry, child), -1, command.submitTimeMs(), Trigger.JOB_REGISTER);
+        child = ofOneRegion(entry, child);
+        refusal = hasSettings(command.meta()) ? violationBySettings(entry.state(), child) : null;
+        return refusal != null
+                ? entry.refused(refusal)
+                : jobs.register(entry, child, -1, command.submitTimeMs(), Trigger.JOB_REGISTER);
+    }
+
+    private static boolean hasSettings(SortedMap<String, String> meta) {
+        return AmountMeta.mayHaveSettings(meta)
+                && meta.keySet().stream().anyMatch(key -> key.startsWith(AmountMeta.KEY_PREFIX));
+    }
+
+    /** The meta of a dispatch may spell settings, such as dependencies, which no submission has checked. */
+    private static @Nullable Refusal violationBySettings(StateReads state, Job child) {
+        if (!state.follows(ApplyRule.DISPATCHED_SETTINGS_ARE_CHECKED)) {
+            return null;
+        }
+        List<JobProblem> problems = SubmissionRules.checkMeta(child);
+        return problems.isEmpty()
+                ? JobReferences.check(state, child)
+                : Refusal.of(RefusalCode.JOB_INVALID, problems.get(0).sentence());
     }
 
     CommandOutcome force(EntryTx entry, Command.ForceLaunch command) {
@@ -189,7 +215,17 @@ final class ChildCommands {
 
     private static boolean isAnyRunning(EntryTx entry, JobVersion parent) {
         return entry.state().childrenOf(parent.key()).stream()
-                .anyMatch(child -> entry.state().isUnderWay(child.key()));
+                .anyMatch(child -> entry.state().isUnderWay(child.key()) || isOverdue(entry.state(), child));
+    }
+
+    /** Work that was stopped at its time limit runs until its end is reported, and may be retried then. */
+    private static boolean isOverdue(StateReads state, JobVersion child) {
+        for (AllocationCursor row = state.cursorOfJob(child.key()); row.next(); ) {
+            if (row.isOverdue()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static Job child(Job parent, JobKey key, SortedMap<String, String> meta, Opaque opaque, Lineage lineage) {

@@ -108,6 +108,26 @@ final class Dependencies {
         }
     }
 
+    /**
+     * Staged versions of {@code awaited} were withdrawn. If they would have begun a run, that run counts as stopped for
+     * the jobs that were bound to it. {@link RunEnds} releases the others, once the command has taken its ids.
+     *
+     * @param runIndex {@link Binding#stagedRunIndex} before the withdrawal
+     */
+    static void afterWithdrawal(EntryTx entry, JobKey awaited, long runIndex) {
+        StateTx state = entry.state();
+        if (runIndex == 0 || Binding.stagedRunIndex(state, awaited) > 0) {
+            return;
+        }
+        for (Link link : DependencyRows.of(state, awaited, Role.AWAITED_BY)) {
+            JobVersion waiter = state.job(link.other());
+            if (waiter != null && !waiter.stopped() && link.kind() == Dependency.SUCCESS && link.index() > runIndex) {
+                fail(entry, waiter, awaited);
+            }
+        }
+        entry.noteWithdrawal(awaited);
+    }
+
     /** Also for a job that is stopped, which may be resumed. */
     private static void meet(EntryTx entry, JobVersion waiter, Link met) {
         StateTx state = entry.state();

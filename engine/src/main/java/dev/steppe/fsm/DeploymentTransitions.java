@@ -1,5 +1,6 @@
 package dev.steppe.fsm;
 
+import dev.steppe.keyvalue.Binding;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -207,7 +208,9 @@ final class DeploymentTransitions {
     static void dropStaged(EntryTx entry, JobKey key, StatusReason reason) {
         StagedSpec staged = entry.state().staged(key);
         if (staged != null) {
+            long runIndex = reason == StatusReason.SUPERSEDED ? 0 : Binding.stagedRunIndex(entry.state(), key);
             entry.state().dropStaged(key);
+            Dependencies.afterWithdrawal(entry, key, runIndex);
             cancelPending(entry, staged, reason);
         }
     }
@@ -226,7 +229,9 @@ final class DeploymentTransitions {
     static void unstage(EntryTx entry, Deployment pending) {
         StagedSpec staged = entry.state().staged(pending.job());
         if (staged != null && staged.of(pending.id()) != null) {
+            long runIndex = Binding.stagedRunIndex(entry.state(), pending.job());
             setStaged(entry, pending.job(), staged.without(pending.id()));
+            Dependencies.afterWithdrawal(entry, pending.job(), runIndex);
             if (entry.state().staged(pending.job()) == null) {
                 revertAtLast(entry, pending.job());
             }

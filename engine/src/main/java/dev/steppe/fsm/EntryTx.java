@@ -18,6 +18,7 @@ import dev.steppe.model.rollout.StagedSpec;
 import dev.steppe.raft.api.machine.EntryPosition;
 import dev.steppe.state.StateReads;
 import dev.steppe.state.StateTx;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.ToLongFunction;
@@ -39,6 +40,7 @@ final class EntryTx {
     private int evaluationCount;
     private int deploymentCount;
     private boolean isSnapshotRequested;
+    private List<JobKey> withdrawn = List.of();
 
     /** @param specHash see {@link JobCommands} */
     EntryTx(StateTx state, EntryPosition at, ToLongFunction<Job> specHash) {
@@ -47,6 +49,17 @@ final class EntryTx {
         index = at.index();
         term = at.term();
         logTimeMs = at.logTimeMs();
+    }
+
+    /** Notes that the entry has withdrawn a staged run of the job. */
+    void noteWithdrawal(JobKey job) {
+        withdrawn = withdrawn.isEmpty() ? new ArrayList<>() : withdrawn;
+        withdrawn.add(job);
+    }
+
+    /** The jobs of {@link #noteWithdrawal}. */
+    List<JobKey> withdrawn() {
+        return withdrawn;
     }
 
     /** What an evaluation is created for; the job may no longer exist. */

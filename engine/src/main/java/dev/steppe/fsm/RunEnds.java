@@ -34,6 +34,9 @@ final class RunEnds {
     /** Called after the command of each entry. */
     static void settle(EntryTx entry) {
         StateTx state = entry.state();
+        for (int i = 0; i < entry.withdrawn().size(); i++) {
+            Dependencies.release(entry, entry.withdrawn().get(i));
+        }
         for (List<JobKey> noted = state.takeNotedRuns(); !noted.isEmpty(); noted = state.takeNotedRuns()) {
             for (int i = 0; i < noted.size(); i++) {
                 JobVersion job = state.job(noted.get(i));

@@ -22,7 +22,7 @@ final class Steps {
 
     /**
      * Whether one of the jobs {@code togetherIds} has begun a run since it met the dependency of {@code job} on it; or,
-     * if that dependency is new, since the run of {@code job} began.
+     * if that dependency is new, since the run of {@code job} began. A staged run is younger than any other.
      *
      * <p>A resumption opens a met dependency again, which forgets when it was met. Work from before that counts as
      * outdated if the awaited run is younger than that of {@code job}.
@@ -31,17 +31,16 @@ final class Steps {
         long ownIndex = beginIndexOf(state, job);
         long lastMetIndex = 0; // among the younger runs
         for (String id : togetherIds) {
-            JobVersion awaited =
-                    id.isEmpty() ? null : state.job(new JobKey(job.key().namespace(), id));
+            JobKey awaited = id.isEmpty() ? null : new JobKey(job.key().namespace(), id);
             if (awaited == null) {
                 continue;
             }
             long metIndex = Long.MAX_VALUE;
-            if (state.keyValue(Dependencies.keyOf(job.key(), Role.AWAITS, awaited.key())) == null) {
-                KeyValue met = state.keyValue(Dependencies.keyOf(job.key(), Role.FOLLOWS, awaited.key()));
+            if (state.keyValue(Dependencies.keyOf(job.key(), Role.AWAITS, awaited)) == null) {
+                KeyValue met = state.keyValue(Dependencies.keyOf(job.key(), Role.FOLLOWS, awaited));
                 metIndex = met == null ? ownIndex : met.modifyIndex();
             }
-            long beginIndex = beginIndexOf(state, awaited);
+            long beginIndex = awaitedBeginIndex(state, awaited);
             if (beginIndex > metIndex) {
                 return true;
             } else if (beginIndex > ownIndex) {
@@ -49,6 +48,15 @@ final class Steps {
             }
         }
         return lastMetIndex > 0 && keepsWorkFromBefore(state, job, lastMetIndex);
+    }
+
+    /** 0 if the job has no run. */
+    private static long awaitedBeginIndex(StateReads state, JobKey awaited) {
+        if (Binding.stagedRunIndex(state, awaited) > 0) {
+            return Long.MAX_VALUE;
+        }
+        JobVersion current = state.job(awaited);
+        return current == null ? 0 : beginIndexOf(state, current);
     }
 
     private static boolean keepsWorkFromBefore(StateReads state, JobVersion job, long index) {

@@ -1,6 +1,7 @@
 package dev.steppe.keyvalue;
 
 import dev.steppe.keyvalue.DependencyRows.Role;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -8,6 +9,7 @@ import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Progress;
 import dev.steppe.model.placement.Progress.Outcome;
+import dev.steppe.model.rollout.StagedSpec;
 import dev.steppe.state.StateReads;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -77,13 +79,35 @@ public record Binding(JobKey awaited, Dependency kind, Verdict verdict, boolean 
         return kinds;
     }
 
-    /** Whether the state has neither the job nor an outcome of it. */
+    /** Whether the state has neither the job, nor an outcome of it, nor a staged run. */
     public static boolean isUnknown(StateReads state, JobKey key) {
-        return state.job(key) == null && RunOutcomes.row(state, key, null) == null;
+        return state.job(key) == null && RunOutcomes.row(state, key, null) == null && stagedRunIndex(state, key) == 0;
     }
 
-    /** The verdict by the current or last run of {@code awaited}. A job that cannot have one counts as stopped. */
+    /**
+     * The first entry that has staged a version which will begin a run of the job; 0 if there is none. A submission to
+     * several regions is accepted before they start it, and a dependent must not take the run before for its input.
+     */
+    public static long stagedRunIndex(StateReads state, JobKey key) {
+        long index = 0;
+        StagedSpec newest = state.follows(ApplyRule.RUNS_HAVE_OUTCOMES) ? state.staged(key) : null;
+        for (StagedSpec staged = newest; staged != null; staged = staged.covered()) {
+            JobVersion current = state.job(key);
+            Job next = staged.spec();
+            if (next.type().runsToCompletion()
+                    && !next.lineage().isParent()
+                    && (current == null || !BatchRun.continues(state, current, next))) {
+                index = staged.stagedIndex();
+            }
+        }
+        return index;
+    }
+
+    /** The verdict by the staged, current or last run of {@code awaited}. A job without any counts as stopped. */
     public static Verdict verdictOf(StateReads state, JobKey awaited, Dependency kind) {
+        if (stagedRunIndex(state, awaited) > 0) {
+            return Verdict.OPEN;
+        }
         JobVersion job = state.job(awaited);
         if (job == null || !RunOutcomes.isFor(job)) {
             Progress end = RunOutcomes.valueOf(RunOutcomes.row(state, awaited, job));

@@ -10,12 +10,21 @@ import dev.steppe.command.Command;
 import dev.steppe.command.Command.ReportAllocations.Report;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.keyvalue.JobGate;
+import dev.steppe.keyvalue.ProgressReader;
 import dev.steppe.keyvalue.RunOutcomes;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.Lineage;
+import dev.steppe.model.job.Lineage.PayloadRule;
+import dev.steppe.model.job.Multiregion;
+import dev.steppe.model.job.OnFailure;
+import dev.steppe.model.job.Opaque;
+import dev.steppe.model.job.Preservation;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.policy.GroupPolicies;
 import dev.steppe.model.job.policy.Reschedule;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation;
@@ -23,17 +32,21 @@ import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.DependencyStatus;
+import dev.steppe.model.placement.Evaluation.Status;
 import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Progress;
 import dev.steppe.model.placement.Progress.Outcome;
 import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.model.rollout.RolloutVerb;
 import dev.steppe.raft.api.machine.EntryPosition;
 import dev.steppe.state.StateSamples;
 import dev.steppe.state.StateView;
 import java.lang.management.ManagementFactory;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -63,6 +76,23 @@ final class RunEndsTest {
         assertEquals(8, RunOutcomes.TABLE.stored(world.state(), FIRST).value().lengthBytes());
         assertEquals(JobGate.OPEN, JobGate.of(world.state(), SECOND));
         assertEquals(List.of(Trigger.JOB_REGISTER, Trigger.QUEUED_ALLOCS), world.triggers(SECOND));
+    }
+
+    @Test
+    void theEndOfAPlainJobHasWhatItsAllocationsTellWithoutTheCostOfReadingThem() {
+        run(job("first"));
+        end(FIRST, ClientStatus.COMPLETE);
+        JobVersion job = world.state().job(FIRST);
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        assertEquals(
+                RunOutcomes.TABLE.values().encode(ProgressReader.derivedOf(world.state(), job)),
+                RunOutcomes.TABLE.stored(world.state(), FIRST).value());
+
+        long before = threads.getCurrentThreadAllocatedBytes();
+        ProgressReader.endOf(world.state(), job);
+        long bytes = threads.getCurrentThreadAllocatedBytes() - before;
+
+        assertTrue(bytes < 1_000, "a reader takes 1,300 bytes; this took " + bytes);
     }
 
     @Test
@@ -246,6 +276,112 @@ final class RunEndsTest {
         assertEquals(Outcome.SUCCEEDED, stored(JobKey.of("done")).outcome());
     }
 
+    @Test
+    void aStepAwaitsTheRunThatARolloutHasStagedAndNotTheSuccessBeforeIt() {
+        run(job("first"));
+        end(FIRST, ClientStatus.COMPLETE);
+        Job second = job("second").afterSuccessOf("first");
+        run(second);
+        end(SECOND, ClientStatus.COMPLETE);
+        stage(FsmWorld.withEnv(job("first"), "changed"), 1);
+
+        var plain = new Command.SubmitWithSource(submission(second), Opaque.NONE);
+        var step = new Command.SubmitPreserving(plain, new Preservation(false, false), 0);
+        world.apply(new Command.SubmitStep(step, List.of("first")), CommandOutcome.JobRegistered.class);
+        assertTrue(JobGate.of(world.state(), SECOND).awaitsJobs());
+        world.move(RolloutVerb.RUN, "r1", FIRST, 1);
+        assertTrue(JobGate.of(world.state(), SECOND).awaitsJobs());
+
+        place(FIRST, world.state().lastEvaluationOf(FIRST).id());
+        world.report(world.state().allocationsOfJob(FIRST).get(1), ClientStatus.COMPLETE, Health.UNKNOWN);
+        assertEquals(JobGate.OPEN, JobGate.of(world.state(), SECOND));
+    }
+
+    @Test
+    void aWithdrawnVersionCancelsOnlyTheJobsThatAwaitedItsSuccess() {
+        run(job("first"));
+        world.submit(job("early").afterSuccessOf("first"));
+        stage(FsmWorld.withEnv(job("first"), "changed"), 1);
+        world.submit(job("second").afterSuccessOf("first"));
+        world.submit(job("cleanup").afterEndOf("first"));
+        end(FIRST, ClientStatus.COMPLETE);
+
+        world.move(RolloutVerb.UNSTAGE, "r1", FIRST, 1);
+
+        assertEquals(Outcome.CANCELED, stored(SECOND).outcome());
+        assertEquals(JobGate.OPEN, JobGate.of(world.state(), JobKey.of("early")));
+        assertEquals(JobGate.OPEN, JobGate.of(world.state(), JobKey.of("cleanup")));
+    }
+
+    @Test
+    void aJobThatIsOnlyStagedCanBeAwaitedFromLevel4On() {
+        world = FsmWorld.atLevel(3);
+        stage(job("first"), 0);
+        world.refuses(submission(job("second").afterSuccessOf("first")), RefusalCode.DEPENDENCY_UNKNOWN);
+
+        world.apply(new Command.RaiseLevel(4));
+        world.submit(job("second").afterSuccessOf("first"));
+        assertTrue(JobGate.of(world.state(), SECOND).awaitsJobs());
+        world.apply(new Command.StopJob(FIRST));
+        assertEquals(Outcome.CANCELED, stored(SECOND).outcome());
+    }
+
+    @Test
+    void theSettingsInTheMetaOfADispatchAreCheckedFromLevel4On() {
+        world = FsmWorld.atLevel(3);
+        List<String> keys = List.of("steppe_after_end", "steppe_amount_gpu");
+        var rule = new Lineage.Parameterized(PayloadRule.OPTIONAL, List.of(), keys);
+        world.submit(job("parent").withLineage(new Lineage(null, rule, "", false)));
+        world.submit(job("first"));
+        world.apply(dispatch("steppe_after_end", "frist"), CommandOutcome.JobRegistered.class);
+
+        world.apply(new Command.RaiseLevel(4));
+
+        world.refuses(dispatch("steppe_after_end", "frist"), RefusalCode.DEPENDENCY_UNKNOWN);
+        world.refuses(dispatch("steppe_after_end", "parent"), RefusalCode.DEPENDENCY_NEVER_ENDS);
+        world.refuses(dispatch("steppe_amount_gpu", "1"), RefusalCode.JOB_INVALID);
+        Command.DispatchJob valid = dispatch("steppe_after_end", "first");
+        world.apply(valid);
+        assertTrue(JobGate.of(world.state(), valid.childAt(world.index())).awaitsJobs());
+    }
+
+    @Test
+    void workBeyondItsTimeLimitKeepsAPeriodicJobFromOverlapping() {
+        TaskGroup group = FsmWorld.group(ONE);
+        GroupPolicies own = group.policies();
+        var limited = new GroupPolicies(own.reschedule(), own.migrate(), own.disconnect(), 1, null);
+        var timetable = new Lineage.Periodic(true, List.of("* * * * *"), true, "UTC");
+        world.submit(Job.batch("first", group.toBuilder().policies(limited).build())
+                .withLineage(new Lineage(timetable, null, "", false)));
+        var launch = new Command.LaunchPeriodic(FIRST, 60_000);
+        long evalId = world.apply(launch, CommandOutcome.JobRegistered.class).evalId();
+        place(launch.child(), evalId);
+        var done = new Command.ConcludeEvaluations.Conclusion(evalId, Status.COMPLETE, world.index(), List.of());
+        world.apply(new Command.ConcludeEvaluations(FsmWorld.TERM, List.of(done)));
+        Allocation row = world.state().allocationsOfJob(launch.child()).get(0);
+        world.report(row, ClientStatus.RUNNING, Health.UNKNOWN);
+        while (!world.state().cursorAt(row.id()).isOverdue()) {
+            world.apply(new Command.TimeOutAllocations(List.of(row.id())));
+        }
+
+        var next = new Command.LaunchPeriodic(FIRST, 120_000);
+        world.apply(next);
+
+        assertFalse(world.state().isUnderWay(launch.child()));
+        assertNull(world.state().job(next.child()));
+    }
+
+    private void stage(Job job, long version) {
+        var regions = FsmWorld.overRegions(job).multiregion().regions();
+        Job spread = job.withMultiregion(new Multiregion(0, OnFailure.DEFAULT, regions));
+        CommandOutcome outcome = world.stage(spread, version, "r1");
+        assertTrue(outcome instanceof CommandOutcome.JobStaged, outcome::toString);
+    }
+
+    private static Command.DispatchJob dispatch(String key, String value) {
+        return new Command.DispatchJob(JobKey.of("parent"), new TreeMap<>(Map.of(key, value)), Opaque.NONE, 0);
+    }
+
     private static Job job(String id) {
         return ONE.named(JobKey.of(id), id);
     }
@@ -260,9 +396,13 @@ final class RunEndsTest {
     }
 
     private void run(Job job) {
-        long evalId = world.submit(job);
-        Plan.Place place = new Plan.Place("g", 0, "n1", world.state().node("n1").specIndex(), 0, false, null, 0);
-        world.commitFully(world.plan(evalId, job.key(), List.of(place), List.of(), Plan.DeploymentChange.NONE));
+        place(job.key(), world.submit(job));
+    }
+
+    private void place(JobKey job, long evalId) {
+        long version = world.state().job(job).version();
+        Plan.Place place = new Plan.Place("g", 0, "n1", world.state().node("n1").specIndex(), version, false, null, 0);
+        world.commitFully(world.plan(evalId, job, List.of(place), List.of(), Plan.DeploymentChange.NONE));
     }
 
     private void end(JobKey job, ClientStatus status) {

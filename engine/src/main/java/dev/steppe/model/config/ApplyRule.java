@@ -357,6 +357,8 @@ public enum ApplyRule {
      * change an outcome. Before, such a report has only the effect of its client status.
      */
     ALLOCATIONS_HAVE_OUTCOMES(4),
+    /** The settings that the meta of a dispatch spells are checked like those of a submission. Before, any pass. */
+    DISPATCHED_SETTINGS_ARE_CHECKED(4),
     /** The leader has allocations stopped that run beyond their time limits. Before, the command is refused. */
     SERVERS_ENFORCE_TIME_LIMITS(4),
     /**
