@@ -206,7 +206,7 @@ public final class Worker implements AutoCloseable {
         retryMs = Math.min(RETRY_MAX_MS, Math.max(RETRY_MIN_MS, 2 * retryMs));
         dueMs = nowMs() + Math.min(retryMs, waitMs);
         Level level = retryMs == RETRY_MAX_MS && beforeMs < retryMs ? Level.WARNING : Level.DEBUG;
-        LOG.log(level, () -> "the worker of node " + nodeId + " is not heard, and tries again: " + reason);
+        LOG.log(level, () -> "the worker of node " + nodeId + " reaches no engine, and tries again: " + reason);
     }
 
     private void fail(String reason) {

@@ -161,6 +161,9 @@ public final class Pipeline {
                         < ProgressReader.of(state, job).succeededCount()) {
             return notResumable(
                     job.key(), "its finished allocations were collected; submit it again, which repeats all its work");
+        } else if (!job.stopped() && ProgressReader.outcomeOf(state, job) == Outcome.STOPPED) {
+            return notResumable(
+                    job.key(), "a group was scaled to 0 before its work was done; raise its count, and then resume");
         }
         return Admission.check(state, job.spec(), Admission.Request.SCALE_UP);
     }

@@ -113,6 +113,7 @@ final class EmbeddedEngine implements Engine {
     private final PendingRegistrations pendingRegistrations;
     private final ChangeFeed changes;
     private final AmountCheck amounts = new AmountCheck();
+    private final SettingWarnings misspellings = new SettingWarnings();
 
     private final @Nullable ClusterLoops loops;
 
@@ -183,6 +184,7 @@ final class EmbeddedEngine implements Engine {
 
     private CompletableFuture<EngineAnswer> registerTogether(List<Node> nodes) {
         nodes.forEach(amounts::check);
+        nodes.forEach(misspellings::check);
         pendingRegistrations.begin(nodes);
         return propose(new Command.RegisterNodes(nodes))
                 .whenComplete((response, fault) -> pendingRegistrations.end(nodes));
@@ -231,6 +233,7 @@ final class EmbeddedEngine implements Engine {
 
     private CompletableFuture<EngineAnswer> submitIf(Job job, long checkIndex) {
         amounts.check(job);
+        misspellings.check(job);
         long submitTimeMs = wallClock.time();
         return sender.send(requestId -> new GatewayMessage.Submit(requestId, job, checkIndex, submitTimeMs));
     }
@@ -260,6 +263,7 @@ final class EmbeddedEngine implements Engine {
                 return submitIf(job, Command.ANY_INDEX);
             }
             amounts.check(job);
+            misspellings.check(job);
             var submission = new Command.SubmitWithSource(
                     new Command.SubmitJob(job, Command.ANY_INDEX, wallClock.time()), Opaque.NONE);
             return propose(new Command.SubmitStep(
@@ -464,7 +468,12 @@ final class EmbeddedEngine implements Engine {
 
     @Override
     public CompletableFuture<WorkerResponse> sync(WorkerRequest request) {
-        return new WorkerCall(new EmbeddedCallHost(server, leader, waits), Required.value("request", request))
+        Node node = Required.value("request", request).node();
+        if (node != null) {
+            amounts.check(node);
+            misspellings.check(node);
+        }
+        return new WorkerCall(new EmbeddedCallHost(server, leader, waits), request)
                 .run(view -> sender.rights(view).isManagement());
     }
 

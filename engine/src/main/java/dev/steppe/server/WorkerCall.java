@@ -131,7 +131,8 @@ public final class WorkerCall {
         return host.await(request, waitMs)
                 .thenCompose(hasNews -> host.current().thenCompose(view -> {
                     WorkerDifference later = new WorkerDifference(request, view);
-                    return hasNews ? store(later, 0, this::respond) : respond(later);
+                    // No one may read this response: a worker that has closed would lose what is claimed here.
+                    return hasNews && !later.namesEndedWork() ? store(later, 0, this::respond) : respond(later);
                 }));
     }
 

@@ -34,6 +34,7 @@ final class WorkerDifference {
     private final TreeSet<AllocationId> stops = new TreeSet<>();
     private boolean hasOutdatedReport;
     private boolean awaitsPredecessor;
+    private boolean namesEndedWork;
 
     WorkerDifference(WorkerRequest request, StateView view) {
         this.request = request;
@@ -60,6 +61,7 @@ final class WorkerDifference {
             }
         } else if (row == null || !isOwn || row.isTerminal()) {
             stops.add(report.id());
+            namesEndedWork |= row != null && row.status().client().isTerminal();
         } else if (changes(report, row)) {
             if (row.modifyIndex() <= request.index()) {
                 news.add(report);
@@ -135,6 +137,13 @@ final class WorkerDifference {
     /** Whether an allocation waits for the end of another, which may be on any node. */
     boolean awaitsPredecessor() {
         return awaitsPredecessor;
+    }
+
+    /**
+     * Whether the request calls an allocation running whose end is stored, as it does once a newer call has followed.
+     */
+    boolean namesEndedWork() {
+        return namesEndedWork;
     }
 
     /** Whether the worker has nothing to learn. An outdated report is taken once the worker has learned the index. */

@@ -10,6 +10,7 @@ import dev.steppe.api.AllocationReport;
 import dev.steppe.api.Engine;
 import dev.steppe.api.EngineAnswer;
 import dev.steppe.api.Resumption;
+import dev.steppe.leader.Warnings;
 import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -319,6 +320,32 @@ final class PipelinesTest {
         manual.submit(job("first"));
         assertEquals(List.of("second"), resume("second"));
         runInOrder("first", "second");
+    }
+
+    @Test
+    void namesTheStepThatCannotGoOnWithACountOfZero() {
+        manual.submit(job("first"), SECOND);
+        manual.must(engine.scale(JobKey.of("first"), "g", 0));
+        assertEquals(
+                "job default/first cannot be resumed: a group was scaled to 0 before its work was done; raise its count,"
+                        + " and then resume",
+                manual.refusal(engine.resumePipeline(SECOND.key()).thenApply(Resumption::answer)));
+
+        manual.must(engine.scale(JobKey.of("first"), "g", 1));
+        assertEquals(List.of("second"), resume("second"));
+        runInOrder("first", "second");
+    }
+
+    @Test
+    void logsAMisspeltDependencyOnce() {
+        var meta = new TreeMap<>(Map.of("steppe_after_sucess", "first"));
+        Job left = job("left").toBuilder().meta(meta).build();
+        Job right = job("right").toBuilder().meta(meta).build();
+
+        assertEquals(
+                List.of("job default/left: meta has steppe_after_sucess, which is no setting and only a label; did you"
+                        + " mean steppe_after_success?"),
+                Warnings.of(() -> manual.submit(left, right)));
     }
 
     @Test

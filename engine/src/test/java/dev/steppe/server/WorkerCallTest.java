@@ -17,12 +17,12 @@ import dev.steppe.api.WorkerResponse;
 import dev.steppe.api.WorkerResponse.Start;
 import dev.steppe.api.WorkerResponse.Status;
 import dev.steppe.fsm.TimeLimits;
+import dev.steppe.leader.Warnings;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
-import dev.steppe.model.job.policy.GroupPolicies;
 import dev.steppe.model.node.DrainSpec;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
@@ -37,7 +37,9 @@ import dev.steppe.model.placement.Progress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -137,9 +139,8 @@ final class WorkerCallTest {
         Session worker = new Session("a", "first");
         region.must(region.engine.putLimit("licence", 1));
         TaskGroup group = TaskGroup.of("g", 1, task().withLimit("licence", 1));
-        GroupPolicies old = group.policies();
-        GroupPolicies limited = new GroupPolicies(old.reschedule(), old.migrate(), old.disconnect(), 10_000, null);
-        region.submit(Job.batch("build", group.toBuilder().policies(limited).build()));
+        assertThrows(IllegalArgumentException.class, () -> group.withMaxRunDuration(Duration.ofNanos(1)));
+        region.submit(Job.batch("build", group.withMaxRunDuration(Duration.ofSeconds(10))));
         Start start = worker.claim();
         region.submit(Job.batch("other", group));
 
@@ -303,6 +304,36 @@ final class WorkerCallTest {
         var idle = waiting(worker.next(AllocationReport.complete(start.id())));
         new Session("a", "second");
         assertEquals(Status.SUPERSEDED, idle.getNow(null).status());
+    }
+
+    @Test
+    void aWaitingCallClaimsNothingAfterItsWorkerHasSaidFarewell() {
+        Session worker = new Session("a", "first");
+        region.submit(Job.batch("build", TaskGroup.of("g", 1, task()).withMaxLosses(1)));
+        Start start = worker.claim();
+        Task changed = task().withEnv(new TreeMap<>(Map.of("MODE", "fast")));
+        region.submit(Job.batch("build", TaskGroup.of("g", 1, changed).withMaxLosses(1)));
+        var overtaken = waiting(worker.next(runs(start)).withStopping(List.of(start.id())));
+
+        List<AllocationReport> ends = List.of(AllocationReport.complete(start.id()));
+        send(new WorkerRequest("a", "first", index(), null, ends, List.of(), 0, 0));
+
+        assertEquals(List.of(), overtaken.getNow(null).start());
+        assertEquals(
+                "build.g[0]",
+                new Session("a", "second").response.start().get(0).slot().name());
+    }
+
+    @Test
+    void logsAMisspeltAmountOfTheNode() {
+        Node node = node("a").toBuilder()
+                .meta(new TreeMap<>(Map.of("steppe_amout_mbit", "1")))
+                .build();
+
+        assertEquals(
+                List.of("node a: meta has steppe_amout_mbit, which is no setting and only a label; did you mean"
+                        + " steppe_amount_mbit?"),
+                Warnings.of(() -> send(WorkerRequest.first(node, "first"))));
     }
 
     @Test

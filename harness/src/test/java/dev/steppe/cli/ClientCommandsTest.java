@@ -121,8 +121,10 @@ final class ClientCommandsTest {
                 .await(
                         "/v1/job/crash/condition",
                         row -> row.path("Condition").asText().equals("failed"));
-        assertTrue(
-                steppe("job run", file).endedWith(1).out().contains("Nothing was started. 1 allocation has failed."));
+        assertTrue(steppe("job run", file)
+                .endedWith(1)
+                .out()
+                .contains("Nothing was started. 1 allocation has failed. Its outcome is failed: "));
         assertTrue(steppe("job run -detach", file).endedWith(1).out().contains("steppe job resume crash"));
         steppe("job eval crash").endedWith(1);
         assertEquals(

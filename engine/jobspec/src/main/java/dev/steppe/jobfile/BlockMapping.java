@@ -25,6 +25,15 @@ import org.jspecify.annotations.Nullable;
  * is recorded and its attribute or block left out, so that one pass finds all.
  */
 final class BlockMapping {
+    /** Where the settings belong that are easily misplaced, and whose removal would let work start early or run on. */
+    private static final Map<String, String> ADVICE = Map.of(
+            "after", "move it to the job",
+            "on_member_loss", "move it to the job",
+            "max_losses", "move it to a group",
+            "max_run_duration", "move it to a group",
+            "amounts", "move it to the resources of a task",
+            "limits", "move it to the resources of a task");
+
     private final Evaluator evaluator;
     private final Findings findings;
     private final WrittenNames names;
@@ -132,7 +141,7 @@ final class BlockMapping {
         findings.add(
                 place,
                 where + " has no " + (isBlock ? "block " : "attribute ") + WrittenNames.printable(name)
-                        + NearestName.advice(name, known, "remove it"));
+                        + NearestName.advice(name, known, ADVICE.getOrDefault(name, "remove it")));
     }
 
     /** The blocks by what they are, in the order of their first one; unfit ones are left out. */

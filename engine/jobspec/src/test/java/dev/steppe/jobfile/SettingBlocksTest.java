@@ -137,6 +137,8 @@ final class SettingBlocksTest {
             type = "batch"~after { end = ["a,b"] } | | after.end has an id that is blank or has a comma; write each id as an item of the list
             type = "batch"~after { sucess = ["a"] } | | after has no attribute sucess; did you mean success?
             type = "batch"~after { end = ["a"] }~meta { steppe_after_end = "b" } | | after.end contradicts steppe_after_end in meta; keep one of them
+            | after { success = ["a"] } | group.g.task.t has no block after; move it to the job
+            | limits { a = 1 } | group.g.task.t has no block limits; move it to the resources of a task
             on_member_loss = "restart" | | on_member_loss is set, which needs all_at_once; set all_at_once = true, or remove it
             all_at_once = true~on_member_loss = "stop" | | on_member_loss is stop; write replace or restart
             | resources { amounts { mbit = -1 } } | group.g.task.t.resources.amounts.mbit is -1; it must be 0 or more

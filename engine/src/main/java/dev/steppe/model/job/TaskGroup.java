@@ -10,6 +10,7 @@ import dev.steppe.model.job.need.GroupNeeds;
 import dev.steppe.model.job.policy.GroupPolicies;
 import dev.steppe.model.job.policy.Reschedule;
 import dev.steppe.model.job.policy.Update;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -295,6 +296,23 @@ public record TaskGroup(
     /** The same group with so much disk, in MiB, which {@linkplain #scoresDisk counts in the score}. */
     public TaskGroup withScoredDisk(int newDiskMb) {
         return toBuilder().diskMb(newDiskMb).scoresDisk(true).build();
+    }
+
+    /**
+     * The same group with a time limit for each of its batch or sysbatch allocations, in whole milliseconds. Zero
+     * removes the limit.
+     *
+     * @throws IllegalArgumentException if the limit is not zero, and below a millisecond
+     */
+    public TaskGroup withMaxRunDuration(Duration limit) {
+        long limitMs = Required.value("limit", limit).toMillis();
+        if (limitMs <= 0 && !limit.isZero()) {
+            throw new IllegalArgumentException(
+                    "the time limit of group " + name + " is " + limit + "; give it 1 ms or more, or zero for none");
+        }
+        GroupPolicies limited = new GroupPolicies(
+                policies.reschedule(), policies.migrate(), policies.disconnect(), limitMs, policies.scaling());
+        return toBuilder().policies(limited).build();
     }
 
     /** The same group with another {@link #maxLosses}. */

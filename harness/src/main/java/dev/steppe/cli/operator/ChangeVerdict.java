@@ -84,9 +84,11 @@ record ChangeVerdict(Outcome outcome, String remark) {
     private static ChangeVerdict ofUnsuccessful(AgentClient agent, ApiJobProgress run, long index)
             throws OperatingFault, InterruptedException {
         ApiJobCondition condition = conditionOf(agent, run.id());
+        String outcome = "Its outcome is " + JobRuns.outcome(run) + ".";
+        // The condition only counts failures, while the outcome has the cause of the first.
         String reason = condition == null || condition.reason().isEmpty()
-                ? "Its outcome is " + JobRuns.outcome(run) + "."
-                : condition.reason();
+                ? outcome
+                : condition.reason() + (run.has(Progress.Outcome.FAILED) ? " " + outcome : "");
         boolean isIdle = !run.has(Progress.Outcome.CANCELED) && !hasPlacedSince(agent, run.id(), index);
         return new ChangeVerdict(
                 Outcome.FAILED, (isIdle ? "Nothing was started. " : "") + reason + " " + JobRuns.remedy(run));
