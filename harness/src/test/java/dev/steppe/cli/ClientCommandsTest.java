@@ -137,7 +137,7 @@ final class ClientCommandsTest {
                         "/v1/job/crash/progress",
                         row -> row.path("Outcome").asText().equals("failed"));
         steppe("job stop -purge crash").endedWith(0);
-        steppe("job status crash").isRefused(1, "its outcome is failed: crash.");
+        steppe("job status crash").isRefused(1, "its outcome is failed: task \"t\": Exit Code: 1");
     }
 
     @Test
