@@ -26,7 +26,7 @@ public final class Trial {
     private final List<Child> dispatchers = new ArrayList<>();
     private final List<Child> workers = new ArrayList<>();
     private final Map<Path, List<Instant>> haltsByOutput = new LinkedHashMap<>();
-    private final List<String> succeeded = new ArrayList<>();
+    private final List<String> succeeded = Collections.synchronizedList(new ArrayList<>());
     private final Wire wire;
     private volatile boolean isOver;
     private int faultCount;
@@ -152,7 +152,7 @@ public final class Trial {
     /** One fault at a time. The dispatchers take turns, so that every leader is hit. */
     private void causeFaults() {
         try {
-            for (Thread.sleep(5_000); !isOver; Thread.sleep(2_000 + random.nextInt(3_000))) {
+            for (awaitSuccesses(10); !isOver; awaitSuccesses(10 + random.nextInt(25))) {
                 Child child = faultCount % 2 == 0 ? dispatchers.get(faultCount / 2 % 3) : workers.get(random.nextInt(3));
                 faultCount++;
                 switch (random.nextInt(5)) {
@@ -165,6 +165,13 @@ public final class Trial {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Faults follow the progress and not the clock, or a slow machine would do nothing but restart. */
+    private void awaitSuccesses(int count) throws InterruptedException {
+        for (int target = succeeded.size() + count; !isOver && succeeded.size() < target; ) {
+            Thread.sleep(50);
         }
     }
 
