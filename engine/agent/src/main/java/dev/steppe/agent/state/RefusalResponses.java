@@ -37,6 +37,7 @@ public final class RefusalResponses {
         FAIL,
         UNBLOCK,
         SET_HEALTH,
+        STEER_RUN,
         OTHER;
 
         static Operation of(GatewayMessage.Ask request) {
@@ -52,6 +53,9 @@ public final class RefusalResponses {
             }
             if (command instanceof Command.RecordScalingEvent) {
                 return SCALE;
+            }
+            if (command instanceof Command.HoldJob || command instanceof Command.ResumePipeline) {
+                return STEER_RUN;
             }
             Command owner = command instanceof Command.WithKeyValues combined ? combined.command() : command;
             return BY_COMMAND.getOrDefault(owner.getClass(), OTHER);
@@ -209,6 +213,7 @@ public final class RefusalResponses {
             case SCALE -> words(NOT_FOUND, "job \"{job.id}\" not found");
             case REVERT -> words(ERROR, "job \"{job.id}\" not found");
             case DISPATCH -> words(ERROR, "parameterized job not found");
+            case STEER_RUN -> words(NOT_FOUND, NO_JOB);
             default -> words(ERROR, NO_JOB);
         };
     }

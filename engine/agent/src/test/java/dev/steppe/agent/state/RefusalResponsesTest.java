@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.steppe.agent.state.RefusalResponses.Operation;
+import dev.steppe.command.Command;
+import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.jobspec.PublicIds;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.AllocationId;
@@ -42,6 +44,13 @@ final class RefusalResponsesTest {
                 assertFalse(text.contains(hidden.toString()), text);
             }
         }
+    }
+
+    @Test
+    void anAbsentJobThatIsHeldOrResumedIsNoFaultOfTheServer() {
+        Refusal refusal = Refusal.of(RefusalCode.JOB_NOT_FOUND, JobKey.of("web"));
+        Operation hold = Operation.of(new GatewayMessage.Propose(1, new Command.HoldJob(JobKey.of("web"), true)));
+        assertEquals(404, RefusalResponses.of(refusal, hold, ids, "global").status());
     }
 
     @Test
