@@ -1,9 +1,5 @@
 package dev.steppe.keyvalue;
 
-import dev.steppe.codec.BasicCodecs;
-import dev.steppe.codec.MalformedBytes;
-import dev.steppe.codec.WireReader;
-import dev.steppe.codec.WireWriter;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -14,11 +10,12 @@ import dev.steppe.model.placement.Progress;
 import dev.steppe.model.placement.Progress.Outcome;
 import dev.steppe.state.StateReads;
 import dev.steppe.state.VerifyView;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.agrona.ExpandableArrayBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * entry that ends the run writes the row, and the row outlives its job. Stateless, any thread.
  *
  * <p>A value has the number of its format, the code of the outcome, the counts of waiting and succeeded names, the
- * failed and the drained allocations, the failed dependency and the message. A success takes eight bytes.
+ * failed and the drained allocations, the failed dependency and the message. A success takes eight bytes. The codecs of
+ * the log are not used, since their buffers need a JVM flag and {@code Planning} does not.
  */
 public final class RunOutcomes {
     /** By the job. Only {@code ForgetOutcomes} removes the row of a job that is gone. */
@@ -42,6 +40,8 @@ public final class RunOutcomes {
     private static final int FORMAT = 1;
     /** Enough for any success. */
     private static final int USUAL_BYTES = 16;
+
+    private static final int NUMBER_MAX_BYTES = 10;
 
     /** The position is the stored code. */
     private static final List<Outcome> CODES =
@@ -98,49 +98,95 @@ public final class RunOutcomes {
     }
 
     private static Opaque bytesOf(Progress end) {
-        ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(USUAL_BYTES);
-        WireWriter out = new WireWriter(buffer).begin(buffer, 0);
-        out.u8(FORMAT).u8(CODES.indexOf(end.outcome())).var(end.waitingCount()).var(end.succeededCount());
+        int idCount = Math.min(end.failed().size() + end.drained().size(), 2 * LISTED_MAX);
+        int charCount = end.failedDependency().length() + end.message().length();
+        ByteBuffer out = ByteBuffer.allocate(2 + NUMBER_MAX_BYTES * (6 + 2 * idCount) + 3 * charCount);
+        out.put((byte) FORMAT).put((byte) CODES.indexOf(end.outcome()));
+        putNumber(end.waitingCount(), out);
+        putNumber(end.succeededCount(), out);
         putIds(end.failed(), out);
         putIds(end.drained(), out);
-        out.text(end.failedDependency()).text(end.message());
-        return Opaque.of(Arrays.copyOf(buffer.byteArray(), out.offset()));
+        putText(end.failedDependency(), out);
+        putText(end.message(), out);
+        return Opaque.of(Arrays.copyOf(out.array(), out.position()));
     }
 
-    private static void putIds(List<AllocationId> ids, WireWriter out) {
+    private static void putIds(List<AllocationId> ids, ByteBuffer out) {
         int count = Math.min(ids.size(), LISTED_MAX);
-        out.var(count);
-        for (int i = 0; i < count; i++) {
-            BasicCodecs.ALLOCATION_ID.put(ids.get(i), out);
+        putNumber(count, out);
+        for (AllocationId id : ids.subList(0, count)) {
+            putNumber(id.term(), out);
+            putNumber(id.sequence(), out);
         }
+    }
+
+    private static void putText(String text, ByteBuffer out) {
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        putNumber(bytes.length, out);
+        out.put(bytes);
+    }
+
+    /** Seven bits in each byte, the lowest first. */
+    private static void putNumber(long value, ByteBuffer out) {
+        long left = value;
+        for (; (left & ~0x7fL) != 0; left >>>= 7) {
+            out.put((byte) (left | 0x80));
+        }
+        out.put((byte) left);
     }
 
     private static Progress decode(Opaque value) {
         if (value.equals(ONE_SUCCESS_BYTES)) {
             return ONE_SUCCESS;
         }
-        UnsafeBuffer buffer = new UnsafeBuffer(value.bytes());
-        WireReader in = new WireReader(buffer).begin(buffer, 0, value.lengthBytes());
+        ByteBuffer in = ByteBuffer.wrap(value.bytes());
         try {
-            int format = in.u8();
-            int code = in.u8();
+            int format = Byte.toUnsignedInt(in.get());
+            int code = Byte.toUnsignedInt(in.get());
             if (format != FORMAT || code >= CODES.size()) {
                 throw new IllegalArgumentException(
                         "it has format " + format + " and outcome " + code + "; start a newer build");
             }
-            Progress end =
-                    new Progress(CODES.get(code), in.number(), 0, in.number(), takeIds(in), takeIds(in), in.text());
-            return end.with(end.outcome(), in.text());
-        } catch (MalformedBytes malformed) {
-            throw new IllegalArgumentException(malformed.getMessage(), malformed);
+            Progress end = new Progress(
+                    CODES.get(code),
+                    (int) takeNumber(in),
+                    0,
+                    (int) takeNumber(in),
+                    takeIds(in),
+                    takeIds(in),
+                    takeText(in));
+            return end.with(end.outcome(), takeText(in));
+        } catch (BufferUnderflowException cutOff) {
+            throw new IllegalArgumentException("it is cut off at byte " + in.position(), cutOff);
         }
     }
 
-    private static List<AllocationId> takeIds(WireReader in) throws MalformedBytes {
+    private static List<AllocationId> takeIds(ByteBuffer in) {
         List<AllocationId> ids = new ArrayList<>();
-        for (int left = in.count(2); left > 0; left--) {
-            ids.add(BasicCodecs.ALLOCATION_ID.take(in));
+        for (long left = takeNumber(in); left > 0; left--) {
+            ids.add(new AllocationId(takeNumber(in), takeNumber(in)));
         }
         return ids;
+    }
+
+    private static String takeText(ByteBuffer in) {
+        long length = takeNumber(in);
+        if (length < 0 || length > in.remaining()) {
+            throw new BufferUnderflowException();
+        }
+        byte[] bytes = new byte[(int) length];
+        in.get(bytes);
+        return new String(bytes, StandardCharsets.UTF_8);
+    }
+
+    private static long takeNumber(ByteBuffer in) {
+        long value = 0;
+        for (int shift = 0; ; shift += 7) {
+            byte next = in.get();
+            value |= (next & 0x7fL) << shift;
+            if (next >= 0) {
+                return value;
+            }
+        }
     }
 }
