@@ -238,6 +238,15 @@ final class OddRowsTest {
                                 new Command.SubmitJob(plain, Command.ANY_INDEX, START_MS), Opaque.NONE),
                         new Preservation(true, true),
                         60),
+                new Command.SubmitStep(
+                        new Command.SubmitPreserving(
+                                new Command.SubmitWithSource(
+                                        new Command.SubmitJob(plain, Command.ANY_INDEX, START_MS), Opaque.NONE),
+                                new Preservation(false, false),
+                                0),
+                        List.of(key.id())),
+                new Command.ResumePipeline(JobKey.of(ODD), START_MS),
+                new Command.ForgetOutcomes(List.of(JobKey.of(ODD)), 7),
                 new Command.SubmitWithPriority(
                         new Command.SubmitWithSource(
                                 new Command.SubmitJob(plain, Command.ANY_INDEX, START_MS), Opaque.NONE),
