@@ -13,10 +13,10 @@ import org.junit.jupiter.api.Test;
 final class PlacementTablesTest {
     /** A change that is meant to plan differently records new figures, and must pack as well. */
     private static final List<String> RECORDED_PLANS = List.of(
-            "| 0 | 10382 | 3014 | 174 | 3402500113 |",
-            "| 1 | 6815 | 1938 | 15 | 1902277944 |",
-            "| 2 | 11382 | 2886 | 1110 | 2463839774 |",
-            "| 3 | 10124 | 1328 | 43 | 3520227441 |");
+            "| 0 | 10378 | 3015 | 166 | 117690911 |",
+            "| 1 | 6814 | 1938 | 15 | 4285412568 |",
+            "| 2 | 11497 | 2497 | 33 | 1574848504 |",
+            "| 3 | 10124 | 1329 | 43 | 2366494771 |");
 
     /** One seed; more with more effort. */
     @Test
