@@ -126,9 +126,9 @@ public final class RunOutcomes {
         out.put(bytes);
     }
 
-    /** Seven bits in each byte, the lowest first. */
+    /** As in the log: the sign in the lowest bit, and then seven bits in each byte, the lowest first. */
     private static void putNumber(long value, ByteBuffer out) {
-        long left = value;
+        long left = value << 1 ^ value >> 63;
         for (; (left & ~0x7fL) != 0; left >>>= 7) {
             out.put((byte) (left | 0x80));
         }
@@ -185,7 +185,7 @@ public final class RunOutcomes {
             byte next = in.get();
             value |= (next & 0x7fL) << shift;
             if (next >= 0) {
-                return value;
+                return value >>> 1 ^ -(value & 1);
             }
         }
     }
