@@ -250,6 +250,20 @@ final class RunEndsTest {
     }
 
     @Test
+    void aFailureCancelsTheJobsThatAwaitItsSuccessAtLevel3Too() {
+        world = FsmWorld.atLevel(3);
+        register();
+        run(job("first"));
+        world.submit(job("second").afterSuccessOf("first"));
+        end(FIRST, ClientStatus.FAILED);
+
+        world.apply(new Command.SettleDependencies(List.of(SECOND)));
+
+        assertEquals("first", JobGate.of(world.state(), SECOND).failed());
+        assertTrue(world.state().job(SECOND).stopped());
+    }
+
+    @Test
     void storesNoOutcomeAtLevel3AndGoesOnWithItsGatesAfterTheRaise() {
         world = FsmWorld.atLevel(3);
         register();
