@@ -302,6 +302,8 @@ public final class ProgressReader {
             return isStrict ? withoutFailure(isAnyDone) : Outcome.SUCCEEDED;
         } else if (job.stopped()) {
             return isAnyLive || isAnyShuttingDown ? Outcome.UNFINISHED : Outcome.STOPPED;
+        } else if (isStrict && isAnyFailed && isAnyShuttingDown) {
+            return Outcome.UNFINISHED; // A job that awaits the end must find nothing running.
         }
         return !isOver ? Outcome.UNFINISHED : isAnyFailed ? Outcome.FAILED : Outcome.DRAINED;
     }

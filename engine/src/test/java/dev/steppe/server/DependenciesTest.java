@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.api.AllocationReport;
 import dev.steppe.api.Engine;
 import dev.steppe.api.EngineAnswer;
 import dev.steppe.api.EngineConfig;
@@ -15,7 +16,9 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Lineage;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.policy.Reschedule;
 import dev.steppe.model.node.DrainSpec;
+import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.JobState;
 import dev.steppe.model.placement.Progress;
 import java.nio.file.Path;
@@ -150,6 +153,22 @@ final class DependenciesTest {
         manual.complete("first");
 
         assertEquals(List.of("b"), manual.nodesOf("second"));
+        assertEquals(List.of("b"), manual.nodesOf("cleanup"));
+    }
+
+    @Test
+    void aFailedJobEndsOnlyWhenItsDrainedWorkHasShutDown() {
+        TaskGroup once = TaskGroup.of("g", 2, task()).withReschedule(Reschedule.NEVER);
+        manual.submit(Job.batch("first", once), job("cleanup").afterEndOf("first"));
+        manual.start("first");
+        List<Allocation> rows = manual.live("first");
+        manual.report(rows.subList(0, 1), id -> AllocationReport.failed(id, "broken"));
+        manual.must(engine.drain("a", DrainSpec.atOnce()));
+        manual.register(node("b"));
+        assertEquals(List.of("the end of job first"), manual.waitsFor("cleanup"));
+
+        manual.report(rows.subList(1, 2), AllocationReport::complete);
+
         assertEquals(List.of("b"), manual.nodesOf("cleanup"));
     }
 

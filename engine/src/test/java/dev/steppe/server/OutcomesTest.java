@@ -245,10 +245,15 @@ final class OutcomesTest {
                 .allAtOnce(true)
                 .onMemberLoss(MemberLoss.RESTART)
                 .build());
+        List<Allocation> others = manual.live("work").stream()
+                .filter(row -> row.slot().group().equals("other"))
+                .toList();
         manual.pass(DUE_MS);
         manual.pass(2 * TimeLimits.GRACE_MS);
 
         assertEquals(List.of(), manual.live("work"));
+        assertEquals(Progress.Outcome.UNFINISHED, outcomeOfJob());
+        manual.report(others, AllocationReport::complete);
         assertEquals(Progress.Outcome.FAILED, outcomeOfJob());
     }
 
