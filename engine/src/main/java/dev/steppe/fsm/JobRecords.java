@@ -211,9 +211,10 @@ final class JobRecords {
                     BatchRun.TABLE.values().encode(run));
         }
         if (hasOutcomes) {
-            Dependencies.bind(entry, row, before == null || run.firstVersion() > before.version(), resumed);
+            boolean isNewRun = before == null || run.firstVersion() > before.version();
+            Dependencies.bind(entry, row, isNewRun, resumed);
             if (before != null) {
-                RunEnds.reopen(entry, before);
+                RunEnds.reopen(entry, before, !isNewRun && before.stopped());
             }
         } else {
             GateCommands.put(state, row.key(), JobGate.after(state, row), entry.index());

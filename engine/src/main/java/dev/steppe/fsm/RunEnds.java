@@ -87,10 +87,15 @@ final class RunEnds {
                 : stored == Outcome.SUCCEEDED && !state.cursorOfJob(job.key()).nextLive(0);
     }
 
-    /** The job gets another version. If that has no work left, the same entry stores the outcome again. */
-    static void reopen(EntryTx entry, JobVersion before) {
+    /**
+     * The job gets another version. If that has no work left, the same entry stores the outcome again.
+     *
+     * @param isRunStopped whether the version belongs to a stopped run; its success then stays, since the allocations
+     *     that show it may have been collected
+     */
+    static void reopen(EntryTx entry, JobVersion before, boolean isRunStopped) {
         KeyValue row = RunOutcomes.isFor(before) ? RunOutcomes.row(entry.state(), before.key(), before) : null;
-        if (row != null) {
+        if (row != null && !(isRunStopped && RunOutcomes.isSuccess(row))) {
             entry.state().dropKeyValue(row.key(), entry.index());
         }
     }

@@ -252,6 +252,18 @@ final class PipelinesTest {
         assertEquals(2, manual.live("first").size());
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2})
+    void keepsTheSuccessOfAStoppedJobThatIsScaled(int count) {
+        manual.submit(job("first"));
+        manual.complete("first");
+        manual.must(engine.stop(JobKey.of("first")));
+        manual.must(engine.scale(JobKey.of("first"), "g", count));
+
+        assertEquals(Progress.Outcome.SUCCEEDED, manual.progress("first").outcome());
+        assertEquals(List.of(), resume("first"));
+    }
+
     /** The resumption has the second job await the first anew, although half of its work is of the older input. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
