@@ -8,6 +8,7 @@ import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Progress;
@@ -17,9 +18,11 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -180,10 +183,16 @@ final class PipelineChecker {
 
     private void check(AppliedEntry entry) {
         StateView view = entry.after();
-        for (JobKey key : view.journal().jobs()) {
+        Set<JobKey> changed = new LinkedHashSet<>();
+        if (entry.command() instanceof Command.SubmitJobs several) {
+            several.jobs().forEach(submission -> changed.add(submission.job().key()));
+        }
+        view.journal().jobs().forEach(changed::add);
+        for (JobKey key : changed) {
             JobVersion job = view.job(key);
-            if (job != null) {
+            if (job != null && view.journal().jobs().contains(key)) {
                 follow(entry, job);
+                meetEarlierRuns(Objects.requireNonNull(runs.get(key)), entry);
             }
         }
         if (entry.command() instanceof Command.SubmitStep step
@@ -201,6 +210,20 @@ final class PipelineChecker {
         meetDependencies(view);
     }
 
+    /** One entry may submit a job, and after it a new run of its input. The job then takes the run before. */
+    private void meetEarlierRuns(Run run, AppliedEntry entry) {
+        for (Dependency kind : Dependency.values()) {
+            for (String id : kind.of(run.job)) {
+                Run input = runs.get(keyOf(run.job, id));
+                if (entry.command() instanceof Command.SubmitJobs
+                        && input != null
+                        && input.sinceIndex < entry.index()) {
+                    meet(run, kind, input.job.key(), entry.before());
+                }
+            }
+        }
+    }
+
     /** A run begins with a new job, with other work, and with a submission after a stop. */
     private void follow(AppliedEntry entry, JobVersion job) {
         JobVersion before = entry.before().job(job.key());
@@ -215,7 +238,11 @@ final class PipelineChecker {
             runs.put(job.key(), new Run(job.spec(), entry.index()));
         } else {
             run.job = job.spec();
-            run.wantedCount = job.spec().totalCount() > 0 ? job.spec().totalCount() : run.wantedCount;
+            KeyValue end = RunOutcomes.row(entry.before(), job.key(), before);
+            boolean isFinal = before.stopped() && job.stopped() && end != null && RunOutcomes.isSuccess(end);
+            if (job.spec().totalCount() > 0 && !isFinal) {
+                run.wantedCount = job.spec().totalCount();
+            }
         }
         metIf(entry.command() instanceof Command.ResumePipeline, PipelineMark.JOB_RESUMED);
     }

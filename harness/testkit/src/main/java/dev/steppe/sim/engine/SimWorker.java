@@ -214,7 +214,9 @@ final class SimWorker implements WorkerSession.Tasks {
             return;
         }
         long durationMs = random.hits(LONG_PERMILLE) ? random.between(0, 4 * intervalMs) : random.skewed(TASK_MAX_MS);
-        later(durationMs, () -> {
+        long limitMs = start.group().policies().maxRunDurationMs();
+        // Passing the time limit is a fault, and those end.
+        later(world.isResting() && limitMs > 0 ? Math.min(durationMs, limitMs / 2) : durationMs, () -> {
             if (fate == TaskFate.KILLS_WORKER && !task.isInterrupted()) {
                 fleet.restart(nodeId, REBOOT_MS);
             } else if (!task.isInterrupted()) {
