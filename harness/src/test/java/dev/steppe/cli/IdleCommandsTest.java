@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.dev.CheckedAgent;
 import dev.steppe.agent.dev.DevOptions;
+import dev.steppe.agent.remote.AgentClient;
+import dev.steppe.agent.remote.RowLookup;
 import dev.steppe.waiting.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -77,6 +79,17 @@ final class IdleCommandsTest {
             """)
     void saysThatThereIsNothingToDo(String line, int exitCode, String message) {
         prints(exitCode, message, line);
+    }
+
+    @Test
+    void findsTheVersionOfAChangeAfterALaterOne() throws Exception {
+        RowLookup lookup = new RowLookup(AgentClient.of(agent.address(), "", ""));
+        steppe("job run -detach", job("twice", BATCH + NOWHERE)).endedWith(0);
+        long index = lookup.job("twice").state().indexes().jobModifyIndex();
+        prints(0, "version 1: accepted", "job run -detach", job("twice", BATCH + NOWHERE + "priority = 60"));
+
+        assertEquals(0, lookup.jobAfter("twice", index).state().version());
+        steppe("job stop -purge twice").endedWith(0);
     }
 
     @Test

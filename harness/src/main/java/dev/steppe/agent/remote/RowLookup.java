@@ -100,7 +100,28 @@ public final class RowLookup {
         return ApiJson.read(wholeJob(id), ApiJob.Outline.class);
     }
 
-    /** The same as it was received. */
+    /**
+     * The job as the entry {@code index} has left it, since a rollback or another user may have changed it again. The
+     * newest version if the index is 0, if that version is not kept, or if regions begin their versions later.
+     */
+    public ApiJob.Outline jobAfter(String id, long index) throws OperatingFault, InterruptedException {
+        ApiJob.Outline newest = job(id);
+        if (index == 0 || isWrittenBy(newest, index) || !newest.regionNames().isEmpty()) {
+            return newest;
+        }
+        JsonNode kept = agent.read("/v1/job/" + AgentClient.encoded(id) + "/versions");
+        return ApiJson.read(kept, ApiJob.Versions.class).versions().stream()
+                .map(version -> ApiJson.read(version, ApiJob.Outline.class))
+                .filter(version -> isWrittenBy(version, index))
+                .findFirst()
+                .orElse(newest);
+    }
+
+    private static boolean isWrittenBy(ApiJob.Outline job, long index) {
+        return job.state().indexes().jobModifyIndex() <= index;
+    }
+
+    /** The job as it was received. */
     public JsonNode wholeJob(String id) throws OperatingFault, InterruptedException {
         JsonNode job = agent.find("/v1/job/" + AgentClient.encoded(id));
         if (job != null) {

@@ -42,7 +42,7 @@ abstract class ChangeCommand extends RemoteCommand {
     /** The same for a change that may leave a failed or canceled job as it is, which is an error also if detached. */
     int follow(AgentClient agent, String jobId, ApiJob.Changed change) throws OperatingFault, InterruptedException {
         String evaluationId = change.evalId();
-        ApiJob.Outline job = new RowLookup(agent).job(jobId);
+        ApiJob.Outline job = new RowLookup(agent).jobAfter(jobId, change.index());
         List<String> regions = job.regionNames();
         if (isDetached || (evaluationId.isEmpty() && regions.isEmpty())) {
             ChangeVerdict failure = ChangeVerdict.ofDetached(agent, job, change.index());
