@@ -160,6 +160,8 @@ public final class ReadBarrier {
             finish(open, false);
         } else if (open.term != access.status().term()) {
             attempt(open); // A former leader may never respond.
+        } else {
+            feed.catchUp(); // The awaited view may have been passed on before the feed subscribed, and published since.
         }
     }
 

@@ -139,7 +139,7 @@ public final class RegionFeed {
         schedule();
     }
 
-    /** Shows what was applied since this feed was created. Called once it receives views. */
+    /** Shows what was applied since this feed was created. Called only once it receives views. */
     public void catchUp() {
         schedule();
     }

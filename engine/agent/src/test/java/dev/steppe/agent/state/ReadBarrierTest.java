@@ -8,22 +8,24 @@ import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.raft.api.RaftStatus;
 import dev.steppe.state.StateStore;
-import dev.steppe.state.StateView;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** The test plays the leader, the clock and the timer of one server, whose state stays at index 0. */
+/** The test plays the leader, the clock and the timer of one server, which passes no view to its feed. */
 final class ReadBarrierTest {
-    private final StateView view = new StateStore().view();
+    private final StateStore store = new StateStore();
     private final List<Consumer<Answer>> requests = new ArrayList<>();
     private final RegionAccess access = (RegionAccess)
             Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {RegionAccess.class}, this::invoke);
-    private final ReadBarrier barrier = new ReadBarrier(access, new RegionFeed(access, Runnable::run, () -> 0, null));
+    private final ReadBarrier barrier = new ReadBarrier(
+            access,
+            new RegionFeed(access, Runnable::run, () -> 0, new BlockingQueries(null, new AtomicInteger(), null)));
     private long leaseIndex = -1;
     private long term = 1;
     private long nowNs;
@@ -32,7 +34,7 @@ final class ReadBarrierTest {
     private Object invoke(Object proxy, Method method, Object[] arguments) {
         return switch (method.getName()) {
             case "region" -> "global";
-            case "view" -> view;
+            case "view" -> store.view();
             case "leaseIndex" -> leaseIndex;
             case "nowNs" -> nowNs;
             case "listsOnlyPassing" -> false;
@@ -92,6 +94,16 @@ final class ReadBarrierTest {
         tick(1);
         respond(1, 0);
 
+        assertTrue(read.getNow(false));
+    }
+
+    @Test
+    void findsAViewThatWasPublishedOnlyAfterTheReadBeganToWait() {
+        leaseIndex = 1;
+        CompletableFuture<Boolean> read = pass();
+        store.commit(1, 0);
+        assertFalse(read.isDone());
+        tick(1);
         assertTrue(read.getNow(false));
     }
 
