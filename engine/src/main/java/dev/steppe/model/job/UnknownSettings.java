@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.stream.Stream;
@@ -62,9 +63,9 @@ public final class UnknownSettings {
     /** The same for the meta of a node. Each message goes on after the name of that meta. */
     public static List<String> ofNode(Map<String, String> meta) {
         return meta.keySet().stream()
-                .filter(key -> key.startsWith(AmountMeta.KEY_PREFIX) && !AmountMeta.OF_NODE.isKey(key))
+                .filter(key -> beginsLikeSetting(key) && !AmountMeta.OF_NODE.isKey(key))
                 .limit(WARNINGS_MAX)
-                .map(key -> unknown(key, AmountMeta.OF_NODE.keyOf(nameIn(shown(key)))))
+                .map(key -> unknown(key, AmountMeta.OF_NODE.keyOf(nameIn(meant(key)))))
                 .toList();
     }
 
@@ -83,18 +84,33 @@ public final class UnknownSettings {
     }
 
     private static boolean mayHaveAny(SortedMap<String, String> meta) {
+        // Capitals sort first, so the usual meta needs no search for them.
+        if (!meta.isEmpty() && meta.firstKey().compareTo("T") < 0) {
+            return meta.keySet().stream().anyMatch(UnknownSettings::beginsLikeSetting);
+        }
         return AmountMeta.mayHaveSettings(meta)
                 && meta.tailMap(AmountMeta.KEY_PREFIX).firstKey().startsWith(AmountMeta.KEY_PREFIX);
+    }
+
+    private static boolean beginsLikeSetting(String key) {
+        String prefix = AmountMeta.KEY_PREFIX;
+        return key.startsWith(prefix)
+                || (key.startsWith("S") && key.regionMatches(true, 0, prefix, 0, prefix.length()));
+    }
+
+    /** The key as it is compared with those of the settings. */
+    private static String meant(String key) {
+        return key.startsWith(AmountMeta.KEY_PREFIX) ? shown(key) : shown(key).toLowerCase(Locale.ROOT);
     }
 
     /** A known key that is invalid or in the wrong meta is not named here, since it refuses the job. */
     private static void add(String where, Collection<String> keys, boolean hasStrategy, List<String> warnings) {
         for (String key : keys) {
-            if (warnings.size() == WARNINGS_MAX || !key.startsWith(AmountMeta.KEY_PREFIX) || isKnown(key)) {
+            if (warnings.size() == WARNINGS_MAX || !beginsLikeSetting(key) || isKnown(key)) {
                 continue;
             }
             if (!StrategyFields.META_KEYS.contains(key)) {
-                warnings.add(where + " " + unknown(key, nearest(shown(key))));
+                warnings.add(where + " " + unknown(key, nearest(meant(key))));
             } else if (!hasStrategy) {
                 warnings.add(where + " has " + key + ", which has no effect there; set it in the meta of a job of"
                         + " several regions");

@@ -141,6 +141,22 @@ final class TypedSettingsTest {
                         .size());
     }
 
+    @Test
+    void aKeyWithCapitalsIsNamedWithTheNearestSetting() {
+        String advice = ", which is no setting and only a label; did you mean ";
+        Job job = Job.batch("j", GROUP);
+        assertEquals(
+                List.of("meta has STEPPE_AFTER_SUCCESS" + advice + "steppe_after_success?"),
+                UnknownSettings.of(job.withPlace(List.of("*"), meta("STEPPE_AFTER_SUCCESS", "a"))));
+        assertEquals(
+                List.of("meta has Steppe_limit_gpu" + advice + "steppe_limit_gpu?"),
+                UnknownSettings.of(job.withPlace(List.of("*"), meta("Steppe_limit_gpu", "1"))));
+        assertEquals(List.of(), UnknownSettings.of(job.withPlace(List.of("*"), meta("Stepper", "1"))));
+        assertEquals(
+                List.of("has STEPPE_AMOUNT_MBIT" + advice + "steppe_amount_mbit?"),
+                UnknownSettings.ofNode(Map.of("STEPPE_AMOUNT_MBIT", "1")));
+    }
+
     private static Task in(TaskLife.Phase phase, boolean isSidecar) {
         return PLAIN.with(TaskNeeds.NONE, new TaskLife(phase, isSidecar, false, 5_000));
     }
