@@ -41,21 +41,24 @@ public record ApiJobProgress(
             String jobId,
             @JsonPropertyDescription("success or end") String kind) {}
 
+    /** A canceled job waits for nothing. */
     public static ApiJobProgress of(JobKey job, boolean isGone, Progress progress, DependencyStatus dependencies) {
+        boolean isCanceled = progress.outcome() == Progress.Outcome.CANCELED;
+        List<DependencyStatus.Awaited> open = isCanceled ? List.of() : dependencies.awaited();
         return new ApiJobProgress(
                 job.id(),
                 job.namespace(),
                 isGone,
                 text(progress.outcome()),
                 progress.message(),
-                progress.waitingCount(),
+                isCanceled ? 0 : progress.waitingCount(),
                 progress.runningCount(),
                 progress.succeededCount(),
                 progress.failed().size(),
                 progress.drained().size(),
                 dependencies.isHeld(),
-                dependencies.awaitedCount(),
-                dependencies.awaited().stream()
+                isCanceled ? 0 : dependencies.awaitedCount(),
+                open.stream()
                         .map(each -> new Awaited(each.jobId(), text(each.kind())))
                         .toList(),
                 progress.failedDependency());

@@ -21,7 +21,7 @@ export function JobOverview({ job, condition, run, query }) {
   const summary = useRead(path`/v1/job/${job.ID}/summary`, ofJob(job, 'Allocation', 'Evaluation')).data?.Summary;
   const deployment = useRead(path`/v1/job/${job.ID}/deployment`, ofJob(job, 'Deployment')).data;
   const mayLackNodes = runsOnEveryNode(job) || Object.values(summary ?? {}).some((group) => group.Queued > 0);
-  const isGated = condition?.Held || run?.AwaitedCount > 0;
+  const isGated = condition?.Held || run?.AwaitedCount > 0 || run?.Outcome === 'canceled';
   return html`
     ${condition?.Reason && html`
       <${Notice} tone=${condition.FaultTime && !isFaulty(condition) ? 'wait' : CONDITIONS[condition.Condition]}>
