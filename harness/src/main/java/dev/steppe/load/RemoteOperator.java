@@ -54,7 +54,7 @@ final class RemoteOperator {
     /** Creates the pools, quotas and namespaces of {@code settings}, and a namespace in place of the default one. */
     void configure(List<Command> settings, boolean hasNodes) throws OperatingFault, InterruptedException {
         Map<String, ObjectNode> namespaces = new TreeMap<>();
-        namespaces.put(Namespace.DEFAULT, named(mark.name(Namespace.DEFAULT)));
+        namespaces.put(Namespace.DEFAULT, withMeta(mark.name(Namespace.DEFAULT)));
         for (Command setting : settings) {
             if (setting instanceof Command.PutNodePool put) {
                 putPool(put.pool(), hasNodes);
@@ -93,12 +93,12 @@ final class RemoteOperator {
     }
 
     private ObjectNode namespace(String name, Map<String, ObjectNode> namespaces) {
-        return namespaces.computeIfAbsent(name, unused -> named(mark.name(name)));
+        return namespaces.computeIfAbsent(name, unused -> withMeta(mark.name(name)));
     }
 
     /** Without nodes an algorithm has no effect, and Nomad would refuse it. */
     private void putPool(NodePool pool, boolean hasNodes) throws OperatingFault, InterruptedException {
-        ObjectNode json = named(mark.name(pool.name()));
+        ObjectNode json = withMeta(mark.name(pool.name()));
         if (hasNodes && pool.algorithm() != null) {
             json.putObject("SchedulerConfiguration")
                     .put("SchedulerAlgorithm", pool.algorithm().name().toLowerCase(Locale.ROOT));
@@ -121,6 +121,12 @@ final class RemoteOperator {
                 .forEach((device, count) ->
                         devices.addObject().put("Name", device).put("Count", count));
         agent.put("/v1/quota", json);
+    }
+
+    private static ObjectNode withMeta(String name) {
+        ObjectNode json = named(name);
+        json.putObject("Meta").put(RunMark.META_KEY, "true");
+        return json;
     }
 
     private static ObjectNode named(String name) {

@@ -27,6 +27,9 @@ record RunMark(String prefix) {
     /** Of the pools, namespaces and quotas of a run. */
     static final String DESCRIPTION = "Created by steppe load, which removes it again";
 
+    /** In the meta of the pools and namespaces of a run, with the value {@code true}. */
+    static final String META_KEY = "steppe-load";
+
     private static final int DIGIT_COUNT = 8;
     private static final String DRIVER = "steppe-load";
     /** Nomad refuses a group whose disk is not larger than the default size of its logs, 100 MiB. */
@@ -98,10 +101,14 @@ record RunMark(String prefix) {
         return isOnBoth(node.path("Name").asText(), node.path("Datacenter").asText());
     }
 
-    /** Whether a row of the API's list of pools, namespaces or quotas has this mark. */
+    /**
+     * Whether a row of the API's list of pools, namespaces or quotas has this mark. Quotas have no meta, nor has what
+     * earlier releases have left: there only the description tells a mark from a coincidence.
+     */
     boolean isOnSetting(JsonNode row) {
         return row.path("Name").asText().startsWith(prefix)
-                && row.path("Description").asText().equals(DESCRIPTION);
+                && (row.path("Meta").path(META_KEY).asBoolean()
+                        || row.path("Description").asText().equals(DESCRIPTION));
     }
 
     /** Whether both begin with the whole mark of the same run. */

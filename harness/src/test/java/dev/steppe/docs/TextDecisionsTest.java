@@ -55,7 +55,7 @@ final class TextDecisionsTest {
         assertEquals(new TreeSet<>(EXCUSED.keySet()), found, "give the value a type where it enters");
     }
 
-    /** {@code attention.js} recognizes a body of JSON, and {@code verbs.js} a refusal of release 0.3.0. */
+    /** {@code api.js} recognizes the errors of Nomad's protocol, and {@code verbs.js} a refusal of release 0.3.0. */
     @Test
     void thePageGivesErrorsTheirKindsWhereTheyEnter() throws IOException {
         Pattern decision = Pattern.compile("message(\\.(startsWith|endsWith|includes)\\(| [!=]== ')");
@@ -68,7 +68,7 @@ final class TextDecisionsTest {
                 }
             }
         }
-        assertEquals(Set.of("api.js", "attention.js", "verbs.js"), found, "use the kind of the ApiError");
+        assertEquals(Set.of("api.js", "verbs.js"), found, "use the kind of the ApiError");
     }
 
     @Test

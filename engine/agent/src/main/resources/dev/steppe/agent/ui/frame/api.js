@@ -14,11 +14,12 @@ const KINDS = [
   ['ACL support disabled', 'acls-disabled'],
 ];
 
-/** A refusal or, with status 0, no response at all. */
+/** A refusal or, with status 0, no response at all. `data` is its parsed body, if that is JSON. */
 export class ApiError extends Error {
-  constructor(status, message) {
+  constructor(status, message, data) {
     super(message);
     this.status = status;
+    this.data = data;
     this.kind = KINDS.find(([words]) => message.startsWith(words))?.[1] ?? 'other';
   }
 
@@ -48,7 +49,16 @@ async function send(method, url, { body, signal, secret = currentSecret() }) {
   }).catch(() => Promise.reject(noResponse()));
   if (response.ok) return response;
   if (response.status === 403) denials.set(denials.value + 1);
-  throw new ApiError(response.status, (await textOf(response)).trim() || `status ${response.status}`);
+  const text = (await textOf(response)).trim();
+  throw new ApiError(response.status, text || `status ${response.status}`, dataOf(text));
+}
+
+function dataOf(text) {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
 }
 
 const textOf = (response) => response.text().catch(() => Promise.reject(noResponse()));

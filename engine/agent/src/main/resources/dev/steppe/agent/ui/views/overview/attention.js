@@ -69,7 +69,7 @@ const row = (status, title, to, text, notes) => html`
 
 /** An agent that does not work responds with status 500, and the same body. */
 function agentProblems({ data, error }) {
-  const { server, client, problems = [] } = error?.message.startsWith('{') ? JSON.parse(error.message) : data ?? {};
+  const { server, client, problems = [] } = error?.data ?? data ?? {};
   return [...[server, client].filter((part) => part?.ok === false), ...problems].map(({ severity, message }) =>
     ({ tone: severity === 'warning' ? 'wait' : 'bad', text: `This agent: ${message}` }));
 }
