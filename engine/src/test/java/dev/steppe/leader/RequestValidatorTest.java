@@ -14,6 +14,7 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.Lineage;
+import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
@@ -129,6 +130,19 @@ final class RequestValidatorTest {
     void refusesInvalidCommandsWithAMessage(Command command, String message) {
         String refusal = refusal(command);
         assertTrue(refusal.startsWith(message), refusal.substring(0, Math.min(200, refusal.length())));
+    }
+
+    /** Half of a surrogate pair is written as a question mark, so the two keys would be read as one. */
+    @Test
+    void refusesACommandThatKeepsTheRulesButCannotBeDecoded() {
+        apply(new Command.RegisterNodes(List.of(ServerFixture.node("n1"))));
+        Command command = new Command.CancelDrain(
+                new Command.SetEligibility(List.of("n1"), NodeRow.Eligibility.ELIGIBLE),
+                new TreeMap<>(Map.of("\ud800", "a", "\ud801", "b")));
+
+        assertNull(validator.violation(command, store.view(), new PendingRegistrations()));
+        String refusal = refusal(command);
+        assertTrue(refusal.startsWith("the command has no binary form: keys out of order"), refusal);
     }
 
     @Test
