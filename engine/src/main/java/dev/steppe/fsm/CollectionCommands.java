@@ -65,7 +65,7 @@ final class CollectionCommands {
                 if (state.follows(ApplyRule.COLLECTED_NODES_LOSE_SHUTDOWNS)) {
                     NodeCommands.loseShutdowns(entry, List.of(row), NodeStatus.DOWN);
                 }
-                state.removeNode(row);
+                NodeCommands.remove(entry, row);
             }
         }
         state.mark(entry.index(), entry.nowMs());

@@ -5,9 +5,11 @@ import dev.steppe.command.CommandOutcome;
 import dev.steppe.fsm.EntryTx.EvaluationRequest;
 import dev.steppe.keyvalue.BatchRun;
 import dev.steppe.keyvalue.KnownAmounts;
+import dev.steppe.keyvalue.WorkerSessions;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.Opaque;
 import dev.steppe.model.node.DrainSpec;
 import dev.steppe.model.node.Drains;
 import dev.steppe.model.node.Node;
@@ -140,8 +142,16 @@ final class NodeCommands {
             }
         }
         loseShutdowns(entry, List.of(node), NodeStatus.DOWN);
-        entry.state().removeNode(node);
+        remove(entry, node);
         return entry.done();
+    }
+
+    /** The node's session goes with it, and then no longer keeps out the late calls of earlier workers. */
+    static void remove(EntryTx entry, NodeRow node) {
+        if (WorkerSessions.openIndex(entry.state(), node.node().id()) > 0) {
+            entry.state().putKeyValue(WorkerSessions.REMOVED.storedKey(""), Opaque.NONE, entry.index());
+        }
+        entry.state().removeNode(node);
     }
 
     /** Affects the jobs with allocations on the nodes. */

@@ -35,6 +35,7 @@ import java.util.List;
  *   <li>{@code move/ALLOCATION}: {@code StoredMove}. Owned by the allocation.
  *   <li>{@code report-message/ALLOCATION}: the message of a worker's report. Owned by the allocation.
  *   <li>{@code worker-session/NODE}: the id of its worker's session. Owned by the node.
+ *   <li>{@code worker-removed}: empty; has the index of the last removal of a node with a session.
  *   <li>{@code version-tag/NAMESPACE/JOB/VERSION}: {@code TagDetails}. Owned by the version.
  *   <li>{@code scaling/NAMESPACE/JOB/}: {@code ScalingHistory}: each group's last 20 events. Owned by the job.
  *   <li>{@code task-states/ALLOCATION}: task states, as in the HTTP API; the first task also has the allocation's
@@ -152,6 +153,7 @@ public final class Tables {
             RegionLimits.TABLE,
             REPORT_MESSAGES,
             WorkerSessions.TABLE,
+            WorkerSessions.REMOVED,
             AutopilotConfig.TABLE,
             SCHEDULER_CONFIGURED,
             SWEPT_SINCE,

@@ -13,6 +13,10 @@ public final class WorkerSessions {
     public static final KeyValueTable<String, String> TABLE =
             new KeyValueTable<>("worker-session/", KeyCodec.NAME, RowCodec.TEXT, WorkerSessions::isOrphan);
 
+    /** One row without a value, whose key is the empty text. The last removal of a node with a session wrote it. */
+    public static final KeyValueTable<String, Opaque> REMOVED =
+            new KeyValueTable<>("worker-removed", KeyCodec.SINGLE, RowCodec.BYTES, KeyValueTable.Owner.none());
+
     private WorkerSessions() {}
 
     private static boolean isOrphan(StateReads state, String nodeId, KeyValue row) {
@@ -49,9 +53,12 @@ public final class WorkerSessions {
 
     /**
      * Whether a worker that has seen the state at {@code seenIndex} may open a session. A late call of an earlier
-     * worker may not, as that worker has never seen the present session.
+     * worker may not, as that worker has never seen the present session. A node without a session may have had one
+     * before it was removed, so there the worker must have seen the last such removal.
      */
     public static boolean mayOpen(StateReads state, String nodeId, long seenIndex) {
-        return seenIndex > 0 && seenIndex >= openIndex(state, nodeId);
+        KeyValue own = rowOf(state, nodeId);
+        KeyValue latest = own == null ? REMOVED.stored(state, "") : own;
+        return seenIndex > 0 && (latest == null || seenIndex >= latest.modifyIndex());
     }
 }

@@ -248,6 +248,20 @@ final class WorkerCallTest {
     }
 
     @Test
+    void aLateCallOfAnEarlierWorkerDoesNotTakeANodeThatWasRemoved() {
+        Session old = new Session("a", "first");
+        Session restarted = new Session("a", "second");
+        region.must(region.engine.removeNode("a"));
+
+        assertEquals(Status.NO_SESSION, send(old.opening).status());
+        assertTrue(region.engine.view().node("a").isEmpty());
+        assertEquals(Status.NO_SESSION, restarted.call().status());
+        assertEquals(
+                Status.ACCEPTED,
+                send(restarted.opening.after(restarted.response, List.of())).status());
+    }
+
+    @Test
     void applyRefusesACallThatAnotherSessionHasOvertaken() {
         Session old = new Session("a", "first");
         region.submit(batch("build", 1, task()));
