@@ -306,7 +306,7 @@
   <profiles>
     <profile>
       <!--
-        For .ci/run: compiles the programs of all modules at once, against their installed jars. Module by module, the JVM
+        For .ci/run: compiles the programs of all modules at once, while the other modules skip theirs. One by one, the JVM
         would load and optimize Error Prone twelve times. This module is the one that has every library.
       -->
       <id>all-sources</id>
@@ -330,6 +330,7 @@
                 <id>default-compile</id>
                 <configuration>
                   <proc>none</proc>
+                  <skipMain>false</skipMain>
                   <compileSourceRoots>${steppe.sources}</compileSourceRoots>
                   <compilerArgs combine.children="append">
                     <arg>-Xdoclint:all/protected,-missing</arg>
