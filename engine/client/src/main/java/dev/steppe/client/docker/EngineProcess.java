@@ -39,18 +39,29 @@ final class EngineProcess {
 
     /** Whether the client is root, and the engine is known to be root in the same mount namespace. Does not block. */
     static boolean sharesMounts(Path socket) {
+        return doubt(socket).isEmpty();
+    }
+
+    /** Why the engine may not see the client's mounts; empty if it does. */
+    static String doubt(Path socket) {
         try {
             Path self = Path.of("/proc/self");
             if (!Files.exists(socket)
                     || !Files.getAttribute(self.resolve("task"), "unix:uid").equals(0)) {
-                return false;
+                return "the socket is missing, or the client is not root";
             }
             MountCalls.load();
             Path peer = Path.of("/proc", Integer.toString(rootPeer(socket)));
-            return PROGRAMS.contains(Files.readString(peer.resolve("comm")).strip())
-                    && Files.isSameFile(peer.resolve("ns/mnt"), self.resolve("ns/mnt"));
+            String program = Files.readString(peer.resolve("comm")).strip();
+            if (!PROGRAMS.contains(program)) {
+                return "the socket belongs to " + program;
+            }
+            return Files.isSameFile(peer.resolve("ns/mnt"), self.resolve("ns/mnt"))
+                    ? ""
+                    : program + " is in " + Files.readSymbolicLink(peer.resolve("ns/mnt")) + ", and the client in "
+                            + Files.readSymbolicLink(self.resolve("ns/mnt"));
         } catch (IOException unknown) {
-            return false;
+            return unknown.toString();
         }
     }
 

@@ -164,7 +164,10 @@ final class RealContainerTest {
     @Test
     void aContainerMountsPartsOfItsAllocationButNoLinkLeadsOut() throws Exception {
         try (TaskDriver driver = open(new DockerDriver())) {
-            assumeTrue(driver.seesClientMounts(), "skipped: the engine does not see the client's mounts");
+            assumeTrue(
+                    driver.seesClientMounts(),
+                    () -> "skipped: the engine may not see the client's mounts: "
+                            + EngineProcess.doubt(Path.of(RealEngine.SOCKET)));
             Map<String, Object> options = Map.of(
                     "volumes", List.of("../alloc/link:/a", "../alloc/new/below:/b", "../other/local:/c:ro"),
                     "mount", Map.of("type", "bind", "source", "../alloc/data/file", "target", "/d"));
