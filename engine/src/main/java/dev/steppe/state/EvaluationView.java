@@ -11,5 +11,9 @@ public interface EvaluationView {
 
     Evaluation.Status status();
 
+    long createIndex();
+
+    long modifyIndex();
+
     Evaluation record();
 }

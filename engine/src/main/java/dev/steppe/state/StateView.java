@@ -110,6 +110,12 @@ public final class StateView extends StateReads {
         };
     }
 
+    /** The same without records. */
+    public EvaluationCursor evaluationCursorOf(JobKey key) {
+        JobRow job = jobRow(key);
+        return new EvaluationCursor(evaluations, job == null ? OrdinalRun.EMPTY : job.evaluations());
+    }
+
     /** {@link #jobVersions} with the versions that are kept only because allocations run them. */
     public List<JobVersion> storedVersions(JobKey key) {
         JobRow job = jobRow(key);

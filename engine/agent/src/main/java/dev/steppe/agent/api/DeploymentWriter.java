@@ -19,14 +19,17 @@ public final class DeploymentWriter {
         this.rows = rows;
     }
 
-    /** A deployment with its version of the job, which is null if it is not kept. */
-    public record Joined(Deployment row, @Nullable JobVersion version) {}
+    /** A deployment with two values of its version of the job, which are 0 if that is not kept. */
+    public record Joined(Deployment row, long jobModifyIndex, int priority) {}
 
     /** Looks up the version. */
     public Joined join(Deployment row) {
         long createIndex = row.version().jobCreateIndex();
         long version = row.version().jobVersion();
-        return new Joined(row, rows.view().jobVersion(row.job(), createIndex, version));
+        JobVersion own = rows.view().jobVersion(row.job(), createIndex, version);
+        return own == null
+                ? new Joined(row, 0, 0)
+                : new Joined(row, own.indexes().jobModifyIndex(), own.spec().priority());
     }
 
     public ApiDeployment deployment(Deployment row) {
@@ -36,8 +39,7 @@ public final class DeploymentWriter {
     /** The same without reading any row of the view. */
     public ApiDeployment deployment(Joined joined) {
         Deployment row = joined.row();
-        JobVersion own = joined.version();
-        long jobModifyIndex = own == null ? 0 : own.indexes().jobModifyIndex();
+        long jobModifyIndex = joined.jobModifyIndex();
         Map<String, ApiDeployment.Group> groups = new LinkedHashMap<>();
         for (Deployment.GroupState group : row.groups()) {
             groups.put(
@@ -50,7 +52,7 @@ public final class DeploymentWriter {
                 row.version().jobVersion(),
                 jobModifyIndex,
                 /* jobSpecModifyIndex= */ jobModifyIndex,
-                own == null ? 0 : own.spec().priority(),
+                joined.priority(),
                 row.version().jobCreateIndex(),
                 row.membership() != null,
                 groups,

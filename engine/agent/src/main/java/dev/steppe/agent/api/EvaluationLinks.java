@@ -9,6 +9,8 @@ import dev.steppe.model.placement.Evaluation.Status;
 import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
+import dev.steppe.state.EvaluationCursor;
+import dev.steppe.state.EvaluationView;
 import dev.steppe.state.StateView;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +25,9 @@ public final class EvaluationLinks {
 
     private final StateView view;
     private final JobKey job;
-    private final List<Evaluation> evaluations;
+    private final EvaluationCursor evaluations;
+    /** Null until needed. */
+    private @Nullable List<JobVersion> versions;
     /** Null until needed. */
     private @Nullable PlacingEvaluations placing;
 
@@ -35,7 +39,7 @@ public final class EvaluationLinks {
     public EvaluationLinks(StateView view, JobKey job) {
         this.view = view;
         this.job = job;
-        evaluations = view.evaluationsOnDemand(job);
+        evaluations = view.evaluationCursorOf(job);
     }
 
     /** The evaluation that placed the allocation; 0 if it was collected. */
@@ -52,7 +56,7 @@ public final class EvaluationLinks {
     private long concludedAt(long placedIndex) {
         int end = countBefore(placedIndex);
         for (int position = Math.max(0, end - NEIGHBOURS_MAX); position < end; position++) {
-            Evaluation other = evaluations.get(position);
+            EvaluationView other = evaluations.at(position);
             if (other.status() == Status.COMPLETE && other.modifyIndex() == placedIndex) {
                 return other.id();
             }
@@ -63,9 +67,9 @@ public final class EvaluationLinks {
     /** The number of evaluations that were created before entry {@code index}; their ids ascend with the log. */
     private int countBefore(long index) {
         int low = 0;
-        for (int high = evaluations.size(); low < high; ) {
+        for (int high = evaluations.count(); low < high; ) {
             int middle = (low + high) >>> 1;
-            if (evaluations.get(middle).createIndex() < index) {
+            if (evaluations.at(middle).createIndex() < index) {
                 low = middle + 1;
             } else {
                 high = middle;
@@ -76,7 +80,7 @@ public final class EvaluationLinks {
 
     private long firstToEndAfter(Allocation allocation) {
         if (placing == null) {
-            placing = new PlacingEvaluations(evaluations);
+            placing = new PlacingEvaluations(view.evaluationsOnDemand(job));
         }
         return placing.of(allocation);
     }
@@ -108,7 +112,10 @@ public final class EvaluationLinks {
     /** The version that was current after entry {@code index}; null if it is not kept. */
     @Nullable
     JobVersion versionAt(long index) {
-        for (JobVersion other : view.jobVersions(job)) {
+        if (versions == null) {
+            versions = view.jobVersions(job);
+        }
+        for (JobVersion other : versions) {
             if (other.indexes().jobModifyIndex() <= index) {
                 return other;
             }
@@ -118,10 +125,11 @@ public final class EvaluationLinks {
 
     /** The evaluation that waits for what this one could not place; 0 if there is none. */
     long blockedBy(Evaluation evaluation) {
-        for (Evaluation other : evaluations.subList(countBefore(evaluation.modifyIndex()), evaluations.size())) {
+        for (int position = countBefore(evaluation.modifyIndex()); position < evaluations.count(); position++) {
+            EvaluationView other = evaluations.at(position);
             if (other.createIndex() != evaluation.modifyIndex()) {
                 break;
-            } else if (other.id() != evaluation.id() && other.trigger() == Trigger.QUEUED_ALLOCS) {
+            } else if (other.id() != evaluation.id() && other.record().trigger() == Trigger.QUEUED_ALLOCS) {
                 return other.id();
             }
         }
@@ -133,17 +141,19 @@ public final class EvaluationLinks {
         if (evaluation.trigger() != Trigger.QUEUED_ALLOCS) {
             return 0;
         }
-        return evaluations.stream()
-                .filter(other -> other.id() != evaluation.id() && other.modifyIndex() == evaluation.createIndex())
-                .mapToLong(Evaluation::id)
-                .findFirst()
-                .orElse(0);
+        for (int position = 0; position < evaluations.count(); position++) {
+            EvaluationView other = evaluations.at(position);
+            if (other.id() != evaluation.id() && other.modifyIndex() == evaluation.createIndex()) {
+                return other.id();
+            }
+        }
+        return 0;
     }
 
     /** The evaluations that wait for what this one could not place, or for whose remainder this one waits. */
     public List<Evaluation> relatedTo(Evaluation evaluation) {
         long blocked = blockedBy(evaluation);
-        return evaluations.stream()
+        return view.evaluationsOnDemand(job).stream()
                 .filter(other -> other.id() == blocked || blockedBy(other) == evaluation.id())
                 .toList();
     }

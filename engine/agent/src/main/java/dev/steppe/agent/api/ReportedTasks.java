@@ -7,6 +7,7 @@ import dev.steppe.agent.object.ApiTaskState;
 import dev.steppe.client.StoredNetworkStatus;
 import dev.steppe.client.StoredRegistrations;
 import dev.steppe.client.network.NetworkStatus;
+import dev.steppe.model.job.HeapSize;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
@@ -26,11 +27,18 @@ import org.jspecify.annotations.Nullable;
  * status and index depend on both.
  */
 public final class ReportedTasks {
+    private static final int ROW_BYTES = 40;
+
     private ReportedTasks() {}
 
     /** The states of the allocation's tasks as its client stored them; null if it has not. */
     static @Nullable KeyValue stored(StateView view, AllocationId id) {
         return view.keyValue(TaskStateKeys.of(id));
+    }
+
+    /** An estimate of the heap of what is {@link #stored}, in bytes. */
+    public static long heapBytes(@Nullable KeyValue stored) {
+        return stored == null ? 0 : ROW_BYTES + HeapSize.of(stored.key()) + HeapSize.of(stored.value());
     }
 
     /** Whether any client has stored states; simulated nodes and those of embedders may store none. */

@@ -53,7 +53,7 @@ final class ServerSettingTopics {
                             "server.event_buffer_mb",
                             "1/16 of the heap, at most 256",
                             "The memory of the event stream in MiB, up to a quarter of the heap. Only a single"
-                                    + " larger log entry exceeds it. An event takes about 150 to 400 bytes, plus"
+                                    + " larger log entry exceeds it. An event takes about 50 to 250 bytes, plus"
                                     + " task states and the specifications that the state has dropped."),
                     new Entry(
                             "server.list_only_passing_services",

@@ -11,13 +11,13 @@ import dev.steppe.agent.object.ApiService;
 import dev.steppe.jobspec.PublicIds;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.node.NodeRow;
-import dev.steppe.model.placement.Allocation;
-import dev.steppe.model.placement.Evaluation;
-import dev.steppe.model.placement.Held;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The rows from which one event can be written. Immutable, and without a reference to a view. */
+/**
+ * The rows from which one event can be written. Immutable, and without a reference to a view. The buffer has it as a
+ * row of the {@link ChangeCodec}.
+ */
 interface Change {
     Topic topic();
 
@@ -33,9 +33,6 @@ interface Change {
 
     /** The event of entry {@code index}; uses only the identifiers and times of {@code rows}. */
     ApiEvent event(RegionRows rows, long index);
-
-    /** The heap that it retains, apart from {@link SharedSpecs}. */
-    long heapBytes();
 
     /** A job was submitted, stopped, tagged or marked as stable. */
     record OfJob(String type, JobWriter.Joined joined) implements Change {
@@ -62,11 +59,6 @@ interface Change {
         @Override
         public ApiEvent event(RegionRows rows, long index) {
             return ApiEvent.ofJob(type, joined.row(), new JobWriter(rows).job(joined), index);
-        }
-
-        @Override
-        public long heapBytes() {
-            return 176 + RecordSize.of(joined.policies()) + RecordSize.of(joined.tag());
         }
     }
 
@@ -95,14 +87,6 @@ interface Change {
         @Override
         public ApiEvent event(RegionRows rows, long index) {
             return ApiEvent.of(new EvaluationWriter(rows).evaluation(joined), index);
-        }
-
-        @Override
-        public long heapBytes() {
-            Evaluation row = joined.row();
-            return 192
-                    + RecordSize.of(row.failures())
-                    + RecordSize.of(row.blockage().classes());
         }
     }
 
@@ -133,15 +117,6 @@ interface Change {
         public ApiEvent event(RegionRows rows, long index) {
             return ApiEvent.of(new AllocationWriter(rows).inEvent(joined), isNew, index);
         }
-
-        @Override
-        public long heapBytes() {
-            Allocation row = joined.row();
-            return 336
-                    + (row.held().equals(Held.NONE) ? 0 : RecordSize.of(row.held()))
-                    + RecordSize.of(row.history().tracker().attempts())
-                    + RecordSize.of(joined.tasks());
-        }
     }
 
     /** A deployment was created or changed. */
@@ -169,11 +144,6 @@ interface Change {
         @Override
         public ApiEvent event(RegionRows rows, long index) {
             return ApiEvent.of(new DeploymentWriter(rows).deployment(joined), index);
-        }
-
-        @Override
-        public long heapBytes() {
-            return 160 + RecordSize.of(joined.row());
         }
     }
 
@@ -203,11 +173,6 @@ interface Change {
         public ApiEvent event(RegionRows rows, long index) {
             return ApiEvent.of(new NodeWriter(rows).node(row), isNew, index);
         }
-
-        @Override
-        public long heapBytes() {
-            return 96 + RecordSize.of(row.drains());
-        }
     }
 
     /** An instance of a service came, changed or went. */
@@ -235,11 +200,6 @@ interface Change {
         @Override
         public ApiEvent event(RegionRows rows, long index) {
             return ApiEvent.of(row, isRemoved, index);
-        }
-
-        @Override
-        public long heapBytes() {
-            return 32 + RecordSize.of(row);
         }
     }
 }

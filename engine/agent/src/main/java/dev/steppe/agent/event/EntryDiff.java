@@ -17,11 +17,10 @@ import dev.steppe.model.rollout.Deployment;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.Journal;
 import dev.steppe.state.StateView;
-import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /** Finds the changes of one entry in its journal and the views before and after it. Their order is deterministic. */
 final class EntryDiff {
@@ -29,27 +28,27 @@ final class EntryDiff {
     private final StateView view;
     private final RegionRows rows;
     private final Journal journal;
-    private final List<Change> changes = new ArrayList<>();
+    private final Consumer<Change> changes;
     /** The allocations whose services may have changed. */
     private final Set<AllocationId> registrants = new TreeSet<>();
 
-    private EntryDiff(StateView before, RegionRows rows) {
+    private EntryDiff(StateView before, RegionRows rows, Consumer<Change> changes) {
+        this.changes = changes;
         this.before = before;
         this.rows = rows;
         view = rows.view();
         journal = view.journal();
     }
 
-    /** The journal of {@code rows} must begin at {@code before}. */
-    static List<Change> between(StateView before, RegionRows rows, ServiceInstances services) {
-        EntryDiff diff = new EntryDiff(before, rows);
+    /** Passes the changes to {@code changes}. The journal of {@code rows} must begin at {@code before}. */
+    static void between(StateView before, RegionRows rows, ServiceInstances services, Consumer<Change> changes) {
+        EntryDiff diff = new EntryDiff(before, rows, changes);
         diff.addJobs();
         diff.addEvaluations();
         diff.addAllocations();
         diff.addDeployments();
         diff.addNodes();
         diff.addServices(services);
-        return List.copyOf(diff.changes);
     }
 
     private RegionRows rowsBefore() {
@@ -63,20 +62,20 @@ final class EntryDiff {
         JobWriter writer = new JobWriter(rows);
         JobWriter oldWriter = new JobWriter(rowsBefore());
         for (JobVersion row : journal.displaced().overwrittenJobs()) {
-            changes.add(new Change.OfJob("JobRegistered", writer.join(row)));
+            changes.accept(new Change.OfJob("JobRegistered", writer.join(row)));
         }
         for (JobKey key : journal.jobs()) {
             JobVersion old = oldWriter.newest(key);
             JobVersion row = writer.newest(key);
             if (row == null) {
                 if (old != null) {
-                    changes.add(
+                    changes.accept(
                             new Removal(Topic.JOB, key, key, 0, old.indexes().createIndex()));
                 }
             } else if (old == null || isResubmittedOrStopped(old, row)) {
-                changes.add(new Change.OfJob(row.stopped() ? "JobDeregistered" : "JobRegistered", writer.join(row)));
+                changes.accept(new Change.OfJob(row.stopped() ? "JobDeregistered" : "JobRegistered", writer.join(row)));
             } else if (hasOtherMarks(key)) {
-                changes.add(new Change.OfJob("JobUpdated", writer.join(row)));
+                changes.accept(new Change.OfJob("JobUpdated", writer.join(row)));
             }
         }
     }
@@ -103,13 +102,13 @@ final class EntryDiff {
         for (long id : journal.evaluations()) {
             Evaluation row = view.evaluation(id);
             if (row != null && row.modifyIndex() > before.index()) {
-                changes.add(new Change.OfEvaluation(writer.join(row)));
+                changes.accept(new Change.OfEvaluation(writer.join(row)));
             }
         }
         for (Long id : journal.displaced().removedEvaluations()) {
             Evaluation old = before.evaluation(id);
             if (old != null) {
-                changes.add(new Removal(Topic.EVALUATION, old.job(), id, old.deploymentId(), old.createIndex()));
+                changes.accept(new Removal(Topic.EVALUATION, old.job(), id, old.deploymentId(), old.createIndex()));
             }
         }
     }
@@ -142,7 +141,7 @@ final class EntryDiff {
             AllocationCursor old = before.cursorAt(id);
             if (old != null) {
                 long deploymentId = old.origin().deploymentId();
-                changes.add(new Removal(Topic.ALLOCATION, old.job(), id, deploymentId, old.createIndex()));
+                changes.accept(new Removal(Topic.ALLOCATION, old.job(), id, deploymentId, old.createIndex()));
                 if (!old.status().client().isTerminal()) {
                     registrants.add(id);
                 }
@@ -152,7 +151,7 @@ final class EntryDiff {
 
     private void addAllocation(AllocationWriter.Joined joined, boolean isFirstChange) {
         Allocation row = joined.row();
-        changes.add(new Change.OfAllocation(joined, isFirstChange && row.createIndex() > before.index()));
+        changes.accept(new Change.OfAllocation(joined, isFirstChange && row.createIndex() > before.index()));
         if (ServiceInstances.hasRegistrations(joined.tasks())) {
             registrants.add(row.id());
         }
@@ -162,22 +161,26 @@ final class EntryDiff {
         for (long id : journal.deployments()) {
             Deployment row = view.deployment(id);
             if (row != null && row.modifyIndex() > before.index()) {
-                changes.add(new Change.OfDeployment(new DeploymentWriter(rows).join(row)));
+                changes.accept(new Change.OfDeployment(new DeploymentWriter(rows).join(row)));
             }
         }
         for (Long id : journal.displaced().removedDeployments()) {
             Deployment old = before.deployment(id);
             if (old != null) {
-                changes.add(new Removal(Topic.DEPLOYMENT, old.job(), id, 0, old.createIndex()));
+                changes.accept(new Removal(Topic.DEPLOYMENT, old.job(), id, 0, old.createIndex()));
             }
         }
     }
 
     private void addNodes() {
+        if (view.nodeHash() == before.nodeHash()
+                && journal.displaced().removedNodes().isEmpty()) {
+            return; // The journal has only nodes whose usage has changed.
+        }
         journal.forEachNode(ordinal -> {
             NodeRow row = view.nodeAt(ordinal);
             if (row.modifyIndex() > before.index()) {
-                changes.add(new Change.OfNode(row, row.createIndex() > before.index()));
+                changes.accept(new Change.OfNode(row, row.createIndex() > before.index()));
                 addRegistrants(view.liveCursorOn(ordinal));
                 addRegistrants(view.shuttingDownCursorOn(ordinal));
             }
@@ -185,7 +188,7 @@ final class EntryDiff {
         for (String id : journal.displaced().removedNodes()) {
             NodeRow old = before.node(id);
             if (old != null) {
-                changes.add(new Removal(Topic.NODE, null, id, 0, old.createIndex()));
+                changes.accept(new Removal(Topic.NODE, null, id, 0, old.createIndex()));
             }
         }
     }
@@ -202,8 +205,8 @@ final class EntryDiff {
                     id,
                     before,
                     view,
-                    gone -> changes.add(new Change.OfService(gone, true)),
-                    put -> changes.add(new Change.OfService(put, false)));
+                    gone -> changes.accept(new Change.OfService(gone, true)),
+                    put -> changes.accept(new Change.OfService(put, false)));
         }
     }
 }

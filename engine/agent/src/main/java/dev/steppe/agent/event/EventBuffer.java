@@ -1,30 +1,56 @@
 package dev.steppe.agent.event;
 
 import dev.steppe.model.time.Timeline;
-import java.util.EnumMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
+import java.util.Arrays;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes of the newest entries, and for each topic the index up to which changes may be lost. Exceeds its size
- * only while the newest entry alone does. Thread-safe.
+ * A ring with the changes of the newest entries, and for each topic the index up to which changes may be lost. Exceeds
+ * its size only while the newest entry alone does. Thread-safe.
  */
 final class EventBuffer {
-    /** An entry with its list, its topics, its timeline and its node of the map. */
-    private static final int ENTRY_BYTES = 216;
+    /** An entry with the headers of its arrays, its timeline, and its places in the ring. */
+    private static final int ENTRY_BYTES = 160;
+
+    private static final int FIRST_CAPACITY = 16;
 
     private final long maxBytes;
-    private final TreeMap<Long, Entry> entries = new TreeMap<>();
-    private final Map<Topic, Long> lostIndexes = new EnumMap<>(Topic.class);
+    /** By the code of the topic. */
+    private final long[] lostIndexes = new long[Topic.COUNT];
+    /** Its length is a power of two. */
+    private @Nullable Entry[] ring = new Entry[FIRST_CAPACITY];
+
+    private int oldestPosition;
+    private int entryCount;
     private long bytes;
     private long droppedIndex;
     private long gapIndex;
 
-    /** The changes of one log entry, in the order of their events. */
-    record Entry(long index, Timeline timeline, List<Change> changes, Set<Topic> topics, long heapBytes) {}
+    /** The changes of one log entry in the order of their events, as a {@link ChangeWriter} packs them. Immutable. */
+    static final class Entry {
+        final long index;
+        final Timeline timeline;
+        final byte[] bytes;
+        final @Nullable Object[] references;
+        final int topicBits;
+        final long heapBytes;
+
+        Entry(
+                long index,
+                Timeline timeline,
+                byte[] bytes,
+                @Nullable Object[] references,
+                int topicBits,
+                long heapBytes) {
+            this.index = index;
+            this.timeline = timeline;
+            this.bytes = bytes;
+            this.references = references;
+            this.topicBits = topicBits;
+            this.heapBytes = heapBytes;
+        }
+    }
 
     EventBuffer(long maxBytes) {
         this.maxBytes = maxBytes;
@@ -32,39 +58,82 @@ final class EventBuffer {
 
     /** Adds the newest entry; returns the index up to which no entry is kept. */
     synchronized long add(Entry entry) {
-        bytes += ENTRY_BYTES + entry.heapBytes();
-        while (bytes > maxBytes && !entries.isEmpty()) {
-            Entry oldest = entries.pollFirstEntry().getValue();
-            bytes -= ENTRY_BYTES + oldest.heapBytes();
-            droppedIndex = oldest.index();
-            for (Topic topic : oldest.topics()) {
-                lostIndexes.put(topic, droppedIndex);
-            }
+        bytes += ENTRY_BYTES + entry.heapBytes;
+        while (bytes > maxBytes && entryCount > 0) {
+            dropOldest();
         }
-        entries.put(entry.index(), entry);
+        if (entryCount == ring.length) {
+            @Nullable Entry[] larger = new Entry[2 * ring.length];
+            for (int rank = 0; rank < entryCount; rank++) {
+                larger[rank] = at(rank);
+            }
+            ring = larger;
+            oldestPosition = 0;
+        }
+        ring[positionOf(entryCount++)] = entry;
         return droppedIndex;
+    }
+
+    private void dropOldest() {
+        Entry oldest = at(0);
+        ring[oldestPosition] = null;
+        oldestPosition = positionOf(1);
+        entryCount--;
+        bytes -= ENTRY_BYTES + oldest.heapBytes;
+        droppedIndex = oldest.index;
+        for (int left = oldest.topicBits; left != 0; left &= left - 1) {
+            lostIndexes[Integer.numberOfTrailingZeros(left)] = droppedIndex;
+        }
+    }
+
+    private int positionOf(int rank) {
+        return (oldestPosition + rank) & (ring.length - 1);
+    }
+
+    private Entry at(int rank) {
+        return Objects.requireNonNull(ring[positionOf(rank)]);
     }
 
     /** The changes up to {@code index} are unknown. Drops all entries, which would retain rows of a former state. */
     synchronized void restartAfter(long index) {
-        entries.clear();
+        ring = new Entry[FIRST_CAPACITY];
+        oldestPosition = 0;
+        entryCount = 0;
         bytes = 0;
         droppedIndex = index;
         gapIndex = index;
-        lostIndexes.clear();
+        Arrays.fill(lostIndexes, index);
+    }
+
+    /** An estimate of the heap that the entries retain. */
+    synchronized long heapBytes() {
+        return bytes;
     }
 
     /** The first entry from {@code index} on. Check {@link #loss} afterwards, since entries are dropped at any time. */
     synchronized @Nullable Entry from(long index) {
-        Map.Entry<Long, Entry> found = entries.ceilingEntry(index);
-        return found == null ? null : found.getValue();
+        int high = entryCount - 1;
+        if (high < 0 || at(high).index < index) {
+            return null;
+        }
+        // Indexes differ, so a reader that is nearly current searches only the newest entries.
+        int low = (int) Math.max(0, high - (at(high).index - index));
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (at(middle).index < index) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return at(low);
     }
 
-    /** The message for a reader of {@code topics} from {@code index} on; null if it would miss nothing. */
-    synchronized @Nullable String loss(long index, Set<Topic> topics) {
+    /** The message for a reader of these topics from {@code index} on; null if it would miss nothing. */
+    synchronized @Nullable String loss(long index, int topicBits) {
         long lostIndex = 0;
-        for (Topic topic : topics) {
-            lostIndex = Math.max(lostIndex, lostIndexes.getOrDefault(topic, gapIndex));
+        for (int left = topicBits; left != 0; left &= left - 1) {
+            lostIndex = Math.max(lostIndex, lostIndexes[Integer.numberOfTrailingZeros(left)]);
         }
         if (index > lostIndex) {
             return null;

@@ -17,10 +17,10 @@ final class EventEncoder {
     private RegionRows rows;
     private long bytes;
 
-    private record Position(long index, int change) implements Comparable<Position> {
+    private record Position(long index, int offset) implements Comparable<Position> {
         @Override
         public int compareTo(Position other) {
-            return index == other.index ? Integer.compare(change, other.change) : Long.compare(index, other.index);
+            return index == other.index ? Integer.compare(offset, other.offset) : Long.compare(index, other.index);
         }
     }
 
@@ -32,18 +32,19 @@ final class EventEncoder {
 
     /** The identifiers and times as of {@code entry}. */
     RegionRows rowsOf(EventBuffer.Entry entry) {
-        if (rows.view().timeline() != entry.timeline()) {
-            rows = recorder.rowsOf(noRows.viewWith(entry.timeline()));
+        if (rows.view().timeline() != entry.timeline) {
+            rows = recorder.rowsOf(noRows.viewWith(entry.timeline));
         }
         return rows;
     }
 
-    /** The event for the change at position {@code change}. */
-    byte[] event(EventBuffer.Entry entry, int change) {
-        Position position = new Position(entry.index(), change);
+    /** The event for the current row. */
+    byte[] event(ChangeCursor row) {
+        EventBuffer.Entry entry = row.entry();
+        Position position = new Position(entry.index, row.endOffset());
         byte[] event = encoded.get(position);
         if (event == null) {
-            event = json.apply(entry.changes().get(change).event(rowsOf(entry), entry.index()));
+            event = json.apply(row.change().event(rowsOf(entry), entry.index));
             encoded.put(position, event);
             bytes += OVERHEAD_BYTES + event.length;
             while (bytes > recorder.encodedMaxBytes()) {

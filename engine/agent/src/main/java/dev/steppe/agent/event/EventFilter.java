@@ -18,19 +18,29 @@ import java.util.function.Supplier;
 public record EventFilter(Map<Topic, Set<String>> keys, Supplier<BiPredicate<Topic, String>> visibility) {
     private static final int UUID_CHARS = 36;
 
-    boolean selects(Change change, PublicIds ids) {
-        Set<String> wanted = keys.get(change.topic());
+    int topicBits() {
+        int bits = 0;
+        for (Topic topic : keys.keySet()) {
+            bits |= topic.bit();
+        }
+        return bits;
+    }
+
+    /** Decodes the row only if its topic and its job do not decide. */
+    boolean selects(ChangeCursor row, PublicIds ids) {
+        Set<String> wanted = keys.get(row.topic());
         if (wanted == null) {
             return false;
         }
-        JobKey job = change.job();
+        JobKey job = row.job();
         if (wanted.contains("*") || (job != null && wanted.contains(job.id()))) {
             return true;
         }
         // A web page that follows one job must not make a busy region compute the identifiers of all rows.
-        if (change.topic() != Topic.SERVICE && !mayNameIds(wanted)) {
+        if (row.topic() != Topic.SERVICE && !mayNameIds(wanted)) {
             return false;
         }
+        Change change = row.change();
         List<String> others = change.filterKeys(ids);
         return wanted.contains(change.key(ids))
                 || !Collections.disjoint(wanted, others)

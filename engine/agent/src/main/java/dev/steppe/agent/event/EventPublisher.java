@@ -17,7 +17,8 @@ import java.util.function.ObjIntConsumer;
  * Sends the buffered events of one region to its subscribers, a piece to each in turn. Its methods may be called from
  * any thread; the work is done on an executor that runs one task at a time, and only while there are subscribers.
  *
- * <p>Each subscriber is a position in the buffer, and events are encoded as subscribers reach them.
+ * <p>Each subscriber is a position in the buffer, and events are encoded as subscribers reach them. A round first
+ * records the views that wait, so that an event passes one thread less.
  *
  * <p>A slow subscriber delays neither writes nor other subscribers. With several subscribers, events may wait a
  * millisecond for each, 20 at most, and so share a write.
@@ -33,6 +34,7 @@ public final class EventPublisher {
     private final AtomicBoolean isScheduled = new AtomicBoolean();
     private final ByteArrayOutputStream piece = new ByteArrayOutputStream();
     private final ObjIntConsumer<Runnable> timer;
+    private int topicBits; // of all subscribers
     private boolean isPaused;
     private boolean isDue; // whether a round was put off by the pause
 
@@ -51,7 +53,8 @@ public final class EventPublisher {
     /** Streams the events from entry {@code firstIndex} on, or refuses if some of them are lost. */
     public void subscribe(EventFilter filter, long firstIndex, Exchange exchange) {
         executor.execute(() -> {
-            String loss = recorder.buffer().loss(firstIndex, filter.keys().keySet());
+            recorder.catchUp();
+            String loss = recorder.buffer().loss(firstIndex, filter.topicBits());
             if (loss != null) {
                 exchange.respond(Response.text(GONE, loss));
             } else if (subscribers.size() == STREAMS_MAX) {
@@ -69,8 +72,15 @@ public final class EventPublisher {
             subscriber.onClosed();
             schedule();
         });
-        recorder.listen(this::schedule);
+        listenTo(topicBits | subscriber.topicBits());
         schedule();
+    }
+
+    private void listenTo(int newTopicBits) {
+        if (topicBits != newTopicBits) {
+            topicBits = newTopicBits;
+            recorder.listen(topicBits == 0 ? null : new EventRecorder.Listener(topicBits, this::schedule));
+        }
     }
 
     /** Sends an empty object on each stream that is between two lines. */
@@ -94,19 +104,21 @@ public final class EventPublisher {
             return;
         }
         isScheduled.set(false);
+        recorder.catchUp();
         boolean hasMore = false;
         for (Subscriber subscriber : subscribers) {
             hasMore |= !subscriber.hasEnded() && subscriber.advance(recorder.buffer(), encoder, piece);
         }
         subscribers.removeIf(Subscriber::hasEnded);
         long neededIndex = Long.MAX_VALUE;
+        int neededTopicBits = 0;
         for (Subscriber subscriber : subscribers) {
             neededIndex = Math.min(neededIndex, subscriber.nextIndex());
+            neededTopicBits |= subscriber.topicBits();
         }
         encoder.dropBefore(neededIndex);
-        if (subscribers.isEmpty()) {
-            recorder.listen(null);
-        } else if (hasMore) {
+        listenTo(neededTopicBits);
+        if (hasMore) {
             schedule();
         } else if (subscribers.size() > 1) {
             isPaused = true;

@@ -60,9 +60,4 @@ record Removal(Topic topic, @Nullable JobKey job, Object id, long deploymentId, 
         String namespace = job == null ? "" : job.namespace();
         return new ApiEvent(topic.text(), type, key, namespace, filterKeys(rows.ids()), index, payload);
     }
-
-    @Override
-    public long heapBytes() {
-        return 96 + RecordSize.of(job == null ? id : job.id());
-    }
 }

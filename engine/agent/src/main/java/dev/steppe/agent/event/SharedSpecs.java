@@ -37,18 +37,21 @@ final class SharedSpecs {
         lastIndexes = new long[(int) Math.max(SLOTS_MIN, maxBytes / BUFFER_BYTES_PER_SLOT)];
     }
 
-    /** The bytes to charge to the entry of {@code view}, which has these changes. */
-    long charge(StateView before, StateView view, List<Change> changes) {
-        long bytes = 0;
-
-        for (Change change : changes) {
-            JobKey job = change.job();
-            if (change instanceof Change.OfNode node) {
-                bytes += droppedNode(node.row().node().id(), before, view);
-            } else if (job != null && !(change instanceof Removal)) {
-                lastIndexes[slotOf(job)] = view.index();
-            }
+    /** Notes a change of the entry of {@code view}, and returns the bytes to charge for it. */
+    long charge(StateView before, StateView view, Change change) {
+        if (change instanceof Change.OfNode node) {
+            return droppedNode(node.row().node().id(), before, view);
         }
+        JobKey job = change.job();
+        if (job != null && !(change instanceof Removal)) {
+            lastIndexes[slotOf(job)] = view.index();
+        }
+        return 0;
+    }
+
+    /** The further bytes to charge to the entry of {@code view}, once all its changes are noted. */
+    long charge(StateView before, StateView view) {
+        long bytes = 0;
         DisplacedRows displaced = view.journal().displaced();
         for (String nodeId : displaced.removedNodes()) {
             bytes += droppedNode(nodeId, before, view);

@@ -25,23 +25,29 @@ final class Subscriber {
 
     private final Stream stream;
     private final EventFilter filter;
+    private final int topicBits;
     private final Runnable onWritable;
     private final AtomicInteger unsentBytes = new AtomicInteger();
     private volatile boolean hasEnded;
     private long nextIndex;
-    /** The next change of that entry; above 0 exactly while its line is open. */
-    private int nextChange;
+    /** Of the next row of that entry; above 0 exactly while its line is open. */
+    private int nextOffset;
 
     /** {@code onWritable} is called on any thread when a stream that was full can take more. */
     Subscriber(Stream stream, EventFilter filter, long firstIndex, Runnable onWritable) {
         this.stream = stream;
         this.filter = filter;
+        topicBits = filter.topicBits();
         this.onWritable = onWritable;
         nextIndex = firstIndex;
     }
 
     long nextIndex() {
         return nextIndex;
+    }
+
+    int topicBits() {
+        return topicBits;
     }
 
     boolean hasEnded() {
@@ -54,7 +60,7 @@ final class Subscriber {
     }
 
     void sendHeartbeat() {
-        if (!hasEnded && nextChange == 0 && unsentBytes.get() < UNSENT_MAX_BYTES) {
+        if (!hasEnded && nextOffset == 0 && unsentBytes.get() < UNSENT_MAX_BYTES) {
             send(HEARTBEAT);
         }
     }
@@ -93,9 +99,13 @@ final class Subscriber {
         BiPredicate<Topic, String> isVisible = null;
         while (piece.size() < PIECE_BYTES) {
             EventBuffer.Entry entry = buffer.from(nextIndex);
-            String loss = buffer.loss(nextIndex, filter.keys().keySet());
+            String loss = buffer.loss(nextIndex, topicBits);
             if (loss != null || entry == null || unsentBytes.get() >= UNSENT_MAX_BYTES) {
                 return loss;
+            }
+            if ((entry.topicBits & topicBits) == 0) {
+                nextIndex = entry.index + 1;
+                continue;
             }
             if (isVisible == null) {
                 isVisible = filter.visibility().get();
@@ -110,29 +120,31 @@ final class Subscriber {
             EventBuffer.Entry entry,
             EventEncoder encoder,
             BiPredicate<Topic, String> isVisible) {
-        nextIndex = entry.index();
+        nextIndex = entry.index;
         PublicIds ids = encoder.rowsOf(entry).ids();
-        for (int at = nextChange; at < entry.changes().size(); at++) {
-            Change change = entry.changes().get(at);
-            JobKey job = change.job();
-            if (filter.selects(change, ids) && isVisible.test(change.topic(), job == null ? "" : job.namespace())) {
+        for (ChangeCursor row = new ChangeCursor(entry, nextOffset); row.next(); ) {
+            if (filter.selects(row, ids) && isVisible.test(row.topic(), namespaceOf(row.job()))) {
                 if (piece.size() >= PIECE_MAX_BYTES) {
                     return;
                 }
-                byte[] event = encoder.event(entry, at);
-                write(piece, nextChange == 0 ? "{\"Index\":" + entry.index() + ",\"Events\":[" : ",");
+                byte[] event = encoder.event(row);
+                write(piece, nextOffset == 0 ? "{\"Index\":" + entry.index + ",\"Events\":[" : ",");
                 piece.writeBytes(event);
-                nextChange = at + 1;
+                nextOffset = row.endOffset();
             }
         }
         closeLine(piece);
         nextIndex++;
     }
 
+    private static String namespaceOf(@Nullable JobKey job) {
+        return job == null ? "" : job.namespace();
+    }
+
     private void closeLine(ByteArrayOutputStream piece) {
-        if (nextChange > 0) {
+        if (nextOffset > 0) {
             write(piece, "]}\n");
-            nextChange = 0;
+            nextOffset = 0;
         }
     }
 

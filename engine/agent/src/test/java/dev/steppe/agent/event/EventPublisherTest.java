@@ -2,6 +2,8 @@ package dev.steppe.agent.event;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.agent.routing.Responses;
@@ -301,12 +303,30 @@ final class EventPublisherTest {
     }
 
     @Test
+    void onlyAViewWithASubscribedTopicWakesThePublisherWhichRecordsItAtOnce() throws IOException {
+        FeedExecutor stopped = new FeedExecutor();
+        stopped.shutdownNow();
+        recorder.runOn(stopped);
+        RecordedStream jobs = subscribe(Topic.JOB, 1);
+        apply(new Command.RegisterNodes(List.of(NODE)));
+        assertNull(recorder.buffer().from(1), "the view waits for the executor");
+
+        RecordedStream nodes = subscribe(Topic.NODE, 1);
+        assertEquals(List.of("1 NodeRegistration 1"), nodes.events("CreateIndex"));
+        apply(submit("web", ""));
+        assertEquals(List.of("2 JobRegistered web"), jobs.events("ID"));
+        apply(new Command.SetNodeStatus(List.of(NODE.id()), NodeStatus.DOWN));
+        assertEquals(2, nodes.events("CreateIndex").size());
+    }
+
+    @Test
     void losesNoViewWhileItsExecutorDoesNotRun() throws IOException {
         FeedExecutor stopped = new FeedExecutor();
         stopped.shutdownNow();
         recorder.runOn(stopped);
         IntStream.range(0, 100).forEach(job -> apply(submit("job-" + job, "")));
         IntStream.range(0, 100).forEach(entry -> commit()); // fills the queue
+        assertNotNull(recorder.buffer().from(100), "the full queue was recorded without a subscriber");
         assertEquals(100, subscribe(Topic.JOB, 1).events("ID").size());
     }
 }
