@@ -3,9 +3,9 @@ package dev.steppe.archive;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.fsm.CollectedAllocation;
 import dev.steppe.fsm.HistorySink;
-import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.TaskStatesRow;
 import dev.steppe.model.retention.HistoryLimits;
 import dev.steppe.raft.api.machine.SnapshotImage;
 import dev.steppe.raft.api.machine.SnapshotSource;
@@ -233,8 +233,8 @@ public final class Archive implements AutoCloseable {
                 int start = end;
                 int heldBytes = 0;
                 while (end < rows.size() && heldBytes < ArchiveRequest.FULL_BYTES) {
-                    KeyValue tasks = rows.get(end++).taskStates();
-                    int tasksBytes = tasks == null ? 0 : tasks.value().lengthBytes();
+                    TaskStatesRow tasks = rows.get(end++).taskStates();
+                    int tasksBytes = tasks == null ? 0 : tasks.states().lengthBytes();
                     heldBytes += ROW_HEAP_BYTES + tasksBytes;
                 }
                 submit(new ArchiveRequest.Collected(nextPosition, logTimeMs, List.copyOf(rows.subList(start, end))));

@@ -8,10 +8,10 @@ import dev.steppe.codec.WireReader;
 import dev.steppe.codec.WireWriter;
 import dev.steppe.fsm.CollectedAllocation;
 import dev.steppe.model.job.Opaque;
-import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
-import dev.steppe.model.placement.TaskStateKeys;
+import dev.steppe.model.placement.PackedTaskStates;
+import dev.steppe.model.placement.TaskStatesRow;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,15 +20,21 @@ import java.util.zip.Deflater;
 import java.util.zip.InflaterInputStream;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The binary form of an archived allocation: when it was collected (log time, milliseconds, 8 bytes), then the
  * allocation, which begins with its id. Its details follow if it has any: the name of the node, the evaluation, and a
- * flag for task states. Those have two indexes and a length, and fill the rest in the format of zlib. One thread
- * writes; reading is stateless.
+ * byte for the form of its task states. As text, those have two indexes and a length, and fill the rest in the format
+ * of zlib. Compact states, which exist from level 4 on, are stored as they are. One thread writes; reading is stateless.
  */
 final class RowCodec {
     private static final int STEP_BYTES = 4_096;
+
+    // The forms of task states.
+    private static final int ABSENT = 0;
+    private static final int TEXT = 1;
+    private static final int COMPACT = 2;
 
     private final Deflater deflater = new Deflater(Deflater.BEST_SPEED);
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(1_024);
@@ -37,17 +43,22 @@ final class RowCodec {
     byte[] encode(CollectedAllocation collected, long collectedAtMs) {
         out.begin(buffer, 0).i64(collectedAtMs);
         PlacementCodecs.ALLOCATION.put(collected.row(), out);
-        KeyValue tasks = collected.taskStates();
+        TaskStatesRow tasks = collected.taskStates();
+        int form = tasks == null ? ABSENT : tasks.states().isCompact() ? COMPACT : TEXT;
         if (collected.hasDetails()) {
-            out.text(collected.nodeName()).var(collected.evaluationId()).flag(tasks != null);
+            out.text(collected.nodeName()).var(collected.evaluationId()).u8(form);
         }
         int lengthBytes = tasks == null ? out.offset() : putTaskStates(tasks);
         return Arrays.copyOf(buffer.byteArray(), lengthBytes);
     }
 
     /** Returns the offset after them. */
-    private int putTaskStates(KeyValue tasks) {
-        byte[] text = tasks.value().bytes();
+    private int putTaskStates(TaskStatesRow tasks) {
+        if (tasks.states().isCompact()) {
+            PlacementCodecs.TASK_STATES_ROW.put(tasks, out);
+            return out.offset();
+        }
+        byte[] text = tasks.states().json().bytes();
         out.var(tasks.createIndex()).var(tasks.modifyIndex()).var(text.length);
         deflater.reset();
         deflater.setInput(text);
@@ -83,21 +94,31 @@ final class RowCodec {
             if (in.offset() == bytes.length) {
                 return CollectedAllocation.of(row);
             }
-            return new CollectedAllocation(row, in.text(), in.var(), in.flag() ? takeTaskStates(row, in, bytes) : null);
+            return new CollectedAllocation(row, in.text(), in.var(), takeTaskStates(in, bytes));
         } catch (MalformedBytes | IOException e) {
             throw Invariant.broken("an archived row cannot be read", e.toString());
         }
     }
 
-    private static KeyValue takeTaskStates(Allocation row, WireReader in, byte[] bytes)
+    private static @Nullable TaskStatesRow takeTaskStates(WireReader in, byte[] bytes)
             throws MalformedBytes, IOException {
+        int form = in.u8();
+        return switch (form) {
+            case ABSENT -> null;
+            case TEXT -> takeText(in, bytes);
+            case COMPACT -> PlacementCodecs.TASK_STATES_ROW.take(in);
+            default -> throw MalformedBytes.unsupported("task states have the form " + form);
+        };
+    }
+
+    private static TaskStatesRow takeText(WireReader in, byte[] bytes) throws MalformedBytes, IOException {
         long createIndex = in.var();
         long modifyIndex = in.var();
         int textBytes = in.number();
         InputStream rest = new ByteArrayInputStream(bytes, in.offset(), bytes.length - in.offset());
         try (InputStream text = new InflaterInputStream(rest)) {
             Opaque value = Opaque.of(text.readNBytes(textBytes));
-            return new KeyValue(TaskStateKeys.of(row.id()), value, createIndex, modifyIndex);
+            return new TaskStatesRow(PackedTaskStates.verbatim(value), createIndex, modifyIndex);
         }
     }
 

@@ -33,6 +33,7 @@ import dev.steppe.command.Command.RegisterNodes;
 import dev.steppe.command.Command.ReportAllocations;
 import dev.steppe.command.Command.ReportAllocations.Report;
 import dev.steppe.command.Command.ReportNodes;
+import dev.steppe.command.Command.ReportWithStates;
 import dev.steppe.command.Command.RestoreSnapshot;
 import dev.steppe.command.Command.RevertJob;
 import dev.steppe.command.Command.ScaleGroup;
@@ -524,6 +525,33 @@ public final class CommandFormats {
 
     public static final CommandFormat<Command.ReportWithMessages> REPORT_WITH_MESSAGES =
             rare(60, Command.ReportWithMessages.class, MESSAGES::put, MESSAGES::take);
+
+    private static final ValueCodec<List<ReportWithStates.States>> STATES = ValueCodec.<ReportWithStates.States>of(
+                    (states, out) -> {
+                        BasicCodecs.ALLOCATION_ID.put(states.id(), out);
+                        PlacementCodecs.TASK_STATES.put(states.packed(), out);
+                    },
+                    in -> new ReportWithStates.States(
+                            BasicCodecs.ALLOCATION_ID.take(in), PlacementCodecs.TASK_STATES.take(in)))
+            .rows();
+
+    private static final ValueCodec<ReportWithStates> WITH_STATES = ValueCodec.of(
+            (command, out) -> {
+                MESSAGES.put(command.reported(), out);
+                STATES.put(command.states(), out);
+            },
+            in -> new ReportWithStates(MESSAGES.take(in), STATES.take(in)));
+
+    private static final ValueCodec<List<ReportWithStates>> NODES_WITH_STATES = WITH_STATES.rows();
+
+    public static final CommandFormat<ReportWithStates> REPORT_WITH_STATES =
+            rare(90, ReportWithStates.class, WITH_STATES::put, WITH_STATES::take);
+
+    public static final CommandFormat<Command.ReportNodesWithStates> REPORT_NODES_WITH_STATES = rare(
+            91,
+            Command.ReportNodesWithStates.class,
+            (command, out) -> NODES_WITH_STATES.put(command.reports(), out),
+            in -> new Command.ReportNodesWithStates(NODES_WITH_STATES.take(in)));
 
     public static final CommandFormat<Command.HoldJob> HOLD_JOB =
             rare(61, Command.HoldJob.class, WorkCodecs.HOLD::put, WorkCodecs.HOLD::take);

@@ -7,6 +7,8 @@ import dev.steppe.model.placement.Blockage;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.Held;
+import dev.steppe.model.placement.PackedTaskStates;
+import dev.steppe.model.placement.TaskStatesRow;
 import java.util.List;
 import java.util.SortedMap;
 
@@ -127,6 +129,22 @@ public final class PlacementCodecs {
     /** An evaluation. */
     public static final ValueCodec<Evaluation> EVALUATION =
             ValueCodec.of(PlacementCodecs::putEvaluation, PlacementCodecs::takeEvaluation);
+
+    /** Task states, undecoded. */
+    public static final ValueCodec<PackedTaskStates> TASK_STATES =
+            ValueCodec.of((states, out) -> out.bytes(states.bytes()), in -> PackedTaskStates.wrap(in.bytes()));
+
+    /** The same with the entries that have stored them. */
+    public static final ValueCodec<TaskStatesRow> TASK_STATES_ROW = ValueCodec.of(
+            (row, out) -> {
+                TASK_STATES.put(row.states(), out);
+                out.var(row.createIndex()).var(row.modifyIndex() - row.createIndex());
+            },
+            in -> {
+                PackedTaskStates states = TASK_STATES.take(in);
+                long createIndex = in.var();
+                return new TaskStatesRow(states, createIndex, createIndex + in.var());
+            });
 
     private PlacementCodecs() {}
 

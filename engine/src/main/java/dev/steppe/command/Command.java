@@ -19,6 +19,7 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.History;
+import dev.steppe.model.placement.PackedTaskStates;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Waiting;
 import dev.steppe.model.retention.Cutoffs;
@@ -801,6 +802,46 @@ public sealed interface Command {
     record ReportWithMessages(ReportAllocations reports, List<String> messages) implements OfClient {
         /** The longest message. */
         public static final int MESSAGE_MAX_CHARS = 4_096;
+    }
+
+    /**
+     * The task states of a node's allocations, and then its reports, so that nobody sees a status ahead of its tasks.
+     * Allocations that are not on this node are skipped.
+     */
+    @Internal
+    record ReportWithStates(ReportWithMessages reported, List<States> states) implements OfClient {
+        /** Takes an ordered copy. */
+        public ReportWithStates {
+            Required.value("ReportWithStates.reported", reported);
+            states = Required.list("ReportWithStates.states", states);
+        }
+
+        /** Without messages. */
+        public static ReportWithStates of(ReportAllocations reports, List<States> states) {
+            return new ReportWithStates(new ReportWithMessages(reports, List.of()), states);
+        }
+
+        public ReportAllocations reports() {
+            return reported.reports();
+        }
+
+        /** Whether it has states and no report. These tell nothing about the node, which need not even exist. */
+        public boolean hasOnlyStates() {
+            return !states.isEmpty() && reports().reports().isEmpty();
+        }
+
+        /** The states of one allocation; {@link PackedTaskStates#NONE} deletes them. */
+        @Internal
+        public record States(AllocationId id, PackedTaskStates packed) {}
+    }
+
+    /** Like {@link ReportNodes}, if any of the nodes has sent task states. */
+    @Internal
+    record ReportNodesWithStates(List<ReportWithStates> reports) implements Command {
+        /** Takes an ordered copy. */
+        public ReportNodesWithStates {
+            reports = Required.list("ReportNodesWithStates.reports", reports);
+        }
     }
 
     /**

@@ -1,7 +1,7 @@
 package dev.steppe.fsm;
 
-import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.TaskStatesRow;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +15,7 @@ public record CollectedAllocation(
         Allocation row,
         String nodeName,
         long evaluationId,
-        @Nullable KeyValue taskStates) {
+        @Nullable TaskStatesRow taskStates) {
     /** Without details. */
     public static CollectedAllocation of(Allocation row) {
         return new CollectedAllocation(row, "", 0, null);

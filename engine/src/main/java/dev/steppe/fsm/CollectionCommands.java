@@ -11,7 +11,6 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
-import dev.steppe.model.placement.TaskStateKeys;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.state.AllocationEdit;
 import dev.steppe.state.StateTx;
@@ -52,9 +51,10 @@ final class CollectionCommands {
         }
         GarbageCollectionRules rules = rules(entry, command);
         List<Allocation> allocations = chosen(command.allocations(), state::allocation, rules::isCollectable);
+        List<CollectedAllocation> collected = withDetails(state, allocations);
         state.removeAllocations(allocations);
         VolumeClaims.forget(entry, allocations);
-        history.collected(withDetails(state, allocations), entry.nowMs());
+        history.collected(collected, entry.nowMs());
         List<Evaluation> evaluations = chosen(command.evaluations(), state::evaluation, rules::isCollectable);
         state.removeEvaluations(evaluations);
         List<Deployment> deployments = chosen(command.deployments(), state::deployment, rules::isCollectable);
@@ -86,7 +86,7 @@ final class CollectionCommands {
                     row,
                     node == null ? "" : node.node().name(),
                     evaluations.of(row),
-                    state.keyValue(TaskStateKeys.of(row.id()))));
+                    state.taskStates(row.id())));
         }
         return collected;
     }

@@ -148,6 +148,22 @@ public final class CommandRules {
         return report(command.reports(), context);
     }
 
+    /** Apply stores the states unread, and a few compact bytes can stand for a long text. */
+    static @Nullable Refusal reportWithStates(Command.ReportWithStates command, ValidationContext context) {
+        Refusal refusal = rows("allocations", command.states().size());
+        for (int i = 0; refusal == null && i < command.states().size(); i++) {
+            Command.ReportWithStates.States states = command.states().get(i);
+            int jsonBytes = states.packed().isNone() ? 0 : states.packed().jsonBytes();
+            if (jsonBytes < 0 || jsonBytes > TaskStateKeys.VALUE_MAX_BYTES) {
+                String fault = jsonBytes < 0
+                        ? " are malformed; send them as JSON"
+                        : " have " + jsonBytes + " bytes as JSON; they may have at most " + TaskStateKeys.VALUE_MAX_BYTES;
+                refusal = Refusal.of(RefusalCode.COMMAND_UNREADABLE, "the task states of " + states.id() + fault);
+            }
+        }
+        return refusal != null ? refusal : reportWithMessages(command.reported(), context);
+    }
+
     static @Nullable Refusal marks(Command.MarkAllocations command, ValidationContext context) {
         Refusal refusal = rows("allocations", command.ids().size());
         return refusal != null

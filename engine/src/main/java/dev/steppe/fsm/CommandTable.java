@@ -151,6 +151,15 @@ public final class CommandTable {
                     .scopedBy((command, scope) ->
                             scope.checkNode(command.reports().nodeId()))
                     .appliedBy(ReportCommands::report),
+            row(CommandFormats.REPORT_WITH_STATES, Role.NODE)
+                    .since(ApplyRule.TASK_STATES_ARE_A_COLUMN, ReportCommands.STATES_ACTION)
+                    .validatedBy(CommandRules::reportWithStates)
+                    .scopedBy((command, scope) ->
+                            scope.checkNode(command.reports().nodeId()))
+                    .appliedBy(ReportCommands::report),
+            row(CommandFormats.REPORT_NODES_WITH_STATES, Role.LEADER)
+                    .since(ApplyRule.TASK_STATES_ARE_A_COLUMN, ReportCommands.STATES_ACTION)
+                    .appliedBy(ReportCommands::report),
             row(CommandFormats.OPEN_SESSION, Role.OPERATOR)
                     .since(ApplyRule.WORKERS_HAVE_SESSIONS, "serve workers")
                     .appliedBy(SessionCommands::open),

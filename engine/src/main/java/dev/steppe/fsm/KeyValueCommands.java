@@ -13,6 +13,10 @@ import dev.steppe.keyvalue.VariableLock;
 import dev.steppe.keyvalue.VariableRules;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.keyvalue.KeyValue;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.PackedTaskStates;
+import dev.steppe.model.placement.TaskStateKeys;
+import dev.steppe.model.placement.TaskStatesRow;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.state.StateReads;
@@ -82,11 +86,13 @@ final class KeyValueCommands {
         }
         boolean isStrict = Namespaces.areDeclared(entry.state());
         for (Write write : command.writes()) {
-            KeyValue current = entry.state().keyValue(write.key());
-            long modifyIndex = current == null ? 0 : current.modifyIndex();
+            AllocationId owner = columnOwner(entry.state(), write);
+            TaskStatesRow states = owner == null ? null : entry.state().taskStates(owner);
+            KeyValue current = owner == null ? entry.state().keyValue(write.key()) : null;
+            long modifyIndex = states != null ? states.modifyIndex() : current == null ? 0 : current.modifyIndex();
             boolean acceptsAnyIndex = write.ifIndex() == Command.ANY_INDEX
                     || (write.ifIndex() == Command.IF_EXISTS
-                            && current != null
+                            && (current != null || states != null)
                             && entry.state().follows(ApplyRule.DECIDES_DEPENDENT_WRITES));
             if (!acceptsAnyIndex && write.ifIndex() != modifyIndex) {
                 return new CommandOutcome.ConditionFailed(entry.index(), write.key(), modifyIndex);
@@ -125,11 +131,30 @@ final class KeyValueCommands {
             if (AclRows.isChangedBy(write) && entry.state().follows(ApplyRule.KEEPS_ACLS)) {
                 AclRows.derive(entry.state(), write, entry.index());
             }
+            if (write.kind() == Kind.CHECK || storesInColumn(entry, write)) {
+                continue;
+            }
             if (write.kind() == Kind.PUT) {
                 entry.state().putKeyValue(write.key(), write.value(), entry.index());
-            } else if (write.kind() == Kind.DELETE) {
+            } else {
                 entry.state().dropKeyValue(write.key(), entry.index());
             }
         }
+    }
+
+    /** The allocation whose column the key stands for; null if it stands for none. */
+    private static @Nullable AllocationId columnOwner(StateReads state, Write write) {
+        return state.follows(ApplyRule.TASK_STATES_ARE_A_COLUMN) ? TaskStateKeys.allocationOf(write.key()) : null;
+    }
+
+    /** For the writes that the leader does not translate: with a condition, or queued before the level was raised. */
+    private static boolean storesInColumn(EntryTx entry, Write write) {
+        AllocationId owner = columnOwner(entry.state(), write);
+        if (owner == null) {
+            return false;
+        }
+        PackedTaskStates states =
+                write.kind() == Kind.PUT ? PackedTaskStates.verbatim(write.value()) : PackedTaskStates.NONE;
+        return entry.state().putTaskStates(owner, states, entry.index());
     }
 }

@@ -184,6 +184,10 @@ public final class ReplayAudit {
             onReaction(combined.command());
         } else if (command instanceof Command.ReportNodes nodes) {
             nodes.reports().forEach(this::onReport);
+        } else if (command instanceof Command.ReportNodesWithStates nodes) {
+            nodes.reports().forEach(this::onReaction);
+        } else if (command instanceof Command.ReportWithStates report) {
+            onReport(report.reports());
         } else if (command instanceof Command.ReportAllocations report) {
             onReport(report);
         } else if (command instanceof Command.ConcludeEvaluations conclude) {

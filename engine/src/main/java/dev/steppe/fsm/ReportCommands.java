@@ -44,6 +44,9 @@ import java.util.TreeMap;
  * removed and has registered again, only its end is recorded. The end of an outdated allocation also evaluates the job.
  */
 final class ReportCommands {
+    /** What a region below level 4 cannot do. */
+    static final String STATES_ACTION = "take task states with reports";
+
     private final EntryTx entry;
     private final DeploymentDeltas deltas = new DeploymentDeltas();
     private final TreeMap<JobKey, Trigger> triggers = new TreeMap<>();
@@ -64,11 +67,59 @@ final class ReportCommands {
         return entry.done();
     }
 
-    /** The message of an allocation that has ended stays, like its status. */
     static CommandOutcome report(EntryTx entry, Command.ReportWithMessages command) {
+        storeMessages(entry, command);
+        return report(entry, command.reports());
+    }
+
+    static CommandOutcome report(EntryTx entry, Command.ReportWithStates command) {
+        CommandOutcome outcome = report(entry, new Command.ReportNodesWithStates(List.of(command)));
+        if (!(outcome instanceof CommandOutcome.NodesReported reported)) {
+            return outcome;
+        }
+        return reported.unknownNodeIds().isEmpty()
+                ? entry.done()
+                : entry.refused(RefusalCode.NODE_NOT_FOUND, command.reports().nodeId());
+    }
+
+    static CommandOutcome report(EntryTx entry, Command.ReportNodesWithStates command) {
+        if (!entry.state().follows(ApplyRule.TASK_STATES_ARE_A_COLUMN)) {
+            return entry.refused(RefusalCode.LEVEL_TOO_LOW, STATES_ACTION);
+        }
+        ReportCommands reports = new ReportCommands(entry);
+        Set<String> unknownNodeIds = new HashSet<>(); // never iterated here
+        for (Command.ReportWithStates report : command.reports()) {
+            NodeRow node = entry.state().node(report.reports().nodeId());
+            if (report.hasOnlyStates()) {
+                storeStates(entry, report);
+            } else if (node == null) {
+                unknownNodeIds.add(report.reports().nodeId());
+            } else {
+                storeStates(entry, report);
+                storeMessages(entry, report.reported());
+                reports.apply(report.reports(), node);
+            }
+        }
+        reports.deltas.flush(entry);
+        reports.createEvaluation();
+        return new CommandOutcome.NodesReported(entry.index(), unknownNodeIds);
+    }
+
+    private static void storeStates(EntryTx entry, Command.ReportWithStates command) {
+        for (int i = 0; i < command.states().size(); i++) {
+            Command.ReportWithStates.States states = command.states().get(i);
+            AllocationEdit row = entry.state().editAllocation(states.id());
+            if (row != null && row.nodeId().equals(command.reports().nodeId())) {
+                entry.state().putTaskStates(states.id(), states.packed(), entry.index());
+            }
+        }
+    }
+
+    /** The message of an allocation that has ended stays, like its status. */
+    private static void storeMessages(EntryTx entry, Command.ReportWithMessages command) {
         String nodeId = command.reports().nodeId();
         List<Command.ReportAllocations.Report> reports = command.reports().reports();
-        int count = entry.state().node(nodeId) == null
+        int count = command.messages().isEmpty() || entry.state().node(nodeId) == null
                 ? 0
                 : Math.min(reports.size(), command.messages().size());
         for (int i = 0; i < count; i++) {
@@ -82,7 +133,6 @@ final class ReportCommands {
                         .putKeyValue(Tables.REPORT_MESSAGES.storedKey(row.id()), Opaque.of(message), entry.index());
             }
         }
-        return report(entry, command.reports());
     }
 
     static CommandOutcome report(EntryTx entry, Command.ReportNodes command) {

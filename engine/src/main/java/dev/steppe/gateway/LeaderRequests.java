@@ -254,6 +254,9 @@ public final class LeaderRequests {
         if (OlderPeers.lacksNonVoters(request, link.peerLevel())) {
             return Refusal.of(RefusalCode.PEER_TOO_OLD, link.peer().memberId(), "knows no non-voting servers");
         }
+        if (OlderPeers.lacksReportsWithStates(request, link.peerLevel())) {
+            return Refusal.of(RefusalCode.PEER_TOO_OLD, link.peer().memberId(), "takes no task states with reports");
+        }
         if (OlderPeers.lacksTokens(request, link.peerLevel())) {
             return Refusal.of(RefusalCode.PEER_TOO_OLD, link.peer().memberId(), "has no tokens");
         }

@@ -1,5 +1,6 @@
 package dev.steppe.gateway;
 
+import dev.steppe.command.Command;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.gateway.GatewayMessage.ChangeMembers;
@@ -79,6 +80,16 @@ final class OlderPeers {
         return !ApplyRule.KEEPS_NON_VOTERS.holdsAt(peerLevel)
                 && (request instanceof Relayed
                         || (request instanceof ChangeMembers change && change.change() == MemberChange.ADD_NON_VOTING));
+    }
+
+    /** Whether the request is a report with task states, and the peer cannot decode it. */
+    static boolean lacksReportsWithStates(Ask request, int peerLevel) {
+        if (ApplyRule.TASK_STATES_ARE_A_COLUMN.holdsAt(peerLevel)) {
+            return false;
+        }
+        Ask carried = request instanceof GatewayMessage.Envelope envelope ? envelope.request() : request;
+        return carried instanceof GatewayMessage.Propose propose
+                && propose.command() instanceof Command.ReportWithStates;
     }
 
     /** Whether the peer knows {@code WithEffect} and {@code ViaFollower}. */

@@ -39,7 +39,7 @@ import java.util.List;
  *   <li>{@code version-tag/NAMESPACE/JOB/VERSION}: {@code TagDetails}. Owned by the version.
  *   <li>{@code scaling/NAMESPACE/JOB/}: {@code ScalingHistory}: each group's last 20 events. Owned by the job.
  *   <li>{@code task-states/ALLOCATION}: task states, as in the HTTP API; the first task also has the allocation's
- *       {@code Registrations}. Owned by the allocation.
+ *       {@code Registrations}. Owned by the allocation. Written below level 4.
  *   <li>{@code acl/…}: see {@code AclTables}. Tokens are deleted after expiry.
  *   <li>{@code rollout-grant/NAMESPACE/JOB/VERSION}: {@code RolloutGrant}. Owned by the version's deployment.
  *   <li>{@code global-stop/NAMESPACE/JOB/REGION:KIND}: {@code StopIntent}. Deleted when that region confirms.
@@ -97,7 +97,10 @@ public final class Tables {
     public static final KeyValueTable<Integer, Opaque> ARCHIVING_SERVERS = new KeyValueTable<>(
             "operator/archiving/", SERVER_ADDRESSES.keys(), RowCodec.BYTES, KeyValueTable.Owner.none());
 
-    /** The states of an allocation's tasks, in the JSON of the HTTP API. The allocation owns the row. */
+    /**
+     * The states of an allocation's tasks as levels below 4 store them, in the JSON of the HTTP API. The allocation
+     * owns the row. {@link StateReads#taskStates} reads the states of every level.
+     */
     public static final KeyValueTable<AllocationId, String> TASK_STATES = new KeyValueTable<>(
             TaskStateKeys.PREFIX,
             new KeyCodec<>(AllocationId::toString, text -> TaskStateKeys.allocationOf(TaskStateKeys.PREFIX + text)),

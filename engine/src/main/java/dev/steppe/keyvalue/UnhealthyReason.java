@@ -1,7 +1,7 @@
 package dev.steppe.keyvalue;
 
-import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.placement.TaskStateKeys;
+import dev.steppe.model.placement.TaskStatesRow;
 import org.jspecify.annotations.Nullable;
 
 /** Reads why a client has found an allocation unhealthy, from the events that it stores with the tasks. */
@@ -11,11 +11,11 @@ public final class UnhealthyReason {
     private UnhealthyReason() {}
 
     /** The message of the latest {@link TaskStateKeys#UNHEALTHY_EVENT}; empty if the row has none or is unreadable. */
-    public static String of(@Nullable KeyValue taskStates) {
+    public static String of(@Nullable TaskStatesRow taskStates) {
         String reason = "";
         try {
             JsonFields tasks = JsonFields.parse(
-                    taskStates == null ? "{}" : taskStates.value().text());
+                    taskStates == null ? "{}" : taskStates.states().text());
             for (String task : tasks.names()) {
                 for (JsonFields event : tasks.object(task).objects("Events")) {
                     if (event.text("Type").equals(TaskStateKeys.UNHEALTHY_EVENT)) {

@@ -1,6 +1,7 @@
 package dev.steppe.leader;
 
 import dev.steppe.access.Principal;
+import dev.steppe.command.Command;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
@@ -98,7 +99,7 @@ final class ClientRelay {
         long requestId = request.message().requestId();
         if (response instanceof RelayedResponse relayed) {
             request.onResponse().accept(relayed.response());
-        } else if (isDetour && isDeadEnd(response)) {
+        } else if (isDetour && isDeadEnd(response) && !hasOlderForm(request.message(), response)) {
             request.onResponse().accept(new NotLeader(requestId, raft.status().leaderId()));
         } else if (response instanceof Refused refused) {
             request.onResponse().accept(new Refused(requestId, refused.refusal()));
@@ -107,6 +108,13 @@ final class ClientRelay {
         } else {
             busy.addLast(new Delayed(requestId, request.onResponse(), members.clockMs() + BUSY_DELAY_MS));
         }
+    }
+
+    /** Whether the client must learn of the refusal, since it then sends the same in messages of an earlier level. */
+    private static boolean hasOlderForm(Ask request, Answer response) {
+        return response instanceof Refused
+                && request instanceof GatewayMessage.Propose propose
+                && propose.command() instanceof Command.ReportWithStates;
     }
 
     private static boolean isDeadEnd(Answer response) {

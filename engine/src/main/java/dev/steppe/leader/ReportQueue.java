@@ -1,7 +1,10 @@
 package dev.steppe.leader;
 
+import dev.steppe.command.Command;
 import dev.steppe.command.Command.ReportAllocations;
 import dev.steppe.command.Command.ReportNodes;
+import dev.steppe.command.Command.ReportNodesWithStates;
+import dev.steppe.command.Command.ReportWithStates;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.command.CommandOutcome.NodesReported;
 import dev.steppe.gateway.GatewayMessage.Answer;
@@ -17,11 +20,12 @@ import java.util.function.Consumer;
 /**
  * Reports of clients that are about to be proposed. While one entry with reports is on its way, the reports that arrive
  * wait, and go together in the next one: many nodes then cost few entries, and a single report waits for nobody. Each
- * is answered when it was applied. Owned by the leader agent.
+ * is answered when it was applied. From level 4 on they carry the task states too. Owned by the leader agent.
  */
 final class ReportQueue {
     /** Reports that may wait. */
     private static final int WAITING_MAX = 16_384;
+    private static final int WAITING_MAX_BYTES = 32 << 20;
     /** An upper bound of the bytes of one allocation in an entry. */
     private static final int ROW_BYTES = 64;
 
@@ -30,15 +34,10 @@ final class ReportQueue {
     private final LeaderTasks tasks;
     private final int bytesMax;
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+    private long waitingBytes;
     private boolean isProposed;
 
-    private record Waiting(long requestId, ReportAllocations report, Consumer<Answer> onResponse) {
-        /** An upper bound of the bytes in an entry. */
-        private int sizeBytes() {
-            return ROW_BYTES * (1 + report.reports().size())
-                    + 3 * report.nodeId().length();
-        }
-    }
+    private record Waiting(long requestId, ReportWithStates report, int sizeBytes, Consumer<Answer> onResponse) {}
 
     /** {@code bytesMax}: longest command with the reports of several nodes. */
     ReportQueue(Proposals proposals, LeaderTasks tasks, int bytesMax) {
@@ -49,12 +48,38 @@ final class ReportQueue {
 
     /** Whether the next report should be refused as {@code Busy}. */
     boolean isFull() {
-        return waiting.size() >= WAITING_MAX;
+        return waiting.size() >= WAITING_MAX || waitingBytes >= WAITING_MAX_BYTES;
     }
 
     /** Queues a report that was validated. */
     void add(long requestId, ReportAllocations report, Consumer<Answer> onResponse) {
-        waiting.addLast(new Waiting(requestId, report, onResponse));
+        add(requestId, ReportWithStates.of(report, List.of()), onResponse);
+    }
+
+    /** The same with task states. */
+    void add(long requestId, ReportWithStates report, Consumer<Answer> onResponse) {
+        int sizeBytes = sizeBytes(report);
+        waiting.addLast(new Waiting(requestId, report, sizeBytes, onResponse));
+        waitingBytes += sizeBytes;
+    }
+
+    /** Whether the report is certainly short enough for an entry. */
+    boolean fits(ReportWithStates report) {
+        return sizeBytes(report) <= bytesMax;
+    }
+
+    /** An upper bound of the bytes in an entry. */
+    private static int sizeBytes(ReportWithStates report) {
+        List<String> messages = report.reported().messages();
+        int sizeBytes = ROW_BYTES * (1 + report.reports().reports().size())
+                + 3 * report.reports().nodeId().length();
+        for (int i = 0; i < messages.size(); i++) {
+            sizeBytes += 3 * (1 + messages.get(i).length());
+        }
+        for (int i = 0; i < report.states().size(); i++) {
+            sizeBytes += ROW_BYTES + report.states().get(i).packed().lengthBytes();
+        }
+        return sizeBytes;
     }
 
     /**
@@ -81,14 +106,33 @@ final class ReportQueue {
             sizeBytes += waiting.getFirst().sizeBytes();
             batch.add(waiting.removeFirst());
         } while (!waiting.isEmpty() && sizeBytes + waiting.getFirst().sizeBytes() <= limitBytes);
+        waitingBytes -= sizeBytes;
         return batch;
     }
 
     private void propose(List<Waiting> batch) {
-        List<ReportAllocations> reports = batch.stream().map(Waiting::report).toList();
-        reports.forEach(tasks::beforeReport);
-        proposals.propose(reports.size() == 1 ? reports.get(0) : new ReportNodes(reports), new BatchHandler(batch));
-        reports.forEach(report -> tasks.afterReport(report.nodeId()));
+        List<ReportWithStates> reports = batch.stream().map(Waiting::report).toList();
+        for (ReportWithStates report : reports) {
+            tasks.beforeReport(report.reports());
+        }
+        proposals.propose(commandOf(reports), new BatchHandler(batch));
+        for (ReportWithStates report : reports) {
+            if (!report.hasOnlyStates()) { // A node that returns is awaited until it has reported a status.
+                tasks.afterReport(report.reports().nodeId());
+            }
+        }
+    }
+
+    /** The command of the lowest level that has everything. */
+    private static Command commandOf(List<ReportWithStates> reports) {
+        List<ReportAllocations> plain = new ArrayList<>(reports.size());
+        for (ReportWithStates report : reports) {
+            if (!report.states().isEmpty() || !report.reported().messages().isEmpty()) {
+                return reports.size() == 1 ? report : new ReportNodesWithStates(reports);
+            }
+            plain.add(report.reports());
+        }
+        return plain.size() == 1 ? plain.get(0) : new ReportNodes(plain);
     }
 
     /** Answers the clients whose reports were in one entry. */
@@ -103,9 +147,10 @@ final class ReportQueue {
         public void applied(CommandOutcome outcome) {
             isProposed = false;
             for (Waiting waiter : batch) {
-                String nodeId = waiter.report().nodeId();
+                String nodeId = waiter.report().reports().nodeId();
                 boolean isUnknown = outcome instanceof NodesReported all
-                        && all.unknownNodeIds().contains(nodeId);
+                        && all.unknownNodeIds().contains(nodeId)
+                        && !waiter.report().hasOnlyStates();
                 waiter.onResponse()
                         .accept(
                                 isUnknown

@@ -287,7 +287,9 @@ final class RequestHandler {
         Refusal refusal = CommandRules.levelOf(command, view, level);
         if (refusal == null) {
             // A report that came over a link has been decoded, and can be again.
-            refusal = sender.kind() != Principal.Kind.SERVER && command instanceof Command.ReportAllocations
+            boolean isSmallReport = command instanceof Command.ReportAllocations
+                    || (command instanceof Command.ReportWithStates report && reports.fits(report));
+            refusal = sender.kind() != Principal.Kind.SERVER && isSmallReport
                     ? validator.violation(command, view, pendingRegistrations)
                     : validator.refusal(command, view, pendingRegistrations);
         }
@@ -301,8 +303,18 @@ final class RequestHandler {
         Consumer<Answer> admitted =
                 tasks.admission().admit(Growth.of(command, view), view, propose.requestId(), onResponse);
         if (admitted != null) {
-            enqueue(propose.requestId(), command, level, admitted);
+            enqueue(propose.requestId(), translated(command, view, level), level, admitted);
         }
+    }
+
+    /** Task states that a client has written as JSON become a report with compact states; other commands stay. */
+    private Command translated(Command command, StateView view, int level) {
+        Command.ReportWithStates report = ApplyRule.TASK_STATES_ARE_A_COLUMN.holdsAt(level)
+                        && command instanceof Command.WriteKeyValues write
+                        && TaskStateQueue.accepts(write)
+                ? TaskStateQueue.asReport(write, view)
+                : null;
+        return report != null && reports.fits(report) ? report : command;
     }
 
     /** Proposes the command that was validated last, alone or with others of its kind. */
@@ -310,6 +322,8 @@ final class RequestHandler {
         if (command instanceof Command.RegisterNodes register) {
             register(requestId, register, onResponse);
         } else if (command instanceof Command.ReportAllocations report) {
+            reports.add(requestId, report, onResponse);
+        } else if (command instanceof Command.ReportWithStates report) {
             reports.add(requestId, report, onResponse);
         } else if (command instanceof Command.ReportWithMessages report) {
             proposeReport(requestId, command, report.reports(), level, onResponse);

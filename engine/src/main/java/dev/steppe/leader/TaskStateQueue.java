@@ -1,11 +1,16 @@
 package dev.steppe.leader;
 
 import dev.steppe.command.Command;
+import dev.steppe.command.Command.ReportWithStates;
 import dev.steppe.command.Command.WriteKeyValues;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.gateway.GatewayMessage.Answer;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.PackedTaskStates;
 import dev.steppe.model.placement.TaskStateKeys;
+import dev.steppe.state.AllocationCursor;
+import dev.steppe.state.StateView;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,10 +18,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Task states that are about to be proposed. As in the {@link ReportQueue}, what arrives while one entry is in flight
- * shares the next one, so the number of entries does not grow with the number of nodes. Owned by the leader agent.
+ * Task states that are about to be proposed as key-value rows, as they are below level 4. As in the
+ * {@link ReportQueue}, what arrives while one entry is in flight shares the next one, so the number of entries does not
+ * grow with the number of nodes. Owned by the leader agent.
  */
 final class TaskStateQueue {
     private static final int WAITING_MAX_BYTES = 32 << 20;
@@ -43,6 +50,27 @@ final class TaskStateQueue {
                 .allMatch(write -> write.key().startsWith(TaskStateKeys.PREFIX)
                         && write.kind() != WriteKeyValues.Kind.CHECK
                         && write.ifIndex() == Command.ANY_INDEX);
+    }
+
+    /**
+     * The writes of a command that this queue {@link #accepts} as a report with compact states; null unless they are
+     * for allocations of one node that {@code view} has.
+     */
+    static @Nullable ReportWithStates asReport(WriteKeyValues command, StateView view) {
+        String nodeId = null;
+        List<ReportWithStates.States> states = new ArrayList<>();
+        for (Write write : command.writes()) {
+            AllocationId id = TaskStateKeys.allocationOf(write.key());
+            AllocationCursor row = id == null ? null : view.cursorAt(id);
+            if (row == null || (nodeId != null && !nodeId.equals(row.nodeId()))) {
+                return null;
+            }
+            nodeId = row.nodeId();
+            boolean isPut = write.kind() == WriteKeyValues.Kind.PUT;
+            states.add(new ReportWithStates.States(
+                    row.id(), isPut ? PackedTaskStates.ofJson(write.value()) : PackedTaskStates.NONE));
+        }
+        return nodeId == null ? null : ReportWithStates.of(new Command.ReportAllocations(nodeId, List.of()), states);
     }
 
     /** Whether the next writes should be refused as {@code Busy}. */

@@ -26,6 +26,7 @@ public final class Journal {
     private final ChangedJobs jobs;
     private final Rows<AllocationShape> allocationRows;
     private final OrdinalRun allocations;
+    private final OrdinalRun taskStates;
     private final long[] evaluations;
     private final long[] deployments;
     private final List<String> keys;
@@ -50,6 +51,8 @@ public final class Journal {
         this.jobs = jobs;
         allocationRows = state.allocations();
         this.allocations = OrdinalRun.of(allocations);
+        int[] withStates = state.endTaskStatesBatch();
+        taskStates = withStates.length == 0 ? OrdinalRun.EMPTY : OrdinalRun.of(withStates);
         this.evaluations = evaluations;
         this.deployments = ids(deployments, state.deployments());
         this.keys = keys;
@@ -69,6 +72,7 @@ public final class Journal {
         return nodeOrdinals.length
                 + jobs.changeCount()
                 + allocations.rowCount()
+                + taskStates.rowCount()
                 + evaluations.length
                 + deployments.length
                 + keys.size()
@@ -120,6 +124,11 @@ public final class Journal {
     /** The same without records. */
     public AllocationCursor allocationCursor() {
         return storedAllocations();
+    }
+
+    /** The allocations of the view whose task states were written or deleted, at any level. */
+    public AllocationCursor taskStatesCursor() {
+        return new StoredCursor(allocationRows, taskStates);
     }
 
     StoredCursor storedAllocations() {

@@ -17,7 +17,9 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.TaskStatesRow;
 import dev.steppe.model.retention.Past;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.StagedSpec;
@@ -193,6 +195,13 @@ final class RowWriter {
 
     void allocation(Allocation row) {
         write(RecordKind.ALLOCATION, PlacementCodecs.ALLOCATION, row);
+    }
+
+    void taskStates(AllocationId id, TaskStatesRow row) {
+        begin();
+        BasicCodecs.ALLOCATION_ID.put(id, out);
+        PlacementCodecs.TASK_STATES_ROW.put(row, out);
+        end(RecordKind.TASK_STATES);
     }
 
     void evaluation(Evaluation row) {

@@ -14,6 +14,7 @@ import dev.steppe.model.volume.Volume;
 import dev.steppe.raft.api.machine.SnapshotImage;
 import dev.steppe.raft.api.machine.SnapshotSink;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,10 +68,19 @@ public final class StateImage implements SnapshotImage {
         return switch (kind) {
             case JOB -> content.jobFrom(ordinal);
             case ALLOCATION -> content.allocationFrom(ordinal);
+            case TASK_STATES -> taskStatesFrom(ordinal);
             case EVALUATION -> content.evaluationFrom(ordinal);
             case DEPLOYMENT -> content.deploymentFrom(ordinal);
             default -> ordinal < count(kind) ? ordinal : StateContent.NONE;
         };
+    }
+
+    private int taskStatesFrom(int from) {
+        int ordinal = view.taskStateCount() == 0 ? StateContent.NONE : content.allocationFrom(from);
+        while (ordinal != StateContent.NONE && view.taskStateColumn().at(ordinal) == null) {
+            ordinal = content.allocationFrom(ordinal + 1);
+        }
+        return ordinal;
     }
 
     /** Number of separately written rows of that kind; versions are written with their job. */
@@ -86,6 +96,7 @@ public final class StateImage implements SnapshotImage {
             case JOB -> content.jobCount();
             case VERSION, STAGED -> 0;
             case ALLOCATION -> content.allocationCount();
+            case TASK_STATES -> view.taskStateCount();
             case EVALUATION -> content.evaluationCount();
             case DEPLOYMENT -> content.deploymentCount();
             case KEY_VALUE -> keyValues.size();
@@ -106,6 +117,10 @@ public final class StateImage implements SnapshotImage {
             case NODE -> piece.node(content.nodeAt(ordinal), content.classOfNode(ordinal));
             case JOB -> writeJob(piece, ordinal);
             case ALLOCATION -> piece.allocation(content.allocationAt(ordinal));
+            case TASK_STATES ->
+                piece.taskStates(
+                        content.allocationCursorAt(ordinal).id(),
+                        Objects.requireNonNull(view.taskStateColumn().at(ordinal)));
             case EVALUATION -> piece.evaluation(content.evaluationAt(ordinal));
             case DEPLOYMENT -> piece.deployment(content.deploymentAt(ordinal));
             case KEY_VALUE -> piece.keyValue(keyValues.get(ordinal));
@@ -130,8 +145,11 @@ public final class StateImage implements SnapshotImage {
 
     /** The oldest format that can hold the state. */
     private int version() {
-        if (view.follows(ApplyRule.IMAGES_ARE_COMPACT)) {
+        if (view.taskStateCount() > 0) {
             return RecordKind.FORMAT_VERSION;
+        }
+        if (view.follows(ApplyRule.IMAGES_ARE_COMPACT)) {
+            return RecordKind.FORMAT_WITHOUT_TASK_STATES;
         }
         if (view.timeline().current() != null || !view.shift().equals(LogShift.NONE)) {
             return RecordKind.FORMAT_WITHOUT_SHARED_GROUPS;

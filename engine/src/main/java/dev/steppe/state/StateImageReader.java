@@ -1,8 +1,10 @@
 package dev.steppe.state;
 
 import dev.steppe.base.OperatingFault;
+import dev.steppe.codec.BasicCodecs;
 import dev.steppe.codec.ConfigCodecs;
 import dev.steppe.codec.MalformedBytes;
+import dev.steppe.codec.PlacementCodecs;
 import dev.steppe.codec.WireReader;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
@@ -147,6 +149,9 @@ public final class StateImageReader {
             case VERSION -> takeVersion();
             case STAGED -> takeStaged();
             case ALLOCATION -> loader.putAllocation(rows.allocation());
+            case TASK_STATES ->
+                loader.putTaskStates(
+                        BasicCodecs.ALLOCATION_ID.take(values), PlacementCodecs.TASK_STATES_ROW.take(values));
             case EVALUATION -> loader.putEvaluation(rows.evaluation());
             case DEPLOYMENT -> loader.putDeployment(rows.deployment());
             case KEY_VALUE -> loader.putKeyValue(ConfigCodecs.KEY_VALUE.take(values));

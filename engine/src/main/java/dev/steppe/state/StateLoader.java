@@ -8,7 +8,9 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.TaskStatesRow;
 import dev.steppe.model.retention.Past;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.StagedSpec;
@@ -51,6 +53,7 @@ public final class StateLoader {
         }
         view.forEachJobRow(job -> loader.putJob(job.key(), job.versions(), job.staged(), job.lastLaunchMs()));
         view.allocations().forEachOrdinal(ordinal -> loader.putAllocation(from.allocationAt(ordinal)));
+        view.forEachInTaskStateColumn(loader::putTaskStates);
         view.evaluations().forEachOrdinal(ordinal -> loader.putEvaluation(from.evaluationAt(ordinal)));
         view.deployments().forEachOrdinal(ordinal -> loader.putDeployment(from.deploymentAt(ordinal)));
         from.keyValues().forEach(loader::putKeyValue);
@@ -115,6 +118,11 @@ public final class StateLoader {
     /** Adds the next allocation. Its node may have less capacity than it uses. */
     void putAllocation(Allocation row) {
         tx.refillAllocation(row);
+    }
+
+    /** Adds the task states of an allocation. */
+    void putTaskStates(AllocationId id, TaskStatesRow row) {
+        tx.refillTaskStates(id, row);
     }
 
     /** Adds the next evaluation. */

@@ -15,6 +15,9 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.PackedTaskStates;
+import dev.steppe.model.placement.TaskStateKeys;
+import dev.steppe.model.placement.TaskStatesRow;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.model.retention.Past;
 import dev.steppe.model.rollout.Deployment;
@@ -24,6 +27,7 @@ import dev.steppe.model.volume.Volume;
 import dev.steppe.state.page.OrdinalRun;
 import dev.steppe.state.page.Page;
 import dev.steppe.state.page.Rows;
+import dev.steppe.state.page.SparseColumn;
 import dev.steppe.state.table.AllocationRow;
 import dev.steppe.state.table.AllocationShape;
 import dev.steppe.state.table.ChildRows;
@@ -35,6 +39,7 @@ import dev.steppe.state.table.NodeRows;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
@@ -64,6 +69,14 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
     abstract Settings settings();
 
     abstract KeyValueRows keyValueRows();
+
+    abstract SparseColumn<TaskStatesRow> taskStateColumn();
+
+    /** The number of values in {@link #taskStateColumn}. */
+    abstract int taskStateCount();
+
+    /** The number of key-value rows with task states, which levels below 4 have written. */
+    abstract int taskStateKeyCount();
 
     abstract QuotaAccounts quotaAccounts();
 
@@ -142,6 +155,43 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
     /** The log entry that last wrote or deleted a value; 0 = none did. */
     public final long keyValuesIndex() {
         return keyValueRows().lastIndex();
+    }
+
+    /** The states of the allocation's tasks, whichever level has stored them; null if it has none. Decodes nothing. */
+    public final @Nullable TaskStatesRow taskStates(AllocationId id) {
+        int ordinal = taskStateCount() == 0 ? Rows.ABSENT : allocations().find(id.term(), id.sequence());
+        TaskStatesRow row = ordinal == Rows.ABSENT ? null : taskStateColumn().at(ordinal);
+        KeyValue json = row != null || taskStateKeyCount() == 0 ? null : keyValue(TaskStateKeys.of(id));
+        return json == null
+                ? row
+                : new TaskStatesRow(PackedTaskStates.verbatim(json.value()), json.createIndex(), json.modifyIndex());
+    }
+
+    /** False only if no allocation has {@link #taskStates}. O(1). */
+    public final boolean hasTaskStates() {
+        return taskStateCount() > 0 || taskStateKeyCount() > 0;
+    }
+
+    /** Visits the allocations that have {@link #taskStates}; those of earlier levels last, and they may be gone. */
+    public final void forEachWithTaskStates(Consumer<AllocationId> visitor) {
+        forEachInTaskStateColumn((id, row) -> visitor.accept(id));
+        for (KeyValue json : keyValues(TaskStateKeys.PREFIX, "", taskStateKeyCount())) {
+            AllocationId id = TaskStateKeys.allocationOf(json.key());
+            if (id != null) {
+                visitor.accept(id);
+            }
+        }
+    }
+
+    final void forEachInTaskStateColumn(BiConsumer<AllocationId, TaskStatesRow> visitor) {
+        if (taskStateCount() > 0) {
+            allocations().forEachOrdinal(ordinal -> {
+                TaskStatesRow row = taskStateColumn().at(ordinal);
+                if (row != null) {
+                    visitor.accept(cursorAt(ordinal).id(), row);
+                }
+            });
+        }
     }
 
     /** Name of a computed class: {@code v1:} and 16 hexadecimal digits; the same in every region and every release. */

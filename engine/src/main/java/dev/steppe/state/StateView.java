@@ -4,12 +4,14 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.TaskStatesRow;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.time.Timeline;
 import dev.steppe.state.page.Cells;
 import dev.steppe.state.page.OrdinalRun;
 import dev.steppe.state.page.PageCopies;
 import dev.steppe.state.page.Rows;
+import dev.steppe.state.page.SparseColumn;
 import dev.steppe.state.table.AllocationShape;
 import dev.steppe.state.table.ChildRows;
 import dev.steppe.state.table.JobIndex;
@@ -43,6 +45,9 @@ public final class StateView extends StateReads {
     private final Rows<Deployment> deployments;
     private final Settings settings;
     private final KeyValueRows keyValueRows;
+    private final SparseColumn<TaskStatesRow> taskStateColumn;
+    private final int taskStateCount;
+    private final int taskStateKeyCount;
     private final QuotaAccounts quotaAccounts;
     private final NamedAmounts limitUsage;
     private final boolean hasGates;
@@ -69,6 +74,9 @@ public final class StateView extends StateReads {
         deployments = tx.deployments();
         settings = tx.publishedSettings();
         keyValueRows = tx.keyValueRows();
+        taskStateColumn = tx.taskStateColumn();
+        taskStateCount = tx.taskStateCount();
+        taskStateKeyCount = tx.taskStateKeyCount();
         quotaAccounts = tx.quotas.publish(tx);
         limitUsage = tx.limitUsage();
         hasGates = tx.hasGates();
@@ -280,6 +288,21 @@ public final class StateView extends StateReads {
     @Override
     KeyValueRows keyValueRows() {
         return keyValueRows;
+    }
+
+    @Override
+    SparseColumn<TaskStatesRow> taskStateColumn() {
+        return taskStateColumn;
+    }
+
+    @Override
+    int taskStateCount() {
+        return taskStateCount;
+    }
+
+    @Override
+    int taskStateKeyCount() {
+        return taskStateKeyCount;
     }
 
     @Override

@@ -71,6 +71,7 @@ final class TimelineRecorder {
             allocation.seek(ordinal);
             visitBoth(visitor, allocation.createIndex(), allocation.modifyIndex());
         });
+        state.forEachInTaskStateColumn((id, row) -> visitBoth(visitor, row.createIndex(), row.modifyIndex()));
         state.evaluations().forEachOrdinal(ordinal -> {
             EvaluationRow row = state.evaluationAt(ordinal);
             visitBoth(visitor, row.createIndex(), row.modifyIndex());

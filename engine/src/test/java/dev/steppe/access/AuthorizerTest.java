@@ -52,7 +52,8 @@ final class AuthorizerTest {
             "ReadAllocationStates",
             "RegisterNodes",
             "ReportAllocations",
-            "ReportWithMessages");
+            "ReportWithMessages",
+            "ReportWithStates");
     private static final Set<String> OF_JOB_OWNERS = Set.of(
             "Submit",
             "SubmitRollout",
@@ -185,6 +186,7 @@ final class AuthorizerTest {
                 new Command.RegisterNodes(List.of(unnamed)),
                 new Command.ReportAllocations("n1", List.of()),
                 new Command.ReportWithMessages(new Command.ReportAllocations("n1", List.of()), List.of()),
+                Command.ReportWithStates.of(new Command.ReportAllocations("n1", List.of()), List.of()),
                 new GatewayMessage.Renew(1, List.of("other", "n1")),
                 new GatewayMessage.WatchServices(1, "n1", List.of()),
                 new GatewayMessage.WatchVariables(1, "n1", List.of()))) {

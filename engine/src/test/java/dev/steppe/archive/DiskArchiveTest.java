@@ -9,9 +9,10 @@ import dev.steppe.base.OperatingFault;
 import dev.steppe.fsm.CollectedAllocation;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.Opaque;
-import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.PackedTaskStates;
 import dev.steppe.model.placement.TaskStateKeys;
+import dev.steppe.model.placement.TaskStatesRow;
 import dev.steppe.state.ImageBytes;
 import dev.steppe.state.StateSamples;
 import java.nio.file.Files;
@@ -190,14 +191,16 @@ final class DiskArchiveTest {
         return AllocationId.of(1, number + 1, 0);
     }
 
-    /** With task states that cannot be compressed. */
+    /** With task states that cannot be compressed; those of every other row are taken for compact ones. */
     private static CollectedAllocation row(int number, int tasksMaxBytes) {
         byte[] tasks = new byte[number * 7_919 % tasksMaxBytes];
         new Random(number).nextBytes(tasks);
+        byte[] bytes = PackedTaskStates.verbatim(Opaque.of(tasks)).bytes();
+        bytes[0] = (byte) (tasks.length == 0 ? 0 : 1 - number % 2);
         return new CollectedAllocation(
                 StateSamples.allocation(id(number), JOB, 0, "node", number + 1),
                 "machine",
                 77,
-                new KeyValue(TaskStateKeys.of(id(number)), Opaque.of(tasks), 5, 6));
+                new TaskStatesRow(PackedTaskStates.wrap(bytes), 5, 6));
     }
 }

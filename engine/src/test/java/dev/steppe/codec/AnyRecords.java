@@ -4,6 +4,7 @@ import dev.steppe.model.job.Coordination;
 import dev.steppe.model.job.MemberLoss;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Opaque;
+import dev.steppe.model.placement.PackedTaskStates;
 import java.lang.reflect.AnnotatedType;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
@@ -129,6 +130,8 @@ public final class AnyRecords {
             byte[] bytes = new byte[random.nextInt(8)];
             random.nextBytes(bytes);
             return Opaque.of(bytes);
+        } else if (plain == PackedTaskStates.class) {
+            return PackedTaskStates.wrap(((Opaque) draw(Opaque.class)).bytes());
         } else if (plain == NamedAmounts.class) {
             return random.nextBoolean()
                     ? NamedAmounts.NONE

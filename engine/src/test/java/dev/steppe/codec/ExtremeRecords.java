@@ -6,6 +6,7 @@ import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.MemberLoss;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Opaque;
+import dev.steppe.model.placement.PackedTaskStates;
 import java.lang.reflect.AnnotatedType;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
@@ -112,6 +113,10 @@ public final class ExtremeRecords {
             changesOfTable(rows, changes);
         } else if (value instanceof Opaque) {
             List.of("{", "}", "{}", "[1]", "\u0000").forEach(text -> changes.add(change(text, Opaque.of(text))));
+        } else if (value instanceof PackedTaskStates) {
+            List.of("", "\u0000{", "\u0001", "\u0001\u007f")
+                    .forEach(text -> changes.add(
+                            change(text, PackedTaskStates.wrap(Opaque.of(text).bytes()))));
         } else if (value instanceof NamedAmounts) {
             LONG_NUMBERS.forEach(number -> changes.add(change(number, NamedAmounts.of("mbit", number))));
         } else if (value instanceof Coordination own) {

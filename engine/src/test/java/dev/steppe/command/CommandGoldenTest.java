@@ -61,6 +61,7 @@ import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.Plan;
+import dev.steppe.model.placement.TaskStatesPacker;
 import dev.steppe.model.placement.Waiting;
 import dev.steppe.model.retention.Cutoffs;
 import dev.steppe.model.rollout.RolloutMembership;
@@ -194,7 +195,12 @@ final class CommandGoldenTest {
         Held amounts = new Held(
                 held().ports(), List.of(), List.of(), 0, NamedAmounts.of("mbit", 150), NamedAmounts.of("licences", 2));
         Report failed = new Report(id, Allocation.ClientStatus.FAILED, Allocation.Health.UNKNOWN);
+        var withStates = new Command.ReportWithStates(
+                new Command.ReportWithMessages(new ReportAllocations("node-1", List.of(failed)), List.of("exit 1")),
+                List.of(new Command.ReportWithStates.States(id, new TaskStatesPacker().pack())));
         return List.of(
+                withStates,
+                new Command.ReportNodesWithStates(List.of(withStates)),
                 new Command.ReportWithMessages(new ReportAllocations("node-1", List.of(failed)), List.of("exit 1")),
                 new Command.OpenSession("node-1", "first", 7, List.of(id)),
                 new Command.SyncSession(

@@ -33,6 +33,7 @@ import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.History;
+import dev.steppe.model.placement.TaskStatesPacker;
 import dev.steppe.model.rollout.StatusReason;
 import dev.steppe.planner.EverythingAsked;
 import dev.steppe.raft.api.Member;
@@ -81,6 +82,7 @@ final class OddRowsTest {
             Command.DeclareNamespaces.class,
             Command.MoveRollout.class,
             Command.ReportNodes.class,
+            Command.ReportNodesWithStates.class,
             Command.SubmitJobs.class,
             Command.SubmitJobsWithSources.class,
             Command.DispatchJobs.class,
@@ -230,6 +232,9 @@ final class OddRowsTest {
                                 List.of(new Command.ReportAllocations.Report(
                                         id, ClientStatus.FAILED, Health.UNKNOWN, tasks))),
                         List.of("exit 1")),
+                Command.ReportWithStates.of(
+                        new Command.ReportAllocations("n1", List.of()),
+                        List.of(new Command.ReportWithStates.States(id, new TaskStatesPacker().pack()))),
                 new Command.PurgeJob(key, 0),
                 new Command.DeregisterJob(key, false, 60, true),
                 new Command.StopGlobally(new Command.DeregisterJob(key, true, 0, false), 3, START_MS, "tokyo"),

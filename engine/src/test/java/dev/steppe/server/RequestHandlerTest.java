@@ -431,7 +431,7 @@ final class RequestHandlerTest {
         AllocationId unknown = new AllocationId(9, 9);
         Opaque value = Opaque.of("{}");
         assertInstanceOf(GatewayMessage.Accepted.class, answer(writing(TaskStateKeys.of(id), value), true));
-        assertEquals(value, server.view().keyValue(TaskStateKeys.of(id)).value());
+        assertEquals(value, server.view().taskStates(id).states().json());
         refuses(writing("namespace/web", value), true, "a client may not propose WriteKeyValues");
         refuses(writing(TaskStateKeys.of(unknown), value), true, "a client may not propose WriteKeyValues");
         Opaque tooLong = Opaque.of("x".repeat(TaskStateKeys.VALUE_MAX_BYTES + 1));

@@ -27,6 +27,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
+import dev.steppe.model.placement.TaskStatesPacker;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutMembership;
@@ -123,7 +124,7 @@ final class StateImageTest {
     @Test
     void knowsEveryKindOfRecord() throws OperatingFault {
         Set<RecordKind> kinds = new TreeSet<>();
-        for (StateView view : List.of(everything(), keyValues(), timed(), shifted())) {
+        for (StateView view : List.of(everything(), keyValues(), timed(), shifted(), withTaskStates())) {
             byte[] bytes = ImageBytes.of(new StateImage(view));
             for (int offset : recordOffsets(bytes)) {
                 kinds.add(RecordKind.of(bytes[offset]));
@@ -234,7 +235,7 @@ final class StateImageTest {
         byte[] bytes = ImageBytes.of(new StateImage(everything()));
         bytes[RecordKind.HEAD_BYTES] = RecordKind.FORMAT_VERSION + 1;
         MalformedBytes refusal = assertThrows(MalformedBytes.class, () -> restore(new StateStore(), bytes, 50));
-        assertTrue(String.valueOf(refusal.getMessage()).contains("has format 6"), refusal::toString);
+        assertTrue(String.valueOf(refusal.getMessage()).contains("has format 7"), refusal::toString);
     }
 
     @Test
@@ -443,6 +444,12 @@ final class StateImageTest {
         putEvaluations(tx);
         putDeployments(tx);
         return store.commit(900, 9_000);
+    }
+
+    private static StateView withTaskStates() {
+        StateStore store = StateStore.continuing(everything(ApplyRule.NEWEST_LEVEL));
+        store.tx().putTaskStates(SECOND, new TaskStatesPacker().pack(), 901);
+        return store.commit(901, 9_000);
     }
 
     private static Node node(String id, int amount) {

@@ -45,6 +45,8 @@ public final class StateRecount {
                     state.nodes().page(i >> NodeColumns.PAGE_SHIFT).nodeClass()[i & (NodeColumns.PAGE_ROWS - 1)];
             nodes += RowHash.of(state.nodeAt(i), nodeClass);
         }
+        long[] taskStates = {0};
+        state.forEachInTaskStateColumn((id, row) -> taskStates[0] += RowHash.of(id, row));
         return RowHash.combined(
                 nodes,
                 sum(state.jobRows(), ordinal -> {
@@ -53,7 +55,7 @@ public final class StateRecount {
                             .slot();
                     return state.follows(ApplyRule.HASHES_SHAPES) ? ColumnHashes.of(slot) : RowHash.of(slot);
                 }),
-                sum(
+                taskStates[0] + sum(
                         state.allocations(),
                         ordinal -> state.follows(ApplyRule.HASHES_SHAPES)
                                 ? ColumnHashes.of(state.allocationAt(ordinal))

@@ -4,15 +4,15 @@ import dev.steppe.client.Registration;
 import dev.steppe.client.TaskEvent;
 import dev.steppe.client.TaskState;
 import dev.steppe.client.TaskStates;
+import dev.steppe.client.network.NetworkStatus;
 import dev.steppe.cluster.SimulatedFleet.Behaviour;
-import dev.steppe.command.Command;
 import dev.steppe.command.Command.ReportAllocations.Report;
-import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.command.Command.ReportWithStates.States;
 import dev.steppe.gateway.GatewayMessage.Assignment;
-import dev.steppe.model.job.Opaque;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.History;
+import dev.steppe.model.placement.PackedTaskStates;
 import dev.steppe.model.placement.TaskStateKeys;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,9 +75,9 @@ final class SimulatedAllocation {
         return next;
     }
 
-    /** The states of the tasks, which precede the report; null if the servers have them. */
+    /** The states of the tasks, which belong to the report; null if the servers have them. */
     @Nullable
-    Write taskStates(long wallMs) {
+    States taskStates(long wallMs) {
         boolean hasEnded = next.client() == ClientStatus.COMPLETE;
         if (tasks == null || (tasks.equals(storedTasks) && !hasEnded)) {
             return null;
@@ -86,11 +86,10 @@ final class SimulatedAllocation {
         TaskState state = taskState(hasEnded ? wallMs : 0);
         Map<String, TaskState> states = new TreeMap<>();
         tasks.names().forEach(name -> states.put(name, state));
-        String text =
-                TaskStates.text(states, hasEnded ? List.of() : tasks.registrations(), TaskStateKeys.VALUE_MAX_BYTES);
-        return states.isEmpty() || text.isEmpty()
-                ? null
-                : Write.put(TaskStateKeys.of(assignment.id()), Opaque.of(text), Command.ANY_INDEX);
+        List<Registration> registrations = hasEnded ? List.of() : tasks.registrations();
+        PackedTaskStates packed =
+                TaskStates.packed(states, registrations, NetworkStatus.NONE, TaskStateKeys.VALUE_MAX_BYTES);
+        return states.isEmpty() || packed.isNone() ? null : new States(assignment.id(), packed);
     }
 
     void onResponse(boolean isAccepted) {

@@ -6,6 +6,8 @@ import dev.steppe.command.Command;
 import dev.steppe.command.Command.RegisterNodes;
 import dev.steppe.command.Command.ReportAllocations;
 import dev.steppe.command.Command.ReportAllocations.Report;
+import dev.steppe.command.Command.ReportWithStates;
+import dev.steppe.command.Command.ReportWithStates.States;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
@@ -18,6 +20,8 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.PackedTaskStates;
+import dev.steppe.model.placement.TaskStateKeys;
 import dev.steppe.server.ServerWorld;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -52,6 +56,10 @@ public final class SimulatedFleet implements Agent {
     private static final int REGISTER_MAX = 500;
     /** Task states in one command. */
     private static final int WRITE_MAX_BYTES = 64 << 10;
+    /** What the id or key of an allocation counts there. */
+    private static final int KEY_BYTES = 64;
+    /** After a report with task states was refused, the servers get both separately for so long. */
+    private static final long SEPARATE_MS = 10_000;
 
     private final GatewayClient client;
     private final SimulatedServices services;
@@ -77,6 +85,7 @@ public final class SimulatedFleet implements Agent {
     private int firstResponseCount;
     private int unansweredCount;
     private long nextBeatMs;
+    private long separateUntilMs = Long.MIN_VALUE;
     private volatile boolean isUpToDate;
     private final AtomicLong reportedCount = new AtomicLong();
 
@@ -441,38 +450,63 @@ public final class SimulatedFleet implements Agent {
                         .add(allocation);
             }
         }
-        updates.forEach((nodeId, updated) -> send(nodeId, updated, 0));
+        updates.forEach((nodeId, updated) -> send(nodeId, updated, statesOf(updated)));
         return updates.size();
     }
 
-    /** As of a real client, the task states go first, here those from position {@code from} on. */
-    private void send(String nodeId, List<SimulatedAllocation> updated, int from) {
-        List<Write> writes = new ArrayList<>();
-        int position = from;
-        for (int sizeBytes = 0; sizeBytes < WRITE_MAX_BYTES && position < updated.size(); position++) {
-            Write write = updated.get(position).taskStates(world.wallClock().time());
-            if (write != null) {
-                writes.add(write);
-                sizeBytes += write.value().lengthBytes();
+    private List<States> statesOf(List<SimulatedAllocation> updated) {
+        List<States> states = new ArrayList<>();
+        for (SimulatedAllocation allocation : updated) {
+            States ofTasks = allocation.taskStates(world.wallClock().time());
+            if (ofTasks != null) {
+                states.add(ofTasks);
             }
         }
-        if (writes.isEmpty()) {
-            List<Report> reports =
-                    updated.stream().map(SimulatedAllocation::report).toList();
+        return states;
+    }
+
+    /** As of a real client, the task states go with the reports, or before them in a region below level 4. */
+    private void send(String nodeId, List<SimulatedAllocation> updated, List<States> states) {
+        if (states.isEmpty()) {
             propose(
-                    new ReportAllocations(nodeId, reports),
+                    reportsOf(nodeId, updated),
                     response -> onReported(updated, response instanceof GatewayMessage.Accepted));
             return;
         }
-        int to = position;
-        propose(new Command.WriteKeyValues(writes), response -> {
-            // The states of a collected allocation are refused, which must not hold up the report.
-            if (response instanceof GatewayMessage.Accepted || response instanceof GatewayMessage.Refused) {
-                send(nodeId, updated, to);
+        boolean isTogether = nowMs() >= separateUntilMs;
+        int count = 0;
+        for (int sizeBytes = 0; sizeBytes < WRITE_MAX_BYTES && count < states.size(); count++) {
+            PackedTaskStates packed = states.get(count).packed();
+            sizeBytes += KEY_BYTES + (isTogether ? packed.lengthBytes() : packed.jsonBytes());
+        }
+        List<States> first = states.subList(0, count);
+        List<States> rest = states.subList(count, states.size());
+        Command command = isTogether
+                ? ReportWithStates.of(reportsOf(nodeId, rest.isEmpty() ? updated : List.of()), first)
+                : new Command.WriteKeyValues(
+                        first.stream().map(SimulatedFleet::asJson).toList());
+        propose(command, response -> {
+            boolean isAccepted = response instanceof GatewayMessage.Accepted;
+            boolean isRefused = response instanceof GatewayMessage.Refused;
+            if (isTogether && isRefused) {
+                separateUntilMs = nowMs() + SEPARATE_MS;
+                send(nodeId, updated, states);
+            } else if ((isTogether && rest.isEmpty()) || !(isAccepted || isRefused)) {
+                onReported(updated, isAccepted);
             } else {
-                onReported(updated, false);
+                // The JSON of a collected allocation is refused, which must not hold up the report.
+                send(nodeId, updated, rest);
             }
         });
+    }
+
+    private static ReportAllocations reportsOf(String nodeId, List<SimulatedAllocation> updated) {
+        return new ReportAllocations(
+                nodeId, updated.stream().map(SimulatedAllocation::report).toList());
+    }
+
+    private static Write asJson(States states) {
+        return Write.put(TaskStateKeys.of(states.id()), states.packed().json(), Command.ANY_INDEX);
     }
 
     private void onReported(List<SimulatedAllocation> updated, boolean isAccepted) {

@@ -1,6 +1,7 @@
 package dev.steppe.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.client.network.NetworkStatus;
 
@@ -10,15 +11,16 @@ public final class StoredNetworkStatus {
 
     private StoredNetworkStatus() {}
 
-    /** Adds the status to the first task of {@code states}, unless it is {@link NetworkStatus#NONE}. */
-    static void put(NetworkStatus status, ObjectNode states) {
-        if (!status.equals(NetworkStatus.NONE) && !states.isEmpty()) {
-            ((ObjectNode) states.elements().next())
-                    .putObject(FIELD)
-                    .put("InterfaceName", status.interfaceName())
-                    .put("Address", status.address())
-                    .put("AddressIPv6", status.addressIpv6());
-        }
+    /** The value of the field; empty for {@link NetworkStatus#NONE}. */
+    static String text(NetworkStatus status) {
+        return status.equals(NetworkStatus.NONE)
+                ? ""
+                : JsonNodeFactory.instance
+                        .objectNode()
+                        .put("InterfaceName", status.interfaceName())
+                        .put("Address", status.address())
+                        .put("AddressIPv6", status.addressIpv6())
+                        .toString();
     }
 
     /** Removes the status from {@code states}, and returns it. */

@@ -27,9 +27,14 @@ public final class StoredRegistrations {
 
     private StoredRegistrations() {}
 
-    /** Whether the stored states have registrations; parses nothing. */
-    public static boolean exist(String states) {
-        return states.contains(MARKER);
+    /** The value of the field; empty if there are no registrations. */
+    static String text(List<Registration> registrations) {
+        if (registrations.isEmpty()) {
+            return "";
+        }
+        ArrayNode list = JsonNodeFactory.instance.arrayNode();
+        registrations.forEach(registration -> list.add(json(registration)));
+        return list.toString();
     }
 
     /** Replaces the registrations in {@code states}. */

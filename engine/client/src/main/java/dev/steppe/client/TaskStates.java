@@ -1,19 +1,20 @@
 package dev.steppe.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.base.Internal;
 import dev.steppe.client.network.NetworkStatus;
 import dev.steppe.jobspec.Times;
-import java.nio.charset.StandardCharsets;
+import dev.steppe.model.placement.PackedTaskStates;
+import dev.steppe.model.placement.TaskStatesPacker;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The states and events of tasks in the form of the API, which is also how servers store them. */
+/** The states and events of tasks in the form of the API, and packed for the servers. */
 public final class TaskStates {
     private TaskStates() {}
 
@@ -45,27 +46,45 @@ public final class TaskStates {
     /** The same with the address of the allocation. */
     public static String text(
             Map<String, TaskState> tasks, List<Registration> registrations, NetworkStatus network, int maxBytes) {
-        int eventCount = tasks.values().stream()
-                .mapToInt(task -> task.events().size())
-                .max()
-                .orElse(0);
-        for (int kept = eventCount; kept >= 0; kept--) {
-            ObjectNode states = of(tasks);
-            for (JsonNode state : states) {
-                if (state.path("Events") instanceof ArrayNode events) {
-                    while (events.size() > kept) {
-                        events.remove(0);
-                    }
-                }
+        return packed(tasks, registrations, network, maxBytes).text();
+    }
+
+    /** The compact form of that text; {@link PackedTaskStates#NONE} if the text is empty. */
+    @Internal
+    public static PackedTaskStates packed(
+            Map<String, TaskState> tasks, List<Registration> registrations, NetworkStatus network, int maxBytes) {
+        String networkJson = StoredNetworkStatus.text(network);
+        String registrationsJson = StoredRegistrations.text(registrations);
+        int eventCount = 0;
+        for (TaskState task : tasks.values()) {
+            eventCount = Math.max(eventCount, task.events().size());
+        }
+        for (int keptCount = eventCount; keptCount >= 0; keptCount--) {
+            TaskStatesPacker packer = new TaskStatesPacker().network(networkJson).registrations(registrationsJson);
+            for (Map.Entry<String, TaskState> task : tasks.entrySet()) {
+                pack(task.getKey(), task.getValue(), keptCount, packer);
             }
-            StoredNetworkStatus.put(network, states);
-            StoredRegistrations.put(registrations, states);
-            String text = states.toString();
-            if (text.getBytes(StandardCharsets.UTF_8).length <= maxBytes) {
-                return text;
+            PackedTaskStates packed = packer.pack();
+            if (packed.jsonBytes() <= maxBytes) {
+                return packed;
             }
         }
-        return "";
+        return PackedTaskStates.NONE;
+    }
+
+    private static void pack(String name, TaskState task, int keptCount, TaskStatesPacker packer) {
+        TaskStatesPacker.Phase phase =
+                switch (task.phase()) {
+                    case PENDING -> TaskStatesPacker.Phase.PENDING;
+                    case RUNNING -> TaskStatesPacker.Phase.RUNNING;
+                    case DEAD -> TaskStatesPacker.Phase.DEAD;
+                };
+        packer.task(name, phase, task.failed(), task.restarts())
+                .times(task.lastRestartMs(), task.startedAtMs(), task.finishedAtMs());
+        List<TaskEvent> events = task.events();
+        for (TaskEvent event : events.subList(Math.max(0, events.size() - keptCount), events.size())) {
+            packer.event(event.type(), event.timeMs(), event.message(), event.details());
+        }
     }
 
     private static ObjectNode json(TaskEvent event) {

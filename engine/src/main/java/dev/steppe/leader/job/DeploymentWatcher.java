@@ -10,7 +10,6 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.History.Transition;
-import dev.steppe.model.placement.TaskStateKeys;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.Deployment.GroupState;
 import dev.steppe.model.rollout.DeploymentStatus;
@@ -348,7 +347,7 @@ public final class DeploymentWatcher {
             if (allocation.origin().deploymentId() == deployment.id()
                     && allocation.group().equals(group)
                     && allocation.status().health() == Allocation.Health.UNHEALTHY) {
-                String reason = UnhealthyReason.of(current.keyValue(TaskStateKeys.of(allocation.id())));
+                String reason = UnhealthyReason.of(current.taskStates(allocation.id()));
                 return "allocation " + allocation.id() + " of group " + group + (reason.isEmpty() ? "" : ": " + reason);
             }
         }

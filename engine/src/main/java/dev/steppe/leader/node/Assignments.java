@@ -10,11 +10,10 @@ import dev.steppe.gateway.GatewayMessage.Refused;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.Update;
-import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Held;
-import dev.steppe.model.placement.TaskStateKeys;
+import dev.steppe.model.placement.TaskStatesRow;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.time.LogShift;
@@ -112,14 +111,14 @@ public final class Assignments {
 
     private static GatewayMessage.AllocationState state(Allocation row, StateView view) {
         JobVersion version = NodeWork.versionOf(row, view);
-        KeyValue taskStates = view.keyValue(TaskStateKeys.of(row.id()));
+        TaskStatesRow taskStates = view.taskStates(row.id());
         return new GatewayMessage.AllocationState(
                 row.id(),
                 row.status().client(),
                 row.status().health(),
                 row.origin().deploymentId(),
                 version == null ? 0 : version.specHash(),
-                taskStates == null ? 0 : taskStates.value().hashCode());
+                taskStates == null ? 0 : taskStates.states().json().hashCode());
     }
 
     /** How an allocation is to be stopped. */

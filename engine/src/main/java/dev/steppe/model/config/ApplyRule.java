@@ -387,7 +387,12 @@ public enum ApplyRule {
      * its own, and their list may exceed 64 KiB. Before, outcomes are derived, a gate lists what it awaits, and a later
      * entry settles it.
      */
-    RUNS_HAVE_OUTCOMES(4);
+    RUNS_HAVE_OUTCOMES(4),
+    /**
+     * Task states are a compact column of the allocations, and a report may carry them. Before, they are JSON in the
+     * key-value table, where the states of earlier levels stay until they are replaced or collected.
+     */
+    TASK_STATES_ARE_A_COLUMN(4);
 
     /** The newest level that this build supports; its leader raises the region to it. */
     public static final int NEWEST_LEVEL = 4;

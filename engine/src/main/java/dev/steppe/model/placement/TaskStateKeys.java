@@ -5,15 +5,15 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys under which clients store the states and events of their tasks, {@code task-states/ALLOCATION}. A row is
- * collected after its allocation.
+ * The keys under which clients write the states and events of their tasks as JSON, {@code task-states/ALLOCATION}. From
+ * level 4 on, such a write goes to the column of the allocation; read states with {@code StateReads.taskStates}.
  */
 @Internal
 public final class TaskStateKeys {
     /** What all of them begin with. */
     public static final String PREFIX = "task-states/";
 
-    /** Longest value. */
+    /** Longest JSON of the states of one allocation. */
     public static final int VALUE_MAX_BYTES = 32_768;
 
     /** The type of the event that tells why an allocation with running tasks is unhealthy. */

@@ -72,16 +72,23 @@ public final class PageTree<P extends Page<P>> {
     }
 
     /**
-     * The same tree with {@code page} as page {@code pageIndex}, at most the number of pages. Replaces this tree: only
-     * {@code published}, the tree with which the batch began, is certain to stay as it is.
+     * The same tree with {@code page} as page {@code pageIndex}; pages that it skips count as dropped. Replaces this
+     * tree: only {@code published}, the tree with which the batch began, is certain to stay as it is.
      */
     PageTree<P> with(int pageIndex, P page, PageTree<P> published) {
         if (pageIndex < pageCount - 1) {
             return new PageTree<>(directoriesWith(pageIndex, page, published), pageCount, last);
         }
-        boolean isFollower = pageIndex == pageCount && pageCount > 0;
-        return new PageTree<>(
-                isFollower ? directoriesWith(pageCount - 1, last, published) : directories, pageIndex + 1, page);
+        boolean isFollower = pageIndex >= pageCount && pageCount > 0;
+        Object[][] before = isFollower ? directoriesWith(pageCount - 1, last, published) : directories;
+        return new PageTree<>(pageIndex > pageCount ? covering(before, pageIndex - 1) : before, pageIndex + 1, page);
+    }
+
+    private static Object[][] covering(Object[][] directories, int pageIndex) {
+        Object[][] longer =
+                Arrays.copyOf(directories, Math.max(directories.length, (pageIndex >> DIRECTORY_SHIFT) + 1));
+        Arrays.fill(longer, directories.length, longer.length, NO_PAGES);
+        return longer;
     }
 
     private Object[][] directoriesWith(int pageIndex, @Nullable P page, PageTree<P> published) {

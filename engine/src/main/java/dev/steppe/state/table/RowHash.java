@@ -14,8 +14,10 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.node.Drains;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.History;
+import dev.steppe.model.placement.TaskStatesRow;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.StagedSpec;
 import dev.steppe.state.page.Cells;
@@ -145,6 +147,21 @@ public final class RowHash implements ValueWriter {
             sum += FACTORS[FIRST_CELL_FACTOR + cell] * columns.cell(cell);
         }
         return mix(numberCount, sum);
+    }
+
+    /** The hash of the task states of an allocation, whose bytes enter eight at a time. */
+    public static long of(AllocationId id, TaskStatesRow row) {
+        byte[] bytes = row.states().bytes();
+        long hash = fold(fold(mix(8, bytes.length), id.term()), id.sequence());
+        hash = fold(fold(hash, row.createIndex()), row.modifyIndex());
+        long word = 0;
+        for (int i = 0; i < bytes.length; i++) {
+            word = word << Byte.SIZE | (bytes[i] & 0xff);
+            if (i % Long.BYTES == Long.BYTES - 1) {
+                hash = fold(hash, word);
+            }
+        }
+        return mix(hash, word);
     }
 
     public static long of(Evaluation row) {

@@ -8,6 +8,7 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.History;
+import dev.steppe.model.placement.PackedTaskStates;
 import dev.steppe.model.rollout.Deployment;
 
 /**
@@ -25,6 +26,7 @@ public final class RowSize {
 
     private static final int SHAPE_BYTES = 144;
     private static final int EVALUATION_BYTES = 40;
+    private static final int TASK_STATES_BYTES = 56;
     private static final int NODE_BYTES = 512;
     private static final int RECORD_BYTES = 128;
     private static final int ITEM_BYTES = 48;
@@ -91,6 +93,11 @@ public final class RowSize {
                         equipment.devices(),
                         device -> HeapSize.of(device.attributes())
                                 + HeapSize.of(device.instances(), instance -> HeapSize.of(instance.id())));
+    }
+
+    /** The task states of an allocation, with their two objects and their place in the column. */
+    public static long of(PackedTaskStates states) {
+        return TASK_STATES_BYTES + HeapSize.ofArray(states.lengthBytes());
     }
 
     /** A row of the key-value table. */

@@ -145,14 +145,17 @@ final class GarbageCollectorTest {
         Job job = runAndStop();
         List<AllocationId> ids =
                 view.allocationsOfJob(job.key()).stream().map(Allocation::id).toList();
+        String orphan = TaskStateKeys.of(AllocationId.of(9, 9, 9));
         apply(new Command.WriteKeyValues(List.of(
                 Write.put(TaskStateKeys.of(ids.get(0)), Opaque.of("failed"), Command.ANY_INDEX),
+                Write.put(orphan, Opaque.of("as a lower level leaves it"), Command.ANY_INDEX),
                 Write.put("namespace/web", Opaque.of("stays"), Command.ANY_INDEX))));
+        assertNotNull(view.keyValue(orphan));
         collector.start(view, nowMs);
         passUntil(HOUR_MS / 2);
-        assertNotNull(view.keyValue(TaskStateKeys.of(ids.get(0))));
+        assertNotNull(view.taskStates(ids.get(0)));
         passUntil(3 * HOUR_MS / 2);
-        assertNull(view.keyValue(TaskStateKeys.of(ids.get(0))));
+        assertFalse(view.hasTaskStates());
         assertNotNull(view.keyValue("namespace/web"));
     }
 

@@ -5,7 +5,6 @@ import dev.steppe.keyvalue.ProgressReader;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
-import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
@@ -13,6 +12,7 @@ import dev.steppe.model.placement.Allocation.Outcome;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Progress;
 import dev.steppe.model.placement.StopCause;
+import dev.steppe.model.placement.TaskStatesRow;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.StatusReason;
 import dev.steppe.reconcile.Losses;
@@ -281,7 +281,7 @@ final class AllocationCensus {
     }
 
     private @Nullable Fault faultOfLive(AllocationCursor row) {
-        KeyValue tasks = mayHaveTasks ? ReportedTasks.stored(view, row.id()) : null;
+        TaskStatesRow tasks = mayHaveTasks ? ReportedTasks.stored(view, row.id()) : null;
         if (row.status().client() == ClientStatus.UNKNOWN) {
             return Fault.DISCONNECTED;
         } else if (tasks != null && ReportedTasks.awaitsRestart(tasks)) {

@@ -16,7 +16,6 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
-import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
@@ -24,6 +23,7 @@ import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.StopCause;
+import dev.steppe.model.placement.TaskStatesRow;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -59,7 +59,7 @@ public final class AllocationWriter {
             @Nullable Job job,
             @Nullable Node node,
             String nodeName,
-            @Nullable KeyValue tasks,
+            @Nullable TaskStatesRow tasks,
             long evalId) {
         private @Nullable TaskGroup group() {
             return job == null ? null : job.group(row.slot().group()).orElse(null);
@@ -85,13 +85,12 @@ public final class AllocationWriter {
     public Joined join(Allocation row) {
         JobVersion version = version(row);
         NodeRow node = rows.view().node(row.nodeId());
-        boolean mayHaveTasks = rows.view().keyValuesIndex() >= row.createIndex();
         return new Joined(
                 row,
                 version == null ? null : version.spec(),
                 node == null ? null : node.node(),
                 node == null ? "" : node.node().name(),
-                mayHaveTasks ? ReportedTasks.stored(rows.view(), row.id()) : null,
+                ReportedTasks.stored(rows.view(), row.id()),
                 evaluationOf(row));
     }
 

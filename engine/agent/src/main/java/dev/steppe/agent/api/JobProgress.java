@@ -5,10 +5,10 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
-import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
+import dev.steppe.model.placement.TaskStatesRow;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.List;
@@ -53,7 +53,7 @@ public record JobProgress(String status, SortedMap<String, Counts> groups, long 
         String group = null;
         Counts counts = null; // of that group: neighbours mostly have the same
         for (AllocationCursor allocation = view.cursorOfJob(row.key()); allocation.next(); ) {
-            KeyValue tasks = mayHaveTasks ? ReportedTasks.stored(view, allocation.id()) : null;
+            TaskStatesRow tasks = mayHaveTasks ? ReportedTasks.stored(view, allocation.id()) : null;
             if (allocation.origin().jobCreateIndex() == row.indexes().createIndex()) {
                 if (counts == null || !allocation.group().equals(group)) {
                     group = allocation.group();
@@ -111,7 +111,7 @@ public record JobProgress(String status, SortedMap<String, Counts> groups, long 
         return allocation.isServerTerminal() && allocation.status().client() == Allocation.ClientStatus.PENDING;
     }
 
-    private static void count(Counts counts, AllocationCursor allocation, @Nullable KeyValue tasks) {
+    private static void count(Counts counts, AllocationCursor allocation, @Nullable TaskStatesRow tasks) {
         switch (ReportedTasks.status(allocation.status().client(), tasks)) {
             case PENDING -> counts.starting += allocation.isServerTerminal() ? 0 : 1;
             case RUNNING -> counts.running++;

@@ -8,11 +8,11 @@ import dev.steppe.client.StoredNetworkStatus;
 import dev.steppe.client.StoredRegistrations;
 import dev.steppe.client.network.NetworkStatus;
 import dev.steppe.model.job.HeapSize;
-import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.TaskStateKeys;
+import dev.steppe.model.placement.TaskStatesRow;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.io.IOException;
@@ -24,26 +24,29 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the task states that clients store beside their allocations. The API shows both rows as one object, whose
- * status and index depend on both.
+ * status and index depend on both. Only the methods that return texts decode the states.
  */
 public final class ReportedTasks {
-    private static final int ROW_BYTES = 40;
+    private static final int ROW_BYTES = 48;
 
     private ReportedTasks() {}
 
-    /** The states of the allocation's tasks as its client stored them; null if it has not. */
-    static @Nullable KeyValue stored(StateView view, AllocationId id) {
-        return view.keyValue(TaskStateKeys.of(id));
+    /**
+     * The states of the allocation's tasks as its client stored them, undecoded; null if it has not. From level 4 on
+     * this is the row of the state itself, and {@code PlacementCodecs.TASK_STATES_ROW} copies its bytes.
+     */
+    public static @Nullable TaskStatesRow stored(StateView view, AllocationId id) {
+        return view.taskStates(id);
     }
 
     /** An estimate of the heap of what is {@link #stored}, in bytes. */
-    public static long heapBytes(@Nullable KeyValue stored) {
-        return stored == null ? 0 : ROW_BYTES + HeapSize.of(stored.key()) + HeapSize.of(stored.value());
+    public static long heapBytes(@Nullable TaskStatesRow stored) {
+        return stored == null ? 0 : ROW_BYTES + HeapSize.ofArray(stored.states().lengthBytes());
     }
 
     /** Whether any client has stored states; simulated nodes and those of embedders may store none. */
     static boolean anyExist(StateView view) {
-        return !view.keyValues(TaskStateKeys.PREFIX, "", 1).isEmpty();
+        return view.hasTaskStates();
     }
 
     /** Whether the client of the allocation has stored the states of its tasks. */
@@ -56,18 +59,15 @@ public final class ReportedTasks {
         return modifyIndex(row, stored(view, row.id()));
     }
 
-    static long modifyIndex(Allocation row, @Nullable KeyValue stored) {
+    static long modifyIndex(Allocation row, @Nullable TaskStatesRow stored) {
         return Math.max(row.modifyIndex(), stored == null ? 0 : stored.modifyIndex());
     }
 
     /** The allocations that {@code view} has changed, or whose tasks it has; each once. */
     public static Set<AllocationId> changedAllocations(StateView view) {
         Set<AllocationId> changed = new LinkedHashSet<>(view.journal().allocations());
-        for (String key : view.journal().keys()) {
-            AllocationId id = TaskStateKeys.allocationOf(key);
-            if (id != null) {
-                changed.add(id);
-            }
+        for (AllocationCursor row = view.journal().taskStatesCursor(); row.next(); ) {
+            changed.add(row.id());
         }
         return changed;
     }
@@ -88,22 +88,16 @@ public final class ReportedTasks {
     }
 
     /** The same for a caller that has read what is {@link #stored}. */
-    static ClientStatus status(ClientStatus status, @Nullable KeyValue stored) {
-        if (stored == null || status != ClientStatus.RUNNING) {
-            return status;
-        }
-        // Summaries need this for every allocation, so the text is not parsed. Quotes in messages are escaped.
-        String text = stored.value().text();
-        boolean isWaiting = !text.contains("\"State\":\"running\"") && text.contains("\"State\":\"pending\"");
+    static ClientStatus status(ClientStatus status, @Nullable TaskStatesRow stored) {
+        boolean isWaiting = status == ClientStatus.RUNNING && stored != null && stored.states().isWaiting();
         return isWaiting ? ClientStatus.PENDING : status;
     }
 
     /** Whether a task of the allocation has ended and waits to be started again. */
-    static boolean awaitsRestart(KeyValue stored) {
-        String text = stored.value().text();
+    static boolean awaitsRestart(TaskStatesRow stored) {
         try {
-            return text.contains("\"State\":\"pending\"")
-                    && ApiJson.MAPPER.readTree(text).valueStream().anyMatch(ReportedTasks::awaitsRestart);
+            return stored.states().mayAwaitRestart()
+                    && ApiJson.MAPPER.readTree(stored.states().text()).valueStream().anyMatch(ReportedTasks::awaitsRestart);
         } catch (IOException unreadable) {
             return false;
         }
@@ -115,12 +109,11 @@ public final class ReportedTasks {
     }
 
     /** Why the client has stopped the allocation by its own decision; empty if it has not. */
-    static String stopReason(@Nullable KeyValue stored) {
-        String text = stored == null ? "" : stored.value().text();
+    static String stopReason(@Nullable TaskStatesRow stored) {
         try {
-            return text.contains(TaskStateKeys.STOPPED_EVENT)
+            return stored != null && stored.states().mayBeStopped()
                     ? ApiJson.MAPPER
-                            .readTree(text)
+                            .readTree(stored.states().text())
                             .valueStream()
                             .flatMap(task -> task.path("Events").valueStream())
                             .filter(event -> event.path("Type").asText().equals(TaskStateKeys.STOPPED_EVENT))
@@ -134,12 +127,12 @@ public final class ReportedTasks {
     }
 
     /** The address that the client has stored; {@link NetworkStatus#NONE} if none, or if it cannot be read. */
-    static NetworkStatus network(@Nullable KeyValue stored) {
+    static NetworkStatus network(@Nullable TaskStatesRow stored) {
         try {
             return stored == null
                     ? NetworkStatus.NONE
                     : StoredNetworkStatus.take(
-                            ApiJson.MAPPER.readTree(stored.value().text()));
+                            ApiJson.MAPPER.readTree(stored.states().text()));
         } catch (IOException unreadable) {
             return NetworkStatus.NONE;
         }
@@ -149,9 +142,9 @@ public final class ReportedTasks {
      * The states by task; null if none are stored, or they cannot be read, or they are outdated: a client that has lost
      * its record of an allocation reports the end without them.
      */
-    static @Nullable Map<String, JsonNode> states(Allocation row, @Nullable KeyValue stored) {
+    static @Nullable Map<String, JsonNode> states(Allocation row, @Nullable TaskStatesRow stored) {
         try {
-            if (stored == null || !(ApiJson.MAPPER.readTree(stored.value().text()) instanceof ObjectNode json)) {
+            if (stored == null || !(ApiJson.MAPPER.readTree(stored.states().text()) instanceof ObjectNode json)) {
                 return null;
             }
 

@@ -2,9 +2,7 @@ package dev.steppe.agent.catalog;
 
 import dev.steppe.agent.object.ApiService;
 import dev.steppe.client.Registration;
-import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.placement.AllocationId;
-import dev.steppe.model.placement.TaskStateKeys;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.Journal;
 import dev.steppe.state.StateView;
@@ -81,9 +79,9 @@ public final class ServiceCatalog {
                 }
             });
         }
-        for (String key : journal.keys()) {
-            AllocationId id = TaskStateKeys.allocationOf(key);
-            if (id != null && (byAllocation.containsKey(id) || ServiceInstances.hasRegistrations(view.keyValue(key)))) {
+        for (AllocationCursor row = journal.taskStatesCursor(); row.next(); ) {
+            AllocationId id = row.id();
+            if (byAllocation.containsKey(id) || ServiceInstances.hasRegistrations(view.taskStates(id))) {
                 refresh(id, view);
             }
         }
@@ -93,12 +91,11 @@ public final class ServiceCatalog {
     /** Follows a view after others were missed: compares everything. */
     public CatalogChanges afterGap(StateView view) {
         List.copyOf(byAllocation.keySet()).forEach(id -> refresh(id, view));
-        for (KeyValue row : view.keyValues(TaskStateKeys.PREFIX, "", Integer.MAX_VALUE)) {
-            AllocationId id = TaskStateKeys.allocationOf(row.key());
-            if (id != null && !byAllocation.containsKey(id)) {
+        view.forEachWithTaskStates(id -> {
+            if (!byAllocation.containsKey(id)) {
                 refresh(id, view);
             }
-        }
+        });
         return services.commit(sourceIndex(view));
     }
 

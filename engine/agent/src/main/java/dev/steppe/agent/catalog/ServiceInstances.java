@@ -4,12 +4,11 @@ import dev.steppe.agent.object.ApiService;
 import dev.steppe.client.Registration;
 import dev.steppe.client.StoredRegistrations;
 import dev.steppe.jobspec.PublicIds;
-import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
-import dev.steppe.model.placement.TaskStateKeys;
+import dev.steppe.model.placement.TaskStatesRow;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
@@ -38,7 +37,7 @@ public final class ServiceInstances {
     }
 
     /** All that can change the instances of an allocation. */
-    record Source(KeyValue row, Visibility visibility, boolean isCanary, String datacenter) {}
+    record Source(TaskStatesRow row, Visibility visibility, boolean isCanary, String datacenter) {}
 
     /** {@code listsOnlyPassing}: whether a service lacks the instances with another health. */
     public ServiceInstances(String region, boolean listsOnlyPassing) {
@@ -68,8 +67,8 @@ public final class ServiceInstances {
     }
 
     /** Whether the stored states of an allocation's tasks, if there are any, register a service. */
-    public static boolean hasRegistrations(@Nullable KeyValue states) {
-        return states != null && StoredRegistrations.exist(states.value().text());
+    public static boolean hasRegistrations(@Nullable TaskStatesRow states) {
+        return states != null && states.states().hasRegistrations();
     }
 
     /** Null if the allocation has ended, or its client has stored nothing. */
@@ -78,7 +77,7 @@ public final class ServiceInstances {
         if (allocation == null || allocation.status().client().isTerminal()) {
             return null;
         }
-        KeyValue row = view.keyValue(TaskStateKeys.of(id));
+        TaskStatesRow row = view.taskStates(id);
         NodeRow node = view.node(allocation.nodeId());
         return row == null || node == null
                 ? null
@@ -90,7 +89,9 @@ public final class ServiceInstances {
     }
 
     static List<Registration> registrations(Source source) {
-        return StoredRegistrations.read(source.row().value().text());
+        return hasRegistrations(source.row())
+                ? StoredRegistrations.read(source.row().states().text())
+                : List.of();
     }
 
     /** The instances for those of the source's {@code registrations} that count. */

@@ -12,7 +12,6 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
-import dev.steppe.model.placement.TaskStateKeys;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.Journal;
@@ -125,16 +124,12 @@ final class EntryDiff {
                 addAllocation(writer.join(row), !overwritten.contains(row.id()));
             }
         }
-        for (String key : journal.keys()) {
-            AllocationId id = TaskStateKeys.allocationOf(key);
-            Allocation row = id == null ? null : view.allocation(id);
-            if (row != null) {
-                if (row.modifyIndex() <= before.index()) {
-                    addAllocation(writer.join(row), false);
-                }
-                if (ServiceInstances.hasRegistrations(before.keyValue(key))) {
-                    registrants.add(row.id());
-                }
+        for (AllocationCursor cursor = journal.taskStatesCursor(); cursor.next(); ) {
+            if (cursor.modifyIndex() <= before.index()) {
+                addAllocation(writer.join(cursor.record()), false);
+            }
+            if (ServiceInstances.hasRegistrations(before.taskStates(cursor.id()))) {
+                registrants.add(cursor.id());
             }
         }
         for (AllocationId id : journal.displaced().removedAllocations()) {

@@ -26,10 +26,10 @@ import dev.steppe.client.provider.Rendezvous;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.model.acl.Capability;
 import dev.steppe.model.job.Opaque;
-import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.TaskStateKeys;
+import dev.steppe.model.placement.TaskStatesRow;
 import dev.steppe.state.AllocationCursor;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -250,17 +250,17 @@ final class ServiceRoutes {
                 .findFirst()
                 .map(instance -> call.region().ids().allocation(instance.allocId()))
                 .orElse(null);
-        KeyValue row = allocation == null ? null : state.view().keyValue(TaskStateKeys.of(allocation));
-        if (row == null) {
+        TaskStatesRow row = allocation == null ? null : state.view().taskStates(allocation);
+        if (allocation == null || row == null) {
             throw new RequestRefused(ERROR, "service registration not found");
         }
-        List<Registration> others = StoredRegistrations.read(row.value().text()).stream()
+        List<Registration> others = StoredRegistrations.read(row.states().text()).stream()
                 .filter(registration -> !registration.id().equals(id))
                 .toList();
         try {
-            JsonNode states = Call.parsed(row.value().bytes());
+            JsonNode states = Call.parsed(row.states().json().bytes());
             StoredRegistrations.put(others, states);
-            return Write.put(row.key(), Opaque.of(states.toString()), row.modifyIndex());
+            return Write.put(TaskStateKeys.of(allocation), Opaque.of(states.toString()), row.modifyIndex());
         } catch (IOException unreadable) {
             throw new RequestRefused(
                     ERROR, "the task states with the registration cannot be read: stop the allocation");

@@ -13,6 +13,7 @@ import dev.steppe.codec.JobCodec;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.RegisterNodes;
 import dev.steppe.command.Command.ReportAllocations;
+import dev.steppe.command.Command.ReportWithMessages;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Assigned;
@@ -56,6 +57,8 @@ public final class ClientSession implements Agent, ClientListener {
     private static final long RETRY_MS = 500;
     /** Between two reports: an allocation that starts changes several times, and others may start with it. */
     private static final long TOGETHER_MS = 50;
+    /** After a report with task states was refused, the servers get both separately for so long. */
+    private static final long SEPARATE_MS = 10_000;
     /** Reports of one command. */
     private static final int REPORTS_MAX = 500;
     /** A command takes no further reports once its messages are so long. */
@@ -101,6 +104,7 @@ public final class ClientSession implements Agent, ClientListener {
     /** A connection was lost, or another leader has answered, whose state may have been restored from a backup. */
     private boolean isComparisonWanted;
 
+    private long separateUntilMs = Long.MIN_VALUE;
     private boolean isComparisonUrgent;
     private boolean canCompare = true;
     /** A response was older than an earlier one; registering again tells why. */
@@ -565,21 +569,28 @@ public final class ClientSession implements Agent, ClientListener {
             run(next.getKey()).reported = next.getValue();
             taskStates.changed(next.getValue(), run(next.getKey()).isStopping, nowMs());
         }
-        send(client, updates);
+        send(client, updates, null);
         return 1;
     }
 
-    /** Task states go first: whoever sees that an allocation runs or has ended also sees its tasks so. */
-    private void send(ClientRuntime client, List<AllocationUpdate> updates) {
-        if (taskStates.isDue(nowMs())) {
+    /**
+     * Task states go with the reports, or before them: whoever sees that an allocation runs or has ended also sees its
+     * tasks so.
+     *
+     * @param refused the reports of {@code updates} if they were sent before; health is put into a report only once
+     */
+    private void send(ClientRuntime client, List<AllocationUpdate> updates, @Nullable ReportWithMessages refused) {
+        if (taskStates.isDue(nowMs()) && taskStates.hasUnwritten() && refused == null && nowMs() >= separateUntilMs) {
+            sendTogether(client, updates);
+        } else if (taskStates.isDue(nowMs())) {
             Command command = taskStates.next();
             servers.request(requestId -> new GatewayMessage.Propose(requestId, command), response -> {
                 if (response instanceof GatewayMessage.Accepted) {
                     taskStates.accepted();
-                    send(client, updates);
+                    send(client, updates, refused);
                 } else if (response instanceof GatewayMessage.Refused) {
                     taskStates.refused();
-                    send(client, updates);
+                    send(client, updates, refused);
                 } else {
                     taskStates.lost();
                     onReported(client, updates, false);
@@ -588,26 +599,58 @@ public final class ClientSession implements Agent, ClientListener {
         } else if (updates.isEmpty()) {
             onReported(client, updates, true);
         } else {
-            ReportAllocations reports = new ReportAllocations(
-                    client.node().id(), updates.stream().map(this::reportOf).toList());
-            List<String> messages =
-                    updates.stream().map(AllocationReports::messageOf).toList();
-            boolean isPlain = messages.stream().allMatch(String::isEmpty);
-            propose(client, updates, isPlain ? reports : new Command.ReportWithMessages(reports, messages));
+            ReportWithMessages reports = refused == null ? reportsOf(client, updates) : refused;
+            propose(client, updates, reports.messages().isEmpty() ? reports.reports() : reports);
         }
+    }
+
+    /** A region below level 4 refuses this message, and the link sends it to no server of an older build. */
+    private void sendTogether(ClientRuntime client, List<AllocationUpdate> updates) {
+        List<Command.ReportWithStates.States> states = taskStates.nextPacked();
+        boolean isLast = !taskStates.hasMore();
+        ReportWithMessages reports = reportsOf(client, isLast ? updates : List.of());
+        Command command = new Command.ReportWithStates(reports, states);
+        servers.request(requestId -> new GatewayMessage.Propose(requestId, command), response -> {
+            if (response instanceof GatewayMessage.Accepted) {
+                taskStates.accepted();
+            } else {
+                taskStates.lost();
+            }
+            if (response instanceof GatewayMessage.Refused) {
+                separateUntilMs = nowMs() + SEPARATE_MS;
+                send(client, updates, isLast ? reports : null);
+            } else if (response instanceof GatewayMessage.Accepted && !isLast) {
+                send(client, updates, null);
+            } else {
+                onResponse(client, updates, response);
+            }
+        });
+    }
+
+    /** Without messages if all are empty. */
+    private ReportWithMessages reportsOf(ClientRuntime client, List<AllocationUpdate> updates) {
+        ReportAllocations reports = new ReportAllocations(
+                client.node().id(), updates.stream().map(this::reportOf).toList());
+        List<String> messages =
+                updates.stream().map(AllocationReports::messageOf).toList();
+        return new ReportWithMessages(reports, messages.stream().allMatch(String::isEmpty) ? List.of() : messages);
     }
 
     private void propose(ClientRuntime client, List<AllocationUpdate> updates, Command command) {
         servers.request(requestId -> new GatewayMessage.Propose(requestId, command), response -> {
-            if (response instanceof GatewayMessage.Refused && command instanceof Command.ReportWithMessages whole) {
+            if (response instanceof GatewayMessage.Refused && command instanceof ReportWithMessages whole) {
                 propose(client, updates, whole.reports()); // Servers up to 1.0.0 take no messages from clients.
-                return;
+            } else {
+                onResponse(client, updates, response);
             }
-            if (response instanceof GatewayMessage.Accepted accepted) {
-                updates.forEach(update -> run(update.id()).reportedAt(accepted.index()));
-            }
-            onReported(client, updates, response instanceof GatewayMessage.Accepted);
         });
+    }
+
+    private void onResponse(ClientRuntime client, List<AllocationUpdate> updates, Answer response) {
+        if (response instanceof GatewayMessage.Accepted accepted) {
+            updates.forEach(update -> run(update.id()).reportedAt(accepted.index()));
+        }
+        onReported(client, updates, response instanceof GatewayMessage.Accepted);
     }
 
     private ReportAllocations.Report reportOf(AllocationUpdate update) {

@@ -6,11 +6,11 @@ import dev.steppe.client.TaskState;
 import dev.steppe.client.TaskStates;
 import dev.steppe.client.network.NetworkStatus;
 import dev.steppe.command.Command;
+import dev.steppe.command.Command.ReportWithStates;
 import dev.steppe.command.Command.WriteKeyValues.Write;
-import dev.steppe.model.job.Opaque;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.PackedTaskStates;
 import dev.steppe.model.placement.TaskStateKeys;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -31,6 +31,8 @@ final class StoredTaskStates {
     static final int PORTABLE_MAX_BYTES = 4_096;
 
     private static final int COMMAND_MAX_BYTES = 64 << 10;
+    /** What an allocation takes in a report besides its states, at most. */
+    private static final int ID_BYTES = 24;
 
     private final Map<AllocationId, Row> newest = new HashMap<>(); // look-up only, never iterated
     private final NavigableMap<AllocationId, Row> unwritten = new TreeMap<>();
@@ -57,14 +59,14 @@ final class StoredTaskStates {
         }
 
         /** Registrations may exceed {@code maxBytes} as far as the servers that have a catalog allow. */
-        String text(int maxBytes) {
-            String text = TaskStates.text(tasks, registrations, network, maxBytes);
-            if (!text.isEmpty() || registrations.isEmpty()) {
-                return text;
+        PackedTaskStates packed(int maxBytes) {
+            PackedTaskStates packed = TaskStates.packed(tasks, registrations, network, maxBytes);
+            if (!packed.isNone() || registrations.isEmpty()) {
+                return packed;
             }
             return maxBytes < TaskStateKeys.VALUE_MAX_BYTES
-                    ? text(TaskStateKeys.VALUE_MAX_BYTES)
-                    : withoutRegistrations().text(maxBytes);
+                    ? packed(TaskStateKeys.VALUE_MAX_BYTES)
+                    : withoutRegistrations().packed(maxBytes);
         }
     }
 
@@ -118,39 +120,64 @@ final class StoredTaskStates {
     /** Whether the servers have these states, if their stored value has {@code storedHash}; 0 = they have none. */
     static boolean isStored(AllocationUpdate update, int storedHash) {
         return update.tasks().isEmpty()
-                || Opaque.of(new Row(update).text(TaskStateKeys.VALUE_MAX_BYTES))
-                                .hashCode()
-                        == storedHash;
+                || new Row(update).packed(TaskStateKeys.VALUE_MAX_BYTES).json().hashCode() == storedHash;
     }
 
     boolean isDue(long nowMs) {
         return nowMs >= dueMs;
     }
 
-    /** The next writes, when they are due. {@link #accepted}, {@link #refused} or {@link #lost} follows. */
+    /** Whether there are states that were never refused, which {@link #nextPacked} returns. */
+    boolean hasUnwritten() {
+        return !unwritten.isEmpty();
+    }
+
+    /** Whether states wait besides those that are on their way. */
+    boolean hasMore() {
+        return !unwritten.isEmpty() || !refused.isEmpty();
+    }
+
+    /** The next states for a report. {@link #accepted} or {@link #lost} follows. */
+    List<ReportWithStates.States> nextPacked() {
+        List<ReportWithStates.States> states = new ArrayList<>();
+        for (int sizeBytes = 0; sizeBytes < COMMAND_MAX_BYTES && !unwritten.isEmpty(); ) {
+            ReportWithStates.States next = takeFirst(unwritten, TaskStateKeys.VALUE_MAX_BYTES);
+            sizeBytes += ID_BYTES + next.packed().lengthBytes();
+            states.add(next);
+        }
+        return states;
+    }
+
+    /**
+     * The next states as JSON, for a region below level 4. {@link #accepted}, {@link #refused} or {@link #lost}
+     * follows.
+     */
     Command.WriteKeyValues next() {
         isLastAttempt = unwritten.isEmpty();
         if (isLastAttempt) {
-            return new Command.WriteKeyValues(List.of(takeFirst(refused, PORTABLE_MAX_BYTES)));
+            return new Command.WriteKeyValues(List.of(write(takeFirst(refused, PORTABLE_MAX_BYTES))));
         }
         List<Write> writes = new ArrayList<>();
         for (int sizeBytes = 0; sizeBytes < COMMAND_MAX_BYTES && !unwritten.isEmpty(); ) {
-            Write write = takeFirst(unwritten, TaskStateKeys.VALUE_MAX_BYTES);
+            Write write = write(takeFirst(unwritten, TaskStateKeys.VALUE_MAX_BYTES));
             sizeBytes += write.key().length() + write.value().lengthBytes();
             writes.add(write);
         }
         return new Command.WriteKeyValues(writes);
     }
 
-    private Write takeFirst(NavigableMap<AllocationId, Row> queue, int maxBytes) {
+    /** If not even the bare states fit, none are better than outdated ones. */
+    private ReportWithStates.States takeFirst(NavigableMap<AllocationId, Row> queue, int maxBytes) {
         Map.Entry<AllocationId, Row> first = queue.pollFirstEntry();
-        AllocationId id = first.getKey();
-        inFlight.put(id, first.getValue());
-        String text = first.getValue().text(maxBytes);
-        // If not even the bare states fit, no row is better than an outdated one.
-        return text.isEmpty()
-                ? Write.delete(TaskStateKeys.of(id), Command.ANY_INDEX)
-                : Write.put(TaskStateKeys.of(id), Opaque.of(text), Command.ANY_INDEX);
+        inFlight.put(first.getKey(), first.getValue());
+        return new ReportWithStates.States(first.getKey(), first.getValue().packed(maxBytes));
+    }
+
+    private static Write write(ReportWithStates.States states) {
+        String key = TaskStateKeys.of(states.id());
+        return states.packed().isNone()
+                ? Write.delete(key, Command.ANY_INDEX)
+                : Write.put(key, states.packed().json(), Command.ANY_INDEX);
     }
 
     void accepted() {
@@ -162,7 +189,7 @@ final class StoredTaskStates {
             refused.putAll(inFlight);
         } else { // Older servers have no catalog, and no room for long registrations.
             inFlight.forEach((id, row) -> {
-                if (row.text(PORTABLE_MAX_BYTES).getBytes(StandardCharsets.UTF_8).length > PORTABLE_MAX_BYTES) {
+                if (row.packed(PORTABLE_MAX_BYTES).jsonBytes() > PORTABLE_MAX_BYTES) {
                     refused.put(id, row.withoutRegistrations());
                 }
             });

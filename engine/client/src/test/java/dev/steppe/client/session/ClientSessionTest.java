@@ -1,10 +1,14 @@
 package dev.steppe.client.session;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.client.AllocationUpdate;
 import dev.steppe.client.ClientConfig;
 import dev.steppe.client.ClientRuntime;
+import dev.steppe.client.TaskEvent;
+import dev.steppe.client.TaskState;
 import dev.steppe.client.link.ServerRequests;
 import dev.steppe.command.Command;
 import dev.steppe.gateway.GatewayMessage;
@@ -135,6 +139,93 @@ final class ClientSessionTest implements ServerRequests {
                     first.reports(),
                     respond(GatewayMessage.Propose.class, ACCEPTED).command());
         }
+    }
+
+    @Test
+    void sendsStatesStatusAndTheTextOfAFailureInOneMessage() throws Exception {
+        try (ClientRuntime client = opened()) {
+            register(client);
+            session.changed(update(OTHER, Allocation.ClientStatus.FAILED, "died"));
+
+            var sent = (Command.ReportWithStates) nextCommand(ACCEPTED);
+
+            assertEquals(List.of("died"), sent.reported().messages());
+            assertEquals(
+                    Allocation.ClientStatus.FAILED,
+                    sent.reports().reports().get(0).client());
+            assertTrue(sent.states().get(0).packed().text().contains("\"DisplayMessage\":\"died\""));
+            assertEquals(0, proposalCount());
+        }
+    }
+
+    @Test
+    void sendsStatesAndThenTheSameReportForAWhileIfTheServersRefuseBothTogether() throws Exception {
+        try (ClientRuntime client = opened()) {
+            register(client);
+            session.changed(update(OTHER, Allocation.ClientStatus.RUNNING, ""));
+            Answer refused = new GatewayMessage.Refused(0, Refusal.of(RefusalCode.LEVEL_TOO_LOW, "do that"));
+
+            var together = (Command.ReportWithStates) nextCommand(refused);
+            var json = (Command.WriteKeyValues) nextCommand(ACCEPTED);
+            assertEquals(
+                    together.states().get(0).packed().json(),
+                    json.writes().get(0).value());
+            assertEquals(Health.HEALTHY, together.reports().reports().get(0).health());
+            assertEquals(together.reports(), nextCommand(ACCEPTED));
+
+            session.changed(update(WITHHELD, Allocation.ClientStatus.RUNNING, ""));
+            assertInstanceOf(Command.WriteKeyValues.class, nextCommand(ACCEPTED));
+            assertInstanceOf(Command.ReportAllocations.class, nextCommand(ACCEPTED));
+
+            nowNs += TimeUnit.SECONDS.toNanos(10);
+            session.changed(update(OTHER, Allocation.ClientStatus.FAILED, "died"));
+            assertInstanceOf(Command.ReportWithStates.class, nextCommand(ACCEPTED));
+        }
+    }
+
+    @Test
+    void repeatsLostStatesAndSendsTheReportsWithTheLastOfThem() throws Exception {
+        try (ClientRuntime client = opened()) {
+            register(client);
+            for (int number = 0; number < 4; number++) {
+                session.changed(
+                        update(new AllocationId(1, number), Allocation.ClientStatus.RUNNING, "x".repeat(30_000)));
+            }
+            nextCommand(new GatewayMessage.Unknown(0, "the node is cut off"));
+
+            var first = (Command.ReportWithStates) nextCommand(ACCEPTED);
+            var last = (Command.ReportWithStates) nextCommand(ACCEPTED);
+
+            assertEquals(
+                    List.of(3, 0, 1, 4),
+                    List.of(
+                            first.states().size(),
+                            first.reports().reports().size(),
+                            last.states().size(),
+                            last.reports().reports().size()));
+            assertEquals(0, proposalCount());
+        }
+    }
+
+    private static AllocationUpdate update(AllocationId id, Allocation.ClientStatus status, String message) {
+        TaskState.Phase phase = status.isTerminal() ? TaskState.Phase.DEAD : TaskState.Phase.RUNNING;
+        TaskEvent event = new TaskEvent("Event", 1, message, new TreeMap<>());
+        TaskState task = new TaskState(phase, false, 0, 0, 1, 0, List.of(event));
+        return new AllocationUpdate(
+                id, status, 0, Health.HEALTHY, message, new TreeMap<>(Map.of("main", task)), List.of());
+    }
+
+    private Command nextCommand(Answer response) {
+        nowNs += TimeUnit.SECONDS.toNanos(1);
+        return respond(GatewayMessage.Propose.class, response).command();
+    }
+
+    private long proposalCount() {
+        nowNs += TimeUnit.MINUTES.toNanos(1);
+        session.doWork();
+        return open.stream()
+                .filter(request -> request.getKey() instanceof GatewayMessage.Propose)
+                .count();
     }
 
     private ClientRuntime opened() throws Exception {

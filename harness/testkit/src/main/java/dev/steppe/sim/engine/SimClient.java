@@ -11,7 +11,6 @@ import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.gateway.GatewayMessage.Assignment;
-import dev.steppe.keyvalue.Tables;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Opaque;
@@ -24,6 +23,7 @@ import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.TaskStateKeys;
+import dev.steppe.model.placement.TaskStatesRow;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -169,7 +169,9 @@ final class SimClient {
     /** Whether the servers have the newest task states of one of its {@link #allocations}. */
     boolean hasStoredStates(AllocationId id) {
         Run run = Objects.requireNonNull(runs.get(id));
-        return run.states.isEmpty() || run.statesText().equals(Tables.TASK_STATES.valueOr(world.view(), id, ""));
+        TaskStatesRow stored = world.view().taskStates(id);
+        return run.states.isEmpty()
+                || (stored != null && run.statesText().equals(stored.states().text()));
     }
 
     private void register() {
@@ -349,7 +351,7 @@ final class SimClient {
         }
     }
 
-    /** Task states go first, as those of the production client do. */
+    /** Task states go first and as JSON, as those of a client of 1.0.0 do. */
     private void report() {
         List<Run> reported = unreported.stream()
                 .map(id -> Objects.requireNonNull(runs.get(id)))
