@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * The binary form of an archived allocation: when it was collected (log time, milliseconds, 8 bytes), then the
  * allocation, which begins with its id. Its details follow if it has any: the name of the node, the evaluation, and a
  * byte for the form of its task states. As text, those have two indexes and a length, and fill the rest in the format
- * of zlib. Compact states, which exist from level 4 on, are stored as they are. One thread writes; reading is stateless.
+ * of zlib. Compact states, which exist from level 4 on, are stored as they are. One thread writes; reading is
+ * stateless.
  */
 final class RowCodec {
     private static final int STEP_BYTES = 4_096;

@@ -83,10 +83,7 @@ final class CollectionCommands {
             PlacingEvaluations evaluations =
                     byJob.computeIfAbsent(row.slot().job(), key -> new PlacingEvaluations(state.evaluationsOfJob(key)));
             collected.add(new CollectedAllocation(
-                    row,
-                    node == null ? "" : node.node().name(),
-                    evaluations.of(row),
-                    state.taskStates(row.id())));
+                    row, node == null ? "" : node.node().name(), evaluations.of(row), state.taskStates(row.id())));
         }
         return collected;
     }

@@ -157,7 +157,8 @@ public final class CommandRules {
             if (jsonBytes < 0 || jsonBytes > TaskStateKeys.VALUE_MAX_BYTES) {
                 String fault = jsonBytes < 0
                         ? " are malformed; send them as JSON"
-                        : " have " + jsonBytes + " bytes as JSON; they may have at most " + TaskStateKeys.VALUE_MAX_BYTES;
+                        : " have " + jsonBytes + " bytes as JSON; they may have at most "
+                                + TaskStateKeys.VALUE_MAX_BYTES;
                 refusal = Refusal.of(RefusalCode.COMMAND_UNREADABLE, "the task states of " + states.id() + fault);
             }
         }

@@ -25,6 +25,7 @@ import java.util.function.Consumer;
 final class ReportQueue {
     /** Reports that may wait. */
     private static final int WAITING_MAX = 16_384;
+
     private static final int WAITING_MAX_BYTES = 32 << 20;
     /** An upper bound of the bytes of one allocation in an entry. */
     private static final int ROW_BYTES = 64;

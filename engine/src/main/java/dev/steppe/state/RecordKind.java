@@ -50,8 +50,8 @@ enum RecordKind {
     END(13);
 
     /**
-     * Newest version of the format: defined by the list above and the values of every record. Only states with a
-     * column of task states, from level 4 on, are written in it, so that old builds can read all others.
+     * Newest version of the format: defined by the list above and the values of every record. Only states with a column
+     * of task states, from level 4 on, are written in it, so that old builds can read all others.
      */
     static final int FORMAT_VERSION = 6;
 

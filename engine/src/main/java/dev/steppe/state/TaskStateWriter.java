@@ -59,7 +59,8 @@ final class TaskStateWriter {
         Arrays.sort(changed, 0, changedCount);
         int count = 0;
         for (int i = 0; i < changedCount; i++) {
-            if ((count == 0 || changed[count - 1] != changed[i]) && state.allocations().has(changed[i])) {
+            if ((count == 0 || changed[count - 1] != changed[i])
+                    && state.allocations().has(changed[i])) {
                 changed[count++] = changed[i];
             }
         }

@@ -138,7 +138,8 @@ final class TaskStatesTest {
 
         StateView emptied = world.view();
         assertEquals(List.of(first), journaled(emptied));
-        assertEquals(List.of(before.stateHash(), before.sizeBytes()), List.of(emptied.stateHash(), emptied.sizeBytes()));
+        assertEquals(
+                List.of(before.stateHash(), before.sizeBytes()), List.of(emptied.stateHash(), emptied.sizeBytes()));
         assertEquals(RUNS, view.taskStates(first).states());
     }
 
@@ -213,7 +214,8 @@ final class TaskStatesTest {
 
         StateView view = world.view();
         assertEquals(List.of(first), journaled(view));
-        for (StateView same : List.of(view, restored(view), StateStore.continuing(view).view())) {
+        for (StateView same :
+                List.of(view, restored(view), StateStore.continuing(view).view())) {
             assertEquals(new TaskStatesRow(DEAD, old.createIndex(), world.index()), same.taskStates(first));
             assertEquals(old, same.taskStates(second));
             assertEquals(List.of(first, second), withStates(same));

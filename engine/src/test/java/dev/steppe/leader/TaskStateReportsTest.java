@@ -79,7 +79,8 @@ final class TaskStateReportsTest {
     void theMessagesOfOldAndNewClientsShareOneEntryWithCompactStates() {
         open(4);
         ReportAllocations plain = report(RUNS).reports();
-        List.of(json(), plain, report(RUNS)).forEach(command -> server.post(Principal.node(0), new Propose(7, command)));
+        List.of(json(), plain, report(RUNS))
+                .forEach(command -> server.post(Principal.node(0), new Propose(7, command)));
         server.settle();
 
         assertEquals(
@@ -120,8 +121,8 @@ final class TaskStateReportsTest {
                 "the command cannot be read: the task states of " + id + " are malformed; send them as JSON",
                 ((Refused) ask(report(PackedTaskStates.wrap(new byte[] {1, 2})))).sentence());
         assertEquals(
-                "the command cannot be read: the task states of " + id + " have " + states(400).jsonBytes()
-                        + " bytes as JSON; they may have at most 32768",
+                "the command cannot be read: the task states of " + id + " have "
+                        + states(400).jsonBytes() + " bytes as JSON; they may have at most 32768",
                 ((Refused) ask(report(states(400)))).sentence());
         assertEquals(List.of(), log.takeCommitted());
     }

@@ -55,11 +55,12 @@ public final class StateRecount {
                             .slot();
                     return state.follows(ApplyRule.HASHES_SHAPES) ? ColumnHashes.of(slot) : RowHash.of(slot);
                 }),
-                taskStates[0] + sum(
-                        state.allocations(),
-                        ordinal -> state.follows(ApplyRule.HASHES_SHAPES)
-                                ? ColumnHashes.of(state.allocationAt(ordinal))
-                                : RowHash.of(state.allocationAt(ordinal))),
+                taskStates[0]
+                        + sum(
+                                state.allocations(),
+                                ordinal -> state.follows(ApplyRule.HASHES_SHAPES)
+                                        ? ColumnHashes.of(state.allocationAt(ordinal))
+                                        : RowHash.of(state.allocationAt(ordinal))),
                 sum(
                         state.evaluations(),
                         ordinal -> state.follows(ApplyRule.HASHES_SHAPES)

@@ -60,7 +60,8 @@ public final class TaskStates {
             eventCount = Math.max(eventCount, task.events().size());
         }
         for (int keptCount = eventCount; keptCount >= 0; keptCount--) {
-            TaskStatesPacker packer = new TaskStatesPacker().network(networkJson).registrations(registrationsJson);
+            TaskStatesPacker packer =
+                    new TaskStatesPacker().network(networkJson).registrations(registrationsJson);
             for (Map.Entry<String, TaskState> task : tasks.entrySet()) {
                 pack(task.getKey(), task.getValue(), keptCount, packer);
             }
@@ -73,12 +74,11 @@ public final class TaskStates {
     }
 
     private static void pack(String name, TaskState task, int keptCount, TaskStatesPacker packer) {
-        TaskStatesPacker.Phase phase =
-                switch (task.phase()) {
-                    case PENDING -> TaskStatesPacker.Phase.PENDING;
-                    case RUNNING -> TaskStatesPacker.Phase.RUNNING;
-                    case DEAD -> TaskStatesPacker.Phase.DEAD;
-                };
+        TaskStatesPacker.Phase phase = switch (task.phase()) {
+            case PENDING -> TaskStatesPacker.Phase.PENDING;
+            case RUNNING -> TaskStatesPacker.Phase.RUNNING;
+            case DEAD -> TaskStatesPacker.Phase.DEAD;
+        };
         packer.task(name, phase, task.failed(), task.restarts())
                 .times(task.lastRestartMs(), task.startedAtMs(), task.finishedAtMs());
         List<TaskEvent> events = task.events();

@@ -90,7 +90,8 @@ final class TaskStatesTest {
 
     @Test
     void theStartAndTheStopOfAnAllocationTakeTwoCommandsWithAFifthOfTheBytes() {
-        List<TaskEvent> events = new ArrayList<>(TaskHistory.received(START_MS - 40).events());
+        List<TaskEvent> events =
+                new ArrayList<>(TaskHistory.received(START_MS - 40).events());
         events.add(event("Task Setup", -38, "Building Task Directory", Map.of()));
         events.add(event("Started", 0, "Task started by client", Map.of()));
         TaskState running = new TaskState(Phase.RUNNING, false, 0, 0, START_MS, 0, events);

@@ -49,7 +49,8 @@ final class TaskStatesParser {
         String name = string();
         Phase phase = expect(":{\"State\":").phase();
         boolean hasFailed = skips(",\"Failed\":true");
-        long restarts = expect(hasFailed ? ",\"Restarts\":" : ",\"Failed\":false,\"Restarts\":").number();
+        long restarts = expect(hasFailed ? ",\"Restarts\":" : ",\"Failed\":false,\"Restarts\":")
+                .number();
         packer.task(name, phase, hasFailed, restarts)
                 .times(moment(",\"LastRestart\":"), moment(",\"StartedAt\":"), moment(",\"FinishedAt\":"));
         expect(",\"Events\":[");

@@ -49,7 +49,10 @@ final class PackedTaskStatesTest {
     }
 
     private static void assertGolden(String hex, String json) {
-        assertEquals(hex, HexFormat.of().formatHex(PackedTaskStates.ofJson(Opaque.of(json)).bytes()));
+        assertEquals(
+                hex,
+                HexFormat.of()
+                        .formatHex(PackedTaskStates.ofJson(Opaque.of(json)).bytes()));
         PackedTaskStates read = PackedTaskStates.wrap(HexFormat.of().parseHex(hex));
         assertEquals(json, read.text());
         assertEquals(Opaque.of(json).lengthBytes(), read.jsonBytes());
@@ -59,7 +62,8 @@ final class PackedTaskStatesTest {
     @Test
     void keepsTheMeaningOfEveryCode() {
         String events = TaskEventCodes.EVENTS.stream()
-                .map(event -> Opaque.of(event.beforeTime).text() + Opaque.of(event.afterTime).text())
+                .map(event -> Opaque.of(event.beforeTime).text()
+                        + Opaque.of(event.afterTime).text())
                 .collect(Collectors.joining());
 
         assertEquals(List.of(-826_754_761, -565_883_072), List.of(events.hashCode(), TaskEventCodes.WORDS.hashCode()));

@@ -89,7 +89,9 @@ public final class ReportedTasks {
 
     /** The same for a caller that has read what is {@link #stored}. */
     static ClientStatus status(ClientStatus status, @Nullable TaskStatesRow stored) {
-        boolean isWaiting = status == ClientStatus.RUNNING && stored != null && stored.states().isWaiting();
+        boolean isWaiting = status == ClientStatus.RUNNING
+                && stored != null
+                && stored.states().isWaiting();
         return isWaiting ? ClientStatus.PENDING : status;
     }
 
@@ -97,7 +99,10 @@ public final class ReportedTasks {
     static boolean awaitsRestart(TaskStatesRow stored) {
         try {
             return stored.states().mayAwaitRestart()
-                    && ApiJson.MAPPER.readTree(stored.states().text()).valueStream().anyMatch(ReportedTasks::awaitsRestart);
+                    && ApiJson.MAPPER
+                            .readTree(stored.states().text())
+                            .valueStream()
+                            .anyMatch(ReportedTasks::awaitsRestart);
         } catch (IOException unreadable) {
             return false;
         }
