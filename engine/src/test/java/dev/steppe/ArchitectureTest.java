@@ -71,7 +71,7 @@ final class ArchitectureTest extends ArchitectureContract {
                 leader.job       | AGENT         | model.* command deadline fsm keyvalue reconcile state
                 leader.node      | AGENT         | model.* command feasible fsm gateway keyvalue reconcile state state.table
                 leader.retention | AGENT         | model.* command fsm gateway keyvalue leader.node metrics raft.api raft.quorum state state.table
-                leader           | AGENT         | model.* access applier codec command deadline feasible fsm gateway keyvalue leader.broker leader.job leader.node leader.retention metrics planner queue raft.api raft.api.machine raft.quorum rebalance reconcile region region.spi replication runtime server.planning state state.table transport verify
+                leader           | AGENT         | model.* access applier codec command deadline feasible fsm gateway keyvalue leader.broker leader.job leader.node leader.retention metrics planner queue raft.api raft.api.machine raft.quorum rank rebalance reconcile region region.spi replication runtime server.planning state state.table transport verify
                 multiregion      | DETERMINISTIC | model.* deadline region.spi
                 server           | IO            | *
                 """);

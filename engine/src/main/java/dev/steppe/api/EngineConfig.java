@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param region the name of this engine in region blocks of jobs, in messages and in thread names. It is not stored, so
  *     a directory may be opened under another name later
  * @param threads which threads run the engine
- * @param planners planners in parallel, 1..64
+ * @param planners the most planners in parallel, 1..64; one works alone unless there is a backlog
  * @param heartbeatMs the longest time between two heartbeats of a node; after twice this time without one the node is
  *     down. Both are longer with more than 50 nodes for each second of it ({@link Engine#heartbeatTtlMs}), and after a
  *     restart or the loss of many nodes at once the engine waits longer. 0 = no time-out: only {@link Engine#down}

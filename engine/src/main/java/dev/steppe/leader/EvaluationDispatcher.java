@@ -13,6 +13,7 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.planner.Claims;
 import dev.steppe.planner.Shortfall;
 import dev.steppe.queue.QueueView;
+import dev.steppe.rank.Shard;
 import dev.steppe.server.planning.ServerWatch;
 import dev.steppe.state.StateView;
 import java.util.ArrayDeque;
@@ -43,6 +44,7 @@ final class EvaluationDispatcher {
     private final List<PlannerAgent> planners;
     private final EvalBroker broker;
     private final PluginChecks checks;
+    private final int backlogMs;
     private final ServerMeter meter;
     private final ServerWatch watch;
     private final JobSweep sweep = new JobSweep();
@@ -65,6 +67,7 @@ final class EvaluationDispatcher {
     /** A slice of the sweep that is examined, and not judged yet. */
     private JobExaminer.@Nullable Report swept;
 
+    private PlannerScaling scaling = new PlannerScaling(0, 0);
     private @Nullable QueueView plannersQueue;
     private volatile @Nullable QueueView committedQueue;
     private long term;
@@ -86,6 +89,7 @@ final class EvaluationDispatcher {
         checks = planners.isEmpty()
                 ? PluginChecks.installed()
                 : planners.get(0).planner().checks();
+        backlogMs = planners.isEmpty() ? 0 : planners.get(0).planner().config().backlogMs();
         broker = new EvalBroker(BrokerConfig.DEFAULT, new Requests(), meter.clock(), checks);
         meter.addBacklog("evaluations", readyCount::getOpaque);
         meter.addBacklog("leases", leaseCount::getOpaque);
@@ -117,7 +121,36 @@ final class EvaluationDispatcher {
         swept = null;
         conclusions.clear();
         followUps.clear();
-        rebuild(views.published().get());
+        AppendedView newest = views.published().get();
+        scaling = new PlannerScaling(planners.size(), backlogMs);
+        if (!scaling.isFixed()) {
+            divideFleet(newest.uncommitted());
+        }
+        rebuild(newest);
+    }
+
+    /** Gives each active planner a shard; a planner that works alone searches the whole fleet. */
+    private void divideFleet(StateView state) {
+        List<Shard> shards = Shard.divide(state.nodes(), scaling.activeCount());
+        for (int i = 0; i < shards.size(); i++) {
+            planners.get(i).assign(shards.get(i));
+        }
+        leases.activate(shards.size());
+    }
+
+    /** Adapts the number of active planners; returns whether it has grown. */
+    private boolean scale(StateView state, boolean isPaused) {
+        if (scaling.isFixed()) {
+            return false;
+        }
+        int countBefore = scaling.activeCount();
+        // What the last cycle has left counts, not what has just arrived.
+        boolean waits = !isPaused && (readyCount.getPlain() > 0 || leases.hasUnstarted());
+        scaling.update(waits, !leases.isFirstBusy(), state.nodeCount(), nowMs);
+        if (scaling.activeCount() != countBefore) {
+            divideFleet(state);
+        }
+        return scaling.activeCount() > countBefore;
     }
 
     void follow() {
@@ -181,7 +214,8 @@ final class EvaluationDispatcher {
         if (nowMs >= broker.nextDeadlineMs()) {
             broker.advance(nowMs);
         }
-        show(current, broker.dispatch(nowMs));
+        // The queue plans only some reservations in a cycle, so new claims without a new view may not be the last.
+        int claimedCount = show(current, broker.dispatch(nowMs)) && viewCount == 0 ? 1 : 0;
         while (!uncommittedQueues.isEmpty()
                 && uncommittedQueues.getFirst().view().isCommitted()) {
             committedQueue = uncommittedQueues.removeFirst().queue();
@@ -189,7 +223,7 @@ final class EvaluationDispatcher {
         int grantedCount = grantLeases(current);
         readyCount.setOpaque(broker.readyCount());
         leaseCount.setOpaque(leases.count());
-        int workCount = viewCount + grantedCount + flush();
+        int workCount = viewCount + claimedCount + grantedCount + flush();
         // An evaluation may be on its way in any view that is not drained, and in any proposal that is not applied.
         boolean isIdle = workCount == 0 && broker.readyCount() == 0 && !proposals.hasRepetitions();
         return isIdle && !planners.isEmpty() ? sweep(current) : workCount;
@@ -234,17 +268,18 @@ final class EvaluationDispatcher {
         }
     }
 
-    /** Planners must know of a claim before they get a lease that it concerns. */
+    /** Planners must know of a claim before they get a lease that it concerns. Returns whether it is news. */
     @SuppressWarnings("ReferenceEquality") // The queue returns the same object while nothing changes.
-    private void show(AppendedView current, @Nullable QueueView queue) {
-        if (queue != plannersQueue) {
-            plannersQueue = queue;
-            Optional<PlannerAgent.ClaimedView> claimed = queue == null
-                    ? Optional.empty()
-                    : Optional.of(new PlannerAgent.ClaimedView(current, queue.claims()));
-            planners.forEach(planner -> planner.show(claimed));
-            uncommittedQueues.add(new Shown(current, queue));
+    private boolean show(AppendedView current, @Nullable QueueView queue) {
+        if (queue == plannersQueue) {
+            return false;
         }
+        plannersQueue = queue;
+        Optional<PlannerAgent.ClaimedView> claimed =
+                queue == null ? Optional.empty() : Optional.of(new PlannerAgent.ClaimedView(current, queue.claims()));
+        planners.forEach(planner -> planner.show(claimed));
+        uncommittedQueues.add(new Shown(current, queue));
+        return true;
     }
 
     /** The evaluations that awaited a planner, or were with one, after the last duty cycle. */
@@ -255,10 +290,11 @@ final class EvaluationDispatcher {
     private int grantLeases(AppendedView current) {
         int leasedCount = 0;
         boolean isPaused = current.uncommitted().config().pausesPlanning();
+        boolean hasGrown = scale(current.uncommitted(), isPaused);
         PlannerAgent planner = isPaused ? null : leases.next();
         while (planner != null) {
             Lease lease = broker.lease(nowMs);
-            if (lease == null) {
+            if (lease == null && (hasGrown || leases.isIdle(planner))) {
                 lease = leases.reclaimFor(planner);
                 if (lease != null && !broker.extend(lease.evaluation().id(), lease.token(), nowMs)) {
                     continue; // It has expired, and will be leased again.
@@ -321,7 +357,7 @@ final class EvaluationDispatcher {
         }
     }
 
-    /** The first failure may have been a coincidence, so another planner tries; a second one is concluded as failed. */
+    /** The first failure may have been a coincidence, so the evaluation is leased again; a second one is final. */
     void onFailed(LeaderMessage.LeaseFailed failure) {
         Lease lease = failure.lease();
         if (!takeBack(failure.planner(), lease, failure.term())) {

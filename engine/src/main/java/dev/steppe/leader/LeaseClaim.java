@@ -20,6 +20,10 @@ final class LeaseClaim {
         return lease;
     }
 
+    boolean isClaimed() {
+        return isClaimed.get();
+    }
+
     /** Claims the lease; false if it was claimed before. Called by the planner or the leader agent. */
     boolean claim() {
         return !isClaimed.get() && isClaimed.compareAndSet(false, true);

@@ -14,6 +14,7 @@ import dev.steppe.planner.EvaluationRun.PlanOutcome;
 import dev.steppe.planner.EvaluationRun.Step;
 import dev.steppe.planner.Planner;
 import dev.steppe.planner.Shortfall;
+import dev.steppe.rank.Shard;
 import dev.steppe.runtime.Mailbox;
 import dev.steppe.runtime.Published;
 import dev.steppe.runtime.WakeableAgent;
@@ -22,6 +23,8 @@ import dev.steppe.server.planning.ServerWatch;
 import dev.steppe.state.StateView;
 import dev.steppe.verify.Verifier;
 import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.function.Consumer;
@@ -29,9 +32,14 @@ import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One planner on an agent of its own. It plans its leases one after the other on an {@link AppendedView} that is new
- * enough, submits each plan to the applier, and concludes the evaluation when the plan is committed. Meanwhile it plans
- * the next lease, on top of its plans in flight. It never blocks: each duty cycle makes at most one step.
+ * One planner on an agent of its own. In a duty cycle it plans its leases one after the other on one
+ * {@link AppendedView}, each on top of the plans before, until none is left or its budget is spent. It then submits the
+ * plans together, so that they share an entry, and concludes each evaluation when its plan is committed. It never
+ * blocks.
+ *
+ * <p>A lease that has to wait for the plans in flight steps aside. Later leases pass it in the same duty cycle, as far
+ * as they {@link EvaluationRun#mayBePassedBy take nothing from it}. None passes on a newer view, which may have freed
+ * capacity; so the plans in flight come to an end, and the lease is planned first then.
  *
  * <p>If an embedder's code throws twice, the evaluation concludes with the exception as its placement failure.
  */
@@ -41,6 +49,15 @@ final class PlannerAgent implements WakeableAgent {
 
     /** Planning pauses at this many allocations in flight, as each of them is added to every view before planning. */
     private static final int ROWS_IN_FLIGHT_MAX = 1_024;
+
+    /** A duty cycle starts no further plan after this time, as other agents may share the thread. */
+    private static final long BUDGET_NS = 5_000_000;
+
+    /** Plans with this many rows are worth an entry: apply can work on them while the duty cycle goes on. */
+    private static final int UNSENT_ROWS_MAX = 256;
+
+    /** Each lease that steps aside has cost an attempt in vain. */
+    private static final int ASIDE_MAX = 16;
 
     private final int number;
     private final Verifier verifier;
@@ -54,15 +71,24 @@ final class PlannerAgent implements WakeableAgent {
     private final Consumer<PlannerMessage> delivery = this::deliver;
     /** Leases not started yet: by priority, then in the order of their delivery. */
     private final PriorityQueue<Work> waiting = new PriorityQueue<>(PlannerAgent::compare);
-    /** Started leases that have a next step; the first one makes it. */
-    private final ArrayDeque<Work> queue = new ArrayDeque<>();
+    /** Started leases that are to be planned, in this order. */
+    private final ArrayDeque<Work> started = new ArrayDeque<>();
+    /** Leases that wait for the plans in flight. */
+    private final ArrayDeque<Work> aside = new ArrayDeque<>();
+    /** Leases whose plan the applier has not got yet. */
+    private final ArrayDeque<Work> unsent = new ArrayDeque<>();
     /** Leases that wait for the response to their plan. */
     private final ArrayDeque<Work> submitted = new ArrayDeque<>();
+    /** Leases whose end the leader agent has not got yet. */
+    private final ArrayDeque<Work> ended = new ArrayDeque<>();
     /** The timers of ended leases, so that a new lease allocates none. */
     private final ArrayDeque<StageTimer> spareTimers = new ArrayDeque<>();
 
     /** Written by the leader agent; empty while no job waits. */
     private final Published<Optional<ClaimedView>> queueView = new Published<>(Optional.empty());
+
+    /** Written by the leader agent. */
+    private final Published<Shard> shard;
 
     private final PlannerTurnover turnover = new PlannerTurnover();
     private final JobExaminer examiner = new JobExaminer();
@@ -124,6 +150,7 @@ final class PlannerAgent implements WakeableAgent {
             AgentWiring.Environment environment) {
         this.number = number;
         this.planner = planner;
+        shard = new Published<>(planner.config().shard());
         this.verifier = verifier;
         this.appended = appended;
         lineage = appended.get().lineage();
@@ -140,7 +167,11 @@ final class PlannerAgent implements WakeableAgent {
 
     @Override
     public boolean isDormant() {
-        return queue.isEmpty() && waiting.isEmpty() && slice == null;
+        return !hasLeasesToPlan() && unsent.isEmpty() && ended.isEmpty() && slice == null;
+    }
+
+    private boolean hasLeasesToPlan() {
+        return !waiting.isEmpty() || !started.isEmpty() || !aside.isEmpty();
     }
 
     @Override
@@ -161,6 +192,11 @@ final class PlannerAgent implements WakeableAgent {
     /** Sets what the planner works on from now on. On the leader agent. */
     void show(Optional<ClaimedView> newView) {
         queueView.publish(newView);
+    }
+
+    /** Sets where the planner searches first from now on. On the leader agent. */
+    void assign(Shard newShard) {
+        shard.publish(newShard);
     }
 
     /** The progress of its leases, which the leader agent drains. No other planner writes there. */
@@ -207,11 +243,11 @@ final class PlannerAgent implements WakeableAgent {
     }
 
     private void forgetAll() {
-        queue.forEach(work -> work.run.abandoned());
-        submitted.forEach(work -> work.run.abandoned());
         waiting.clear();
-        queue.clear();
-        submitted.clear();
+        for (ArrayDeque<Work> leases : List.of(started, aside, unsent, submitted, ended)) {
+            leases.forEach(work -> work.run.abandoned());
+            leases.clear();
+        }
     }
 
     private void deliver(PlannerMessage message) {
@@ -228,24 +264,17 @@ final class PlannerAgent implements WakeableAgent {
             renew();
         }
         int workCount = inbox.drain(delivery, 2 * LEASES_MAX);
-        Work work = queue.isEmpty() ? begin() : queue.getFirst();
         if (slice != null) {
-            workCount += sweep(slice, work == null);
+            workCount += sweep(slice, !hasLeasesToPlan());
         }
-        if (work == null) {
-            renewFor(appended.get()); // Otherwise the caches of a former leader would retain a second state.
-            return workCount;
+        workCount += finish();
+        AppendedView current = appended.get();
+        renewFor(current); // Also when idle: the caches of a former leader would retain a second state.
+        if (hasLeasesToPlan()) {
+            ClaimedView ofQueue = queueView.get().orElse(null);
+            workCount += ofQueue == null ? drain(current, Claims.NONE) : drain(ofQueue.view(), ofQueue.claims());
         }
-        if (work.step instanceof Step.Await) {
-            work.step = plan(work);
-        }
-        if (work.step instanceof Step.Await) {
-            return workCount;
-        }
-        if (work.step instanceof Step.Submit submit) {
-            return workCount + send(work, submit);
-        }
-        return workCount + finish(work);
+        return workCount + send() + finish();
     }
 
     void onSweep(PlannerMessage.SweepRequested request) {
@@ -262,46 +291,101 @@ final class PlannerAgent implements WakeableAgent {
         return 1;
     }
 
-    /** Starts the next lease. Starts none while planning is paused: waiting leases may then expire. */
-    private @Nullable Work begin() {
-        Work next = appended.get().uncommitted().config().pausesPlanning() ? null : waiting.poll();
-        while (next != null && !next.leaseClaim.claim()) {
-            spareTimers.push(next.timer); // Another planner has claimed it.
-            next = waiting.poll();
+    /** Plans leases until none can go on or the budget is spent; returns the work that no later call counts. */
+    private int drain(AppendedView chosen, Claims claims) {
+        StateView view = chosen.uncommitted();
+        if (view.index() < plannedIndex || !chosen.lineage().equals(lineage)) {
+            return 0; // The queue has not caught up yet.
         }
-        if (next != null) {
-            next.timer.start(next.lease.readyNs());
-            next.timer.end(Stage.QUEUE);
-            watch.reached(ServerWatch.Station.LEASED, next.lease.evaluation().job());
-            queue.add(next);
+        plannedIndex = view.index();
+        if (!aside.isEmpty() && planner.hasPlansInFlight(view)) {
+            return 0;
         }
-        return next;
+        while (!aside.isEmpty()) {
+            aside.getLast().run.stopWaiting();
+            started.addFirst(aside.removeLast());
+        }
+        planner.assign(shard.get());
+        long startNs = clock.nanoTime();
+        int sentCount = 0;
+        int unsentRowCount = 0;
+        // The count bounds the cycle where the clock stands still, as in the simulation.
+        for (int count = 0; count < LEASES_MAX && isReadyToPlan(view); count++) {
+            Work work = started.removeFirst();
+            work.claims = claims;
+            work.step = plan(work, view);
+            if (work.step instanceof Step.Submit submit) {
+                unsent.addLast(work);
+                unsentRowCount +=
+                        submit.plan().places().size() + submit.plan().stops().size();
+            } else {
+                (work.step instanceof Step.Await ? aside : ended).addLast(work);
+            }
+            if (unsentRowCount >= UNSENT_ROWS_MAX) {
+                sentCount += send();
+                unsentRowCount = 0;
+            }
+            if (clock.nanoTime() - startNs >= BUDGET_NS) {
+                break;
+            }
+        }
+        return sentCount + aside.size();
+    }
+
+    /** Whether the first started lease can be planned on {@code view}. Starts one if there is none. */
+    private boolean isReadyToPlan(StateView view) {
+        if (started.isEmpty()) {
+            startNext(view);
+        }
+        Work first = started.peekFirst();
+        return first != null
+                && mayPass(first, view)
+                && first.run.isNewEnough(view)
+                && planner.rowsInFlight(view) < ROWS_IN_FLIGHT_MAX;
+    }
+
+    private boolean mayPass(Work work, StateView view) {
+        if (aside.isEmpty()) {
+            return true;
+        }
+        for (Work earlier : aside) {
+            if (!earlier.run.mayBePassedBy(work.run.evaluation(), view)) {
+                return false;
+            }
+        }
+        return aside.size() < ASIDE_MAX;
+    }
+
+    /** Starts no lease while planning is paused: waiting leases may then expire. */
+    private void startNext(StateView view) {
+        if (appended.get().uncommitted().config().pausesPlanning()) {
+            return;
+        }
+        while (started.isEmpty() && !waiting.isEmpty() && mayPass(waiting.element(), view)) {
+            Work next = waiting.remove();
+            if (next.leaseClaim.claim()) {
+                next.timer.start(next.lease.readyNs());
+                next.timer.end(Stage.QUEUE);
+                watch.reached(
+                        ServerWatch.Station.LEASED, next.lease.evaluation().job());
+                started.add(next);
+            } else {
+                spareTimers.push(next.timer); // Another planner has claimed it.
+            }
+        }
     }
 
     /**
      * Makes the next step. An exception that is not a broken invariant, such as one of an embedder's own scorer, ends
      * the evaluation with a conclusion that describes it, or null if it cannot be described.
      */
-    private @Nullable Step plan(Work work) {
-        AppendedView newest = appended.get();
-        if (renewFor(newest)) {
-            return work.step; // The lease has ended with its term.
-        }
-        ClaimedView ofQueue = queueView.get().orElse(null);
-        AppendedView chosen = ofQueue == null ? newest : ofQueue.view();
-        StateView view = chosen.uncommitted();
-        if (view.index() < plannedIndex || !chosen.lineage().equals(lineage)) {
-            return work.step; // The queue has not caught up yet.
-        }
-        plannedIndex = view.index();
-        work.claims = ofQueue == null ? Claims.NONE : ofQueue.claims();
+    private @Nullable Step plan(Work work, StateView view) {
         try {
-            if (!work.run.isNewEnough(view) || planner.rowsInFlight(view) >= ROWS_IN_FLIGHT_MAX) {
-                return work.step;
-            }
             work.timer.end(Stage.SNAPSHOT);
             watch.reached(ServerWatch.Station.SIGHTED, work.run.evaluation().job());
-            Step step = ofQueue == null ? work.run.plan(view) : work.run.plan(view, work.claims, work.lease.position());
+            Step step = work.claims.isEmpty()
+                    ? work.run.plan(view)
+                    : work.run.plan(view, work.claims, work.lease.position());
             if (step instanceof Step.Submit submit && !view.follows(ApplyRule.REFUSES_UNVERIFIABLE_PLANS)) {
                 // Only an exception counts: in the log, such a plan would stop the servers of earlier releases.
                 verifier.verify(submit.plan(), view, view.logTimeMs());
@@ -321,19 +405,23 @@ final class PlannerAgent implements WakeableAgent {
         }
     }
 
-    /** Submits a plan. If the applier's queue is full, the next duty cycle tries again. */
-    private int send(Work work, Step.Submit submit) {
-        if (!submit(submit.plan(), term, work.timer)) {
-            return 0;
+    /** Submits the unsent plans. If the applier's queue is full, the next duty cycle tries again. */
+    private int send() {
+        int sentCount = 0;
+        for (; !unsent.isEmpty(); sentCount++) {
+            Work work = unsent.getFirst();
+            Plan plan = ((Step.Submit) Objects.requireNonNull(work.step)).plan();
+            if (!submit(plan, term, work.timer)) {
+                break;
+            }
+            submitted.addLast(unsent.removeFirst());
+            if (work.isContinued) {
+                toLeader.offer(new LeaderMessage.LeaseContinued(this, term));
+            }
+            work.isContinued = true;
+            work.hasPlaced |= !plan.places().isEmpty();
         }
-        queue.removeFirst();
-        submitted.addLast(work);
-        if (work.isContinued) {
-            toLeader.offer(new LeaderMessage.LeaseContinued(this, term));
-        }
-        work.isContinued = true;
-        work.hasPlaced |= !submit.plan().places().isEmpty();
-        return 1;
+        return sentCount;
     }
 
     void onResponse(PlannerMessage.PlanResponse response) {
@@ -354,22 +442,7 @@ final class PlannerAgent implements WakeableAgent {
             work.step = null; // Returns the lease, unless the term has ended.
         }
         submitted.remove(work);
-        resume(work);
-    }
-
-    /**
-     * Puts the lease first, but behind a plan that waits for the applier: this lease may need a view that contains that
-     * plan.
-     */
-    private void resume(Work work) {
-        Work first = queue.peekFirst();
-        if (first != null && first.step instanceof Step.Submit) {
-            queue.removeFirst();
-            queue.addFirst(work);
-            queue.addFirst(first);
-        } else {
-            queue.addFirst(work);
-        }
+        (work.step instanceof Step.Await ? started : ended).addLast(work);
     }
 
     @SuppressWarnings("ReferenceEquality") // Two leases of one evaluation may have equal plans.
@@ -382,16 +455,19 @@ final class PlannerAgent implements WakeableAgent {
         return null;
     }
 
-    private int finish(Work work) {
-        if (!toLeader.offer(work.isConcluded ? new LeaderMessage.LeaseConcluded(this, work.lease, term) : end(work))) {
-            return 0;
+    /** Reports the ended leases, as far as the leader agent's queue has room. */
+    private int finish() {
+        int finishedCount = 0;
+        for (; !ended.isEmpty() && toLeader.offer(end(ended.getFirst())); finishedCount++) {
+            spareTimers.push(ended.removeFirst().timer);
         }
-        queue.removeFirst();
-        spareTimers.push(work.timer);
-        return 1;
+        return finishedCount;
     }
 
     private LeaderMessage.Internal end(Work work) {
+        if (work.isConcluded) {
+            return new LeaderMessage.LeaseConcluded(this, work.lease, term);
+        }
         Conclusion conclusion = work.step instanceof Step.Conclude end
                 ? new Conclusion(
                         work.lease.evaluation().id(), end.status(), end.snapshotIndex(), end.failures(), end.waiting())

@@ -7,33 +7,67 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leases of each planner. The next lease goes to the planner with the fewest, in turn among equals. Owned by the
- * leader agent.
+ * The leases of each planner. Only the first planners are active. The next lease goes to the active planner with the
+ * fewest, in turn among equals. Owned by the leader agent.
  */
 final class PlannerLeases {
     /** Shortest time between two extensions of a planner's leases, log time: it may finish thousands in a second. */
     private static final long EXTENSION_MS = 5_000;
 
-    // the planner that received the newest lease comes last
     private final List<PlannerEntry> entries = new ArrayList<>();
+    private int activeCount;
+    private long grantedCount;
 
     /** A planner, its leases, and when they were last extended. */
     private static final class PlannerEntry {
         private final PlannerAgent planner;
         private final List<LeaseClaim> claims = new ArrayList<>(PlannerAgent.LEASES_MAX);
         private long extendedAtMs;
+        private long lastTurn;
         private boolean isBusy; // a lease was reclaimed, and the planner has not reported since
+        private boolean hasStartedAll = true; // false if that is not known
 
         private PlannerEntry(PlannerAgent planner, long nowMs) {
             this.planner = planner;
             extendedAtMs = nowMs;
         }
+
+        /** The position of the newest lease that the planner has not started; -1 if there is none. */
+        private int newestUnstarted() {
+            int position = hasStartedAll ? -1 : claims.size() - 1;
+            while (position >= 0 && claims.get(position).isClaimed()) {
+                position--;
+            }
+            hasStartedAll = position < 0;
+            return position;
+        }
     }
 
-    /** Starts without leases. */
+    /** Starts without leases, and with all planners active. */
     void reset(List<PlannerAgent> planners, long nowMs) {
         entries.clear();
         planners.forEach(planner -> entries.add(new PlannerEntry(planner, nowMs)));
+        activeCount = entries.size();
+    }
+
+    /** Only the first {@code count} planners get leases from now on; the others finish theirs. */
+    void activate(int count) {
+        activeCount = count;
+    }
+
+    /** Whether a planner has not started a lease. */
+    boolean hasUnstarted() {
+        for (int i = 0; i < entries.size(); i++) {
+            if (entries.get(i).newestUnstarted() >= 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether the first planner has not reported since a lease was reclaimed from it: it may hang. */
+    boolean isFirstBusy() {
+        return !entries.isEmpty() && entries.get(0).isBusy;
     }
 
     /** The number of leases of all planners. */
@@ -50,37 +84,47 @@ final class PlannerLeases {
         return entryOf(planner).claims.isEmpty();
     }
 
-    /** The planner that gets the next lease; null if all are busy or full. */
+    /** The planner that gets the next lease; null if all active ones are busy or full. */
     @Nullable
     PlannerAgent next() {
         PlannerEntry next = null;
-        for (int i = 0; i < entries.size(); i++) {
+        for (int i = 0; i < activeCount; i++) {
             PlannerEntry entry = entries.get(i);
-            if (!entry.isBusy && (next == null || entry.claims.size() < next.claims.size())) {
+            if (!entry.isBusy && (next == null || isBefore(entry, next))) {
                 next = entry;
             }
         }
         return next == null || next.claims.size() >= PlannerAgent.LEASES_MAX ? null : next.planner;
     }
 
+    private static boolean isBefore(PlannerEntry left, PlannerEntry right) {
+        return left.claims.size() != right.claims.size()
+                ? left.claims.size() < right.claims.size()
+                : left.lastTurn < right.lastTurn;
+    }
+
     /**
-     * Reclaims a lease for {@code idle}, a planner without leases, from a busy planner: the newest lease that this
-     * planner has not started. Null if there is none. The busy planner gets no new lease until it reports again.
+     * Reclaims a lease for {@code taker} from the planner with the most: the newest lease that this planner has not
+     * started. Null if there is none. That planner gets no new lease until it reports again.
      */
     @Nullable
-    Lease reclaimFor(PlannerAgent idle) {
-        if (!entryOf(idle).claims.isEmpty()) {
+    Lease reclaimFor(PlannerAgent taker) {
+        // A difference of one stays: otherwise two planners might exchange a lease forever.
+        int leftCount = entryOf(taker).claims.size() + 1;
+        PlannerEntry most = null;
+        for (int i = 0; i < entries.size(); i++) {
+            PlannerEntry entry = entries.get(i);
+            if (entry.claims.size() > (most == null ? leftCount : most.claims.size()) && entry.newestUnstarted() >= 0) {
+                most = entry;
+            }
+        }
+        if (most == null) {
             return null;
         }
-        for (PlannerEntry entry : entries) {
-            // Each planner keeps its last lease: otherwise two planners might exchange it forever.
-            for (int i = entry.claims.size() - 1; i >= 0 && entry.claims.size() > 1; i--) {
-                LeaseClaim leaseClaim = entry.claims.get(i);
-                if (leaseClaim.claim()) {
-                    entry.claims.remove(i);
-                    entry.isBusy = true;
-                    return leaseClaim.lease();
-                }
+        for (int i = most.claims.size() - 1; i >= 0; i--) {
+            if (most.claims.get(i).claim()) {
+                most.isBusy = true;
+                return most.claims.remove(i).lease();
             }
         }
         return null;
@@ -90,8 +134,8 @@ final class PlannerLeases {
     void add(PlannerAgent planner, LeaseClaim leaseClaim) {
         PlannerEntry entry = entryOf(planner);
         entry.claims.add(leaseClaim);
-        entries.remove(entry);
-        entries.add(entry);
+        entry.hasStartedAll = false;
+        entry.lastTurn = ++grantedCount;
     }
 
     /** The planner has finished the lease. */
@@ -121,9 +165,9 @@ final class PlannerLeases {
 
     @SuppressWarnings("ReferenceEquality") // Planners are compared by identity.
     private PlannerEntry entryOf(PlannerAgent planner) {
-        for (PlannerEntry entry : entries) {
-            if (entry.planner == planner) {
-                return entry;
+        for (int i = 0; i < entries.size(); i++) {
+            if (entries.get(i).planner == planner) {
+                return entries.get(i);
             }
         }
         throw Invariant.broken("an unknown planner", planner.roleName());

@@ -85,7 +85,8 @@ public final class Claims {
         return hasShares && grantedTo(job) == 0;
     }
 
-    boolean isEmpty() {
+    /** Whether nothing is claimed. */
+    public boolean isEmpty() {
         return byOrdinal.length == 0 && quotaClaims.isEmpty() && future == null;
     }
 

@@ -1,6 +1,8 @@
 package dev.steppe.planner;
 
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.Plan;
@@ -27,6 +29,7 @@ public final class EvaluationRun {
     private long waitIndex;
     private int refusedCount;
     private boolean waitsForPlansInFlight; // until a view contains all plans that the planner submitted
+    private boolean foundNothingToTake; // in the attempt that it waits after
     private PlanAttempt attempt = PlanAttempt.nothing(0);
 
     /** The run of an evaluation that must not be planned on a view below {@code waitIndex}. */
@@ -102,13 +105,46 @@ public final class EvaluationRun {
     /** Whether {@link #plan} accepts {@code view}. */
     public boolean isNewEnough(StateView view) {
         return view.index() >= waitIndex
-                && !((waitsForPlansInFlight || planner.checks().seeNeighbours()) && planner.rowsInFlight(view) > 0);
+                && !((waitsForPlansInFlight || planner.checks().seeNeighbours()) && planner.hasPlansInFlight(view));
+    }
+
+    /** The plans that the run has waited for have their outcome: it may plan on top of later ones. */
+    public void stopWaiting() {
+        waitsForPlansInFlight = false;
     }
 
     /**
-     * Plans on {@code view} plus the plans in flight, or returns the view to wait for. If the plan does more than place
-     * allocations, or an allocation found no node, the run waits until a view contains all submitted plans, because one
-     * of them may be refused.
+     * For a run that waits for plans in flight: whether {@code later} may be planned meanwhile on {@code view}, which
+     * must be that of the last attempt. It may unless it could take capacity or quota that this job gets first.
+     */
+    public boolean mayBePassedBy(Evaluation later, StateView view) {
+        JobVersion own = view.job(evaluation.job());
+        JobVersion other = view.job(later.job());
+        return foundNothingToTake
+                || later.priority() > evaluation.priority()
+                || own == null
+                || own.stopped()
+                || other == null
+                || other.stopped()
+                || !compete(own.spec(), other.spec(), view);
+    }
+
+    private static boolean compete(Job left, Job right, StateView view) {
+        String quota = view.quotaOf(left.key().namespace());
+        return left.nodePool().equals(right.nodePool())
+                || left.nodePool().equals(Job.ALL_POOL)
+                || right.nodePool().equals(Job.ALL_POOL)
+                || (quota != null && quota.equals(view.quotaOf(right.key().namespace())))
+                || (needsLimits(left) && needsLimits(right));
+    }
+
+    private static boolean needsLimits(Job job) {
+        return job.groups().stream().anyMatch(group -> !group.limits().isEmpty());
+    }
+
+    /**
+     * Plans on {@code view} plus the plans in flight, or returns the view to wait for. If the attempt is not
+     * {@link PlanAttempt#isSure() sure}, the run waits until a view contains all submitted plans.
      */
     public Step plan(StateView view) {
         return plan(view, Claims.NONE, QueuePosition.LAST);
@@ -122,9 +158,13 @@ public final class EvaluationRun {
         attempt = claims.isEmpty()
                 ? planner.attempt(evaluation, view)
                 : planner.attempt(evaluation, view, claims, position);
-        waitsForPlansInFlight = !attempt.isSure() || (!attempt.onlyPlaces() && planner.rowsInFlight(view) > 0);
+        waitsForPlansInFlight = !attempt.isSure();
         if (waitsForPlansInFlight) {
+            foundNothingToTake = planner.foundNothingToTake();
             return new Step.Await(waitIndex);
+        }
+        if (isPipelined) {
+            planner.submitted(attempt);
         }
         Plan plan = attempt.plan();
         if (plan == null) {
@@ -133,7 +173,6 @@ public final class EvaluationRun {
         if (!isPipelined) {
             return new Step.Submit(plan);
         }
-        planner.submitted(attempt);
         boolean concludes = attempt.isAllOfTheAnswer() && view.follows(ApplyRule.PLANS_CONCLUDE_EVALUATIONS);
         return new Step.Submit(concludes ? plan.concludingAt(attempt.snapshotIndex()) : plan);
     }

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * The result of planning an evaluation on one view.
  *
  * @param snapshotIndex log index of that view
- * @param isSure false if an allocation found no node while plans are in flight that may be refused; then nothing else
- *     is set
+ * @param isSure false if the result may depend on what becomes of the planner's plans in flight; then nothing else is
+ *     set
  * @param plan the changes; null if there are none
  * @param hasMore whether the evaluation must be planned again after this plan is committed: the changes exceed one
  *     plan, or are a step of an update
@@ -47,8 +47,8 @@ public record PlanAttempt(
     }
 
     /**
-     * Whether the plan only places allocations and all of them found a node, so that more free capacity would not have
-     * changed it.
+     * Whether the attempt has at most placed allocations, and all of them found a node, so that the next attempt can
+     * build on its search.
      */
     boolean onlyPlaces() {
         return isSure

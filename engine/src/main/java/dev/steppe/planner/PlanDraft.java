@@ -74,8 +74,8 @@ final class PlanDraft {
     }
 
     /**
-     * {@code isGuess}: plans are in flight that may be refused, so an allocation that finds no node now may find one
-     * later.
+     * {@code isGuess}: plans are in flight that may be refused or free capacity, so an allocation that finds no node
+     * now may find one later.
      */
     PlanDraft(ProposedState proposal, PlacementSearch search, TermsSource source, PlanLimits limits, boolean isGuess) {
         this.proposal = proposal;

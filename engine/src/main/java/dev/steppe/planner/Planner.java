@@ -29,6 +29,7 @@ import dev.steppe.model.quota.QuotaBudget;
 import dev.steppe.planner.Explanation.Counts;
 import dev.steppe.rank.PlacementSearch;
 import dev.steppe.rank.Scorer;
+import dev.steppe.rank.Shard;
 import dev.steppe.rank.Wish;
 import dev.steppe.rank.preempt.PreemptionSearch;
 import dev.steppe.reconcile.AllocationColumns;
@@ -56,12 +57,15 @@ import org.jspecify.annotations.Nullable;
  * are outdated. Equal evaluations on equal views give equal plans if the planners have equal configurations.
  *
  * <p>A planner need not wait for its plans: {@link #submitted} plans count as committed until a view contains them or
- * they are {@link #withdrawn}. Meanwhile only attempts that {@link PlanAttempt#onlyPlaces()} are reliable.
+ * they are {@link #withdrawn}. Meanwhile it sees less free capacity than there may be: a plan may be refused, and its
+ * stops free nothing yet. An attempt is therefore not {@link PlanAttempt#isSure() sure} if it concludes anything from a
+ * lack of capacity: a failure, an eviction, or a stop of an allocation that cannot stay on its node.
  */
 public final class Planner {
     private final PlannerConfig config;
     private final List<Scorer> scorers;
     private final PluginChecks checks;
+    private Shard shard;
     private FeasibilityMemo memo;
     private boolean checksEachNode;
     private boolean sparesVictims = true;
@@ -77,6 +81,7 @@ public final class Planner {
     private @Nullable ProposedState latest; // the state under the plan of the last attempt
     private @Nullable PlanPlacements latestPlacements; // of that plan
     private @Nullable ProposedState context; // the view plus all plans in flight, as known to the search
+    private boolean foundNothingToTake; // of the last attempt that was not sure
 
     /** A planner with the built-in score terms. */
     public Planner(PlannerConfig config) {
@@ -93,6 +98,7 @@ public final class Planner {
         this.checks = checks;
         this.config = config;
         this.scorers = scorers;
+        shard = config.shard();
         records = scorers.isEmpty() ? null : new RecordCache();
         memo = new FeasibilityMemo(config.conditionSetsMax(), checks);
     }
@@ -100,6 +106,19 @@ public final class Planner {
     /** A planner like this one that has seen no view, for a state that does not continue the earlier ones. */
     public Planner renewed() {
         return new Planner(config, scorers, checks);
+    }
+
+    public PlannerConfig config() {
+        return config;
+    }
+
+    /** Searches this shard first from now on. Another shard than before costs a pass over the nodes. */
+    public void assign(Shard newShard) {
+        if (!newShard.equals(shard)) {
+            shard = newShard;
+            context = null;
+            renewSearch();
+        }
     }
 
     /** The checks that the embedder has added. */
@@ -130,7 +149,7 @@ public final class Planner {
     private PlacementSearch search() {
         if (search == null) {
             FeasibleNodeReader feasible = new FeasibleNodeReader(conditionParser);
-            search = new PlacementSearch(config.shard(), feasible, new PreemptionSearch(feasible), scorers);
+            search = new PlacementSearch(shard, feasible, new PreemptionSearch(feasible), scorers);
         }
         return search;
     }
@@ -180,11 +199,13 @@ public final class Planner {
         return true;
     }
 
-    /** Records that the plan of the last attempt is being submitted. */
+    /** Records that the last attempt counts, and that its plan is being submitted if it has one. */
     void submitted(PlanAttempt attempt) {
         Plan plan = attempt.plan();
         if (plan != null && latestPlacements != null) {
             inFlight.add(plan, latestPlacements);
+        } else if (plan != null && !plan.stops().isEmpty()) {
+            inFlight.add(plan, new PlanPlacements(Objects.requireNonNull(latest).view(), 0, 0));
         }
         context = attempt.onlyPlaces() ? latest : null;
     }
@@ -209,6 +230,20 @@ public final class Planner {
     public int rowsInFlight(StateView view) {
         inFlight.settle(view);
         return inFlight.rowCount();
+    }
+
+    /** Whether {@code view} lacks a submitted plan that places or stops allocations. */
+    public boolean hasPlansInFlight(StateView view) {
+        inFlight.settle(view);
+        return !inFlight.isEmpty();
+    }
+
+    /**
+     * After an attempt that was not sure: whether no capacity in its view is of use to the job, neither alone nor
+     * together with what victims or stops in flight would free.
+     */
+    boolean foundNothingToTake() {
+        return foundNothingToTake;
     }
 
     /** {@code view} plus all plans in flight; the search is updated accordingly. */
@@ -290,6 +325,7 @@ public final class Planner {
         private @Nullable LimitBudget regionLimits; // null until a group needs it
 
         private @Nullable GroupContext inPlaceTerms; // of the last allocation that was checked for an update in place
+        private boolean hasRefusedUpdate; // in place, for a reason that plans in flight may have caused
 
         /** {@code proposal}: the state that the search uses. */
         private Attempt(Evaluation evaluation, ProposedState proposal) {
@@ -347,7 +383,9 @@ public final class Planner {
             if (gate.isClosed()) {
                 boolean updatesInPlace = GatedJob.updatesInPlace(job, gate, view);
                 PlanAttempt rest = plan(job, GatedJob.withoutStarts(wanted, updatesInPlace), unused -> {}, null);
-                return GatedJob.waiting(rest, wanted, gate.reasons(view, evaluation.job()), evaluation);
+                return rest.isSure()
+                        ? GatedJob.waiting(rest, wanted, gate.reasons(view, evaluation.job()), evaluation)
+                        : rest;
             }
             groupOrder =
                     job != null && job.spec().isGang() ? new GroupOrder(wanted.placements(), this, packsGangs) : null;
@@ -412,8 +450,8 @@ public final class Planner {
             PlanLimits limits = allAtOnce && !wanted.placements().isEmpty()
                     ? PlanLimits.NONE
                     : new PlanLimits(config.rowsMax(), bytesMax);
-            PlanDraft draft =
-                    new PlanDraft(proposal, search(), this, limits, explanations == null && inFlight.rowCount() > 0);
+            boolean isGuess = explanations == null && !inFlight.isEmpty();
+            PlanDraft draft = new PlanDraft(proposal, search(), this, limits, isGuess);
             draft.stop(wanted.stops(), quota);
             List<Plan.InPlace> updates = draft.update(pinned(wanted.updates()));
             List<Plan.Mark> marks = draft.mark(wanted.marks());
@@ -424,7 +462,8 @@ public final class Planner {
             int rowsLeft = limits.rowsMax() - draft.stops().size() - updates.size();
             var ordered = groupOrder == null ? wanted.placements() : groupOrder.placements();
             draft.place(ordered, job == null ? 0 : job.version(), rowsLeft);
-            if (!draft.isSure()) {
+            if (!draft.isSure() || (isGuess && needsPlansInFlight(job, draft, updates))) {
+                foundNothingToTake = !draft.isSure() && ordered.size() == 1 && canTakeNothing(job, draft);
                 return PlanAttempt.unsure(view.index());
             }
             if (groupOrder != null && groupOrder.tryAgain(draft, view, claims)) {
@@ -463,6 +502,29 @@ public final class Planner {
                     draft.evictions(),
                     wanted.followUps());
             return concluded(plan, wanted, draft, job, system);
+        }
+
+        /** For a draft in which every allocation that was tried has found a node. */
+        private boolean needsPlansInFlight(@Nullable JobVersion job, PlanDraft draft, List<Plan.InPlace> updates) {
+            if (draft.stops().isEmpty() && updates.isEmpty()) {
+                return !draft.failures().isEmpty();
+            }
+            // The reconciler of such a job decides by checks of nodes which allocations stay.
+            boolean checksNodes =
+                    job != null && !job.stopped() && job.spec().type().isOnEveryNode();
+            // An eviction in flight may stop the same allocations first, and this plan would be refused.
+            return hasRefusedUpdate
+                    || inFlight.hasEvictions()
+                    || (checksNodes && !draft.stops().isEmpty())
+                    || !draft.failures().isEmpty();
+        }
+
+        private boolean canTakeNothing(@Nullable JobVersion job, PlanDraft draft) {
+            if (job == null || draft.placements() != null || inFlight.hasStops() || inFlight.hasEvictions()) {
+                return false;
+            }
+            SchedulerConfig ofPool = view.config().in(view.pool(job.spec().nodePool()));
+            return !ofPool.preemption().isAllowedFor(job.spec().type());
         }
 
         private List<Plan.InPlace> pinned(List<Plan.InPlace> updates) {
@@ -542,6 +604,7 @@ public final class Planner {
             int ordinal = allocation.slot().ordinal();
             groupContext.feasibility().use(proposal, ordinal);
             if (!groupContext.feasibility().isCandidate(node.ordinal())) {
+                hasRefusedUpdate = true;
                 return false;
             }
             shownSearch().stop(allocation);
@@ -555,6 +618,7 @@ public final class Planner {
                             && MissingParts.isSizeDetected(node.node())
                             && groupContext.feasibility().letsStay(node.ordinal(), allocation));
             search().keep(allocation);
+            hasRefusedUpdate |= !canStay;
             return canStay;
         }
 

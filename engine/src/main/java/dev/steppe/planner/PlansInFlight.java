@@ -12,8 +12,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The placements of submitted plans that are not in a view yet, so that the planner's next plan avoids their resources.
- * Resources of stopped allocations count as used until a view shows the stop. Owned by one planner.
+ * The submitted plans that place or stop allocations and are not in a view yet. The planner's next plan avoids the
+ * resources of their placements. Resources of stopped allocations count as used until a view shows the stop, since the
+ * queue gets freed capacity first. Owned by one planner.
  *
  * <p>A plan is removed when a view is as new as its log entry, or has another placement index of its job than the plan
  * was based on: then the view contains the plan, or the plan will be refused.
@@ -29,11 +30,13 @@ final class PlansInFlight {
     /** Whether the entry of a plan has become known since. */
     private boolean hasNewEntry;
 
-    /** A submitted plan and the allocations that it places. */
+    /** A submitted plan and the allocations that it places, which may be none. */
     private static final class Submitted {
         private final Plan plan;
         private final PlanPlacements placed;
         private long entryIndex = Long.MAX_VALUE; // log index of the entry with the plan; the maximum until it is known
+
+        private @Nullable Usage usage; // null until a quota needs it
 
         Submitted(Plan plan, PlanPlacements placed) {
             this.plan = plan;
@@ -42,7 +45,20 @@ final class PlansInFlight {
 
         private boolean isOutdatedBy(StateView view) {
             JobVersion now = view.job(plan.job());
-            return now == null || now.indexes().placementIndex() != plan.basis().placementIndex();
+            return now == null
+                    ? plan.basis().jobCreateIndex() != 0 // Otherwise the plan stops what a purged job has left.
+                    : now.indexes().placementIndex() != plan.basis().placementIndex();
+        }
+
+        private Usage usage() {
+            if (usage == null) {
+                Usage sum = Usage.NONE;
+                for (int row = 0; row < placed.count(); row++) {
+                    sum = sum.plus(Usage.of(placed.kind(row).resources(), placed.held(row)));
+                }
+                usage = sum;
+            }
+            return usage;
         }
     }
 
@@ -90,6 +106,19 @@ final class PlansInFlight {
         plans.forEach(plan -> rowCount += plan.placed.count());
     }
 
+    boolean isEmpty() {
+        return plans.isEmpty();
+    }
+
+    boolean hasStops() {
+        return plans.stream().anyMatch(submitted -> !submitted.plan.stops().isEmpty());
+    }
+
+    boolean hasEvictions() {
+        // A plan evicts only while no other is in flight, so it is the oldest.
+        return !plans.isEmpty() && !plans.get(0).plan.evictions().isEmpty();
+    }
+
     /** The number of allocations that the plans place. */
     int rowCount() {
         return rowCount;
@@ -100,10 +129,7 @@ final class PlansInFlight {
         Usage sum = Usage.NONE;
         for (Submitted submitted : plans) {
             if (quota.equals(view.quotaOf(submitted.plan.job().namespace()))) {
-                PlanPlacements placed = submitted.placed;
-                for (int row = 0; row < placed.count(); row++) {
-                    sum = sum.plus(Usage.of(placed.kind(row).resources(), placed.held(row)));
-                }
+                sum = sum.plus(submitted.usage());
             }
         }
         return sum;

@@ -75,6 +75,7 @@ public final class SteppedRegion implements AutoCloseable {
         private final EngineConfig.Builder config =
                 EngineConfig.builder().inMemory().threads(EngineThreads.INVOKED);
         private int plannerCount = 1;
+        private boolean usesAllPlanners;
         private UnaryOperator<PlannerConfig> planning = UnaryOperator.identity();
         private long seed;
         private ServerWatch watch = ServerWatch.NONE;
@@ -93,6 +94,12 @@ public final class SteppedRegion implements AutoCloseable {
         public Builder planners(int count) {
             plannerCount = count;
             return this;
+        }
+
+        /** Planners that all work from the start, as for a lasting backlog, which needs a clock that moves. */
+        public Builder racingPlanners(int count) {
+            usesAllPlanners = true;
+            return planners(count);
         }
 
         /** Changes the configuration of each planner, such as its shard or the length of its plans. */
@@ -162,9 +169,12 @@ public final class SteppedRegion implements AutoCloseable {
                         clock, clock, ServerWorld.real().entropy(), haltSwitch, null, builder.views, builder.watch)
                 .seeded(builder.seed);
         config = new ServerConfig(embedded.raft(), embedded.directory(), embedded.lanes(), work, new TreeMap<>());
+        UnaryOperator<PlannerConfig> planning = builder.planning;
         tuning = ServerTuning.NONE
                 .with(engine.environment())
-                .with(new MemoryDisk(), builder.planning)
+                .with(
+                        new MemoryDisk(),
+                        builder.usesAllPlanners ? each -> planning.apply(each).withBacklogMs(0) : planning)
                 .withStateMaxBytes(STATE_MAX_BYTES);
         server = RegionServer.open(config, tuning, world);
         strideMs = engine.heartbeatMs() == 0

@@ -35,7 +35,7 @@ final class DrainStormTest {
 
     @AutoClose
     private final CheckedRegion region =
-            new CheckedRegion(SteppedRegion.builder().planners(2));
+            new CheckedRegion(SteppedRegion.builder().racingPlanners(2));
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20})

@@ -91,7 +91,7 @@ final class LongRunTest {
             random = new SplittableRandom(seed);
             region = new CheckedRegion(SteppedRegion.builder()
                     .seed(seed)
-                    .planners(3)
+                    .racingPlanners(3)
                     .planning(config -> new PlannerConfig(
                             config.shard(), 5 + 20 * config.shard().position(), 16)));
             region.checkEntries(LongRunTest::checkEntry);

@@ -101,7 +101,7 @@ final class PlacementInterleavingTest {
 
     private static CheckedRegion open(int plannerCount, boolean isSharded, int rowsMax) {
         return new CheckedRegion(SteppedRegion.builder()
-                .planners(plannerCount)
+                .racingPlanners(plannerCount)
                 .planning(config -> new PlannerConfig(isSharded ? config.shard() : Shard.WHOLE, rowsMax, 16)));
     }
 

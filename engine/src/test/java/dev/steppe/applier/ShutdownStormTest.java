@@ -41,7 +41,7 @@ final class ShutdownStormTest {
 
     @AutoClose
     private final CheckedRegion region =
-            new CheckedRegion(SteppedRegion.builder().planners(2));
+            new CheckedRegion(SteppedRegion.builder().racingPlanners(2));
 
     private final CaseClients clients = new CaseClients(region);
 

@@ -190,12 +190,41 @@ final class EvaluationDispatcherTest {
         List.of("a", "b", "c").forEach(id -> log.submit(job(id, 1, 100)));
 
         server.settle();
+        server.pass(49);
+        assertEquals(List.of(0, 0, 0), placedCounts("a", "b", "c"));
 
-        assertEquals(
-                List.of(0, 1, 1),
-                Stream.of("a", "b", "c")
-                        .map(id -> log.view().allocationCountOf(JobKey.of(id)))
-                        .toList());
+        server.pass(1);
+
+        assertEquals(List.of(0, 1, 1), placedCounts("a", "b", "c"));
+    }
+
+    @Test
+    void leavesAPlannerAloneAgainOnlyOnceItHasReported() {
+        server.hanging.add("planner-0");
+        List.of("a", "b").forEach(id -> log.submit(job(id, 1, 100)));
+        server.settle();
+        server.pass(50);
+        server.hanging.clear();
+        server.work(server.agent("planner-0")); // It starts its lease, and then hangs again.
+        server.hanging.add("planner-0");
+        server.pass(5_000);
+        log.submit(job("c", 1, 100));
+        server.settle();
+        assertEquals(List.of(1), placedCounts("c"));
+
+        server.hanging.clear();
+        server.settle();
+        server.hanging.add("planner-1");
+        List.of("d", "e").forEach(id -> log.submit(job(id, 1, 100)));
+        server.settle();
+
+        assertEquals(List.of(1, 1), placedCounts("d", "e"));
+    }
+
+    private List<Integer> placedCounts(String... ids) {
+        return Stream.of(ids)
+                .map(id -> log.view().allocationCountOf(JobKey.of(id)))
+                .toList();
     }
 
     @Test

@@ -55,6 +55,7 @@ final class PlannerAgentTest {
     private final List<String> watched = new ArrayList<>();
     private final MoodyScorer scorer = new MoodyScorer();
     private long nowNs = 100;
+    private long planNs;
     private long lastToken;
     private final ServerMeter meter = new ServerMeter(() -> ++nowNs);
     private final AgentWiring.Environment environment =
@@ -67,6 +68,7 @@ final class PlannerAgentTest {
         @Override
         public void reached(Station station, JobKey job) {
             watched.add(station + " " + job.id());
+            nowNs += station == Station.PLANNED ? planNs : 0;
         }
 
         @Override
@@ -101,7 +103,7 @@ final class PlannerAgentTest {
 
         assertEquals(List.of(new LeaderMessage.LeaseConcluded(planner, lease, 1)), messages());
         assertEquals(
-                List.of("LEASED web", "SIGHTED web", "PLANNED web", "TAKEN web", "VERIFIED web", "[51, 1, 1, 1, 1]"),
+                List.of("LEASED web", "SIGHTED web", "PLANNED web", "TAKEN web", "VERIFIED web", "[52, 1, 1, 2, 1]"),
                 watched);
         assertEquals(2, meter.placementCount());
         assertTrue(planner.isDormant());
@@ -115,12 +117,76 @@ final class PlannerAgentTest {
         assertTrue(taken.claim());
 
         planner.doWork();
-        assertFalse(planner.isDormant());
-        IntStream.range(0, 4).forEach(i -> planner.doWork());
 
+        assertEquals(List.of("urgent", "a", "b", "c"), jobsAt("LEASED"));
+    }
+
+    private List<String> jobsAt(String station) {
+        return watched.stream()
+                .filter(line -> line.startsWith(station))
+                .map(line -> line.substring(station.length() + 1))
+                .toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 256", "1000000, 5", "60000000, 1"})
+    void plansWithinItsBudgetOfTimeAndCountForOneEntry(long eachNs, int planCount) {
+        planNs = eachNs;
+        log.write(new Command.RegisterNodes(List.of(Node.of("n1", "dc1", new Resources(900_000, 900_000, 900_000)))));
+        IntStream.range(0, 257).forEach(i -> grant(ServerFixture.job(JobKey.of("job-" + i), 1)));
+
+        planner.doWork();
+        applier.doWork();
+
+        assertEquals(planCount, jobsAt("PLANNED").size());
         assertEquals(
-                List.of("LEASED urgent", "LEASED a", "LEASED b", "LEASED c"),
-                watched.stream().filter(station -> station.startsWith("LEASED")).toList());
+                List.of(planCount),
+                log.open().stream()
+                        .map(entry -> ((Command.CommitPlans) entry).plans().size())
+                        .toList());
+        assertFalse(planner.isDormant());
+    }
+
+    @Test
+    void letsLeasesPassAJobWithoutANodeButOnlyInOneCycle() {
+        grant(ServerFixture.job(WEB, 1));
+        grant(Job.batch("huge", TaskGroup.of("g", 1, Task.of("t", "docker", 9_000, 10))));
+        grant(ServerFixture.job(DB, 1));
+        planner.doWork();
+        grant(ServerFixture.job(JobKey.of("later"), 1));
+        planner.doWork();
+        assertEquals(List.of("web", "db"), jobsAt("PLANNED"));
+
+        run();
+
+        assertEquals(List.of("web", "db", "huge", "later"), jobsAt("PLANNED"));
+    }
+
+    @Test
+    void keepsForAnEarlierJobTheCapacityThatItCanUse() {
+        grant(ServerFixture.job(WEB, 4));
+        grant(ServerFixture.job(JobKey.of("large"), 5));
+        grant(ServerFixture.job(DB, 1));
+
+        run();
+
+        assertEquals(4, log.view().allocationCountOf(JobKey.of("large")));
+        assertEquals(0, log.view().allocationCountOf(DB));
+    }
+
+    @Test
+    void plansTogetherAllJobsThatWaitedForAStop() {
+        log.place(ServerFixture.job(WEB, 8));
+        log.write(new Command.StopJob(WEB));
+        grant(WEB);
+        List.of("a", "b", "c").forEach(id -> grant(ServerFixture.job(JobKey.of(id), 1)));
+        planner.doWork();
+        applier.doWork();
+        log.commit();
+
+        planner.doWork();
+
+        assertEquals(3, applier.waitingCount());
     }
 
     @Test
@@ -232,7 +298,7 @@ final class PlannerAgentTest {
     @Test
     void dropsTheLeasesAndPlansOfAnEarlierTerm() {
         grant(ServerFixture.job(WEB, 8));
-        grant(ServerFixture.job(JobKey.of("waiting"), 1));
+        grant(ServerFixture.job(JobKey.of("aside"), 1));
         planner.doWork();
         log.term = 2;
         applier.changeTerm(2);
@@ -390,7 +456,7 @@ final class PlannerAgentTest {
     }
 
     @Test
-    void reclaimsTheNewestUnstartedLeaseForAnIdlePlannerButNeverTheLast() {
+    void reclaimsTheNewestUnstartedLeaseButNeverTheLast() {
         PlannerLeases leases = leases();
         List<LeaseClaim> claims = List.of(claim(), claim(), claim());
         claims.forEach(claim -> leases.add(planner, claim));

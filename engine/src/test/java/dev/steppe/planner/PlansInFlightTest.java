@@ -3,20 +3,25 @@ package dev.steppe.planner;
 import static dev.steppe.reconcile.JobFixture.group;
 import static dev.steppe.reconcile.JobFixture.job;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.command.Command;
+import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.policy.Update;
+import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.planner.EvaluationRun.PlanOutcome;
 import dev.steppe.planner.EvaluationRun.Step;
 import dev.steppe.state.StateView;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A planner that continues before its last plan is committed. Each allocation takes half of a node. */
 final class PlansInFlightTest {
@@ -118,12 +123,7 @@ final class PlansInFlightTest {
 
     @Test
     void preemptsOnlyCommittedAllocations() {
-        world.apply(new Command.SetSchedulerConfig(new SchedulerConfig(
-                SchedulerConfig.Algorithm.BINPACK,
-                new SchedulerConfig.Preemption(true, true, true, true),
-                false,
-                false,
-                false)));
+        allowPreemption();
         world.nodes(EngineWorld.node("n1", 1_000));
         EvaluationRun first = run(job("first", group("web", 2, Update.NONE, "a")));
         EvaluationRun second =
@@ -152,17 +152,109 @@ final class PlansInFlightTest {
     }
 
     @Test
-    void stopsNothingWhilePlansAreInFlight() {
+    void stopsAJobWhilePlansAreInFlight() {
         world.nodes(EngineWorld.node("n1", 2_000));
-        EvaluationRun first = run(FIRST);
-        commit(first, submitted(first.plan(world.view())));
-        world.apply(new Command.StopJob(FIRST.key()));
-        EvaluationRun second = run(SECOND);
-        EvaluationRun stopping = EvaluationRun.pipelined(planner, world.requestEvaluation(FIRST.key()), 0);
-        Plan plan = submitted(second.plan(world.view()));
-        assertInstanceOf(Step.Await.class, stopping.plan(world.view()));
-        commit(second, plan);
+        place(FIRST);
+        EvaluationRun stopping = stop(FIRST);
+        submitted(run(SECOND).plan(world.view()));
+
         assertEquals(1, submitted(stopping.plan(world.view())).stops().size());
+    }
+
+    private void place(Job job) {
+        EvaluationRun run = run(job);
+        commit(run, submitted(run.plan(world.view())));
+    }
+
+    private EvaluationRun stop(Job job) {
+        world.apply(new Command.StopJob(job.key()));
+        return EvaluationRun.pipelined(planner, world.requestEvaluation(job.key()), 0);
+    }
+
+    private void allowPreemption() {
+        world.apply(new Command.SetSchedulerConfig(new SchedulerConfig(
+                SchedulerConfig.Algorithm.BINPACK,
+                new SchedulerConfig.Preemption(true, true, true, true),
+                false,
+                false,
+                false)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "true, false", "true, true"})
+    void neitherFailsNorEvictsForCapacityThatAStopInFlightFrees(boolean mayPreempt, boolean isPurged) {
+        if (mayPreempt) {
+            allowPreemption();
+        }
+        world.nodes(EngineWorld.node("n1", 1_000));
+        place(SECOND.withPriority(10));
+        place(FIRST);
+        EvaluationRun stopping = stop(FIRST);
+        if (isPurged) {
+            world.apply(new Command.PurgeJob(FIRST.key(), 0));
+        }
+        Plan stop = submitted(stopping.plan(world.view()));
+        EvaluationRun third = run(THIRD.withPriority(90));
+        assertInstanceOf(Step.Await.class, third.plan(world.view()));
+        assertFalse(third.mayBePassedBy(world.submit(job("later", group("web", 1, Update.NONE, "a"))), world.view()));
+
+        commit(stopping, stop);
+
+        assertEquals(List.of(), submitted(third.plan(world.view())).evictions());
+    }
+
+    @Test
+    void stopsNothingWhileAnEvictionIsInFlight() {
+        allowPreemption();
+        world.nodes(EngineWorld.node("n1", 500));
+        place(FIRST);
+        assertEquals(
+                1,
+                submitted(run(SECOND.withPriority(90)).plan(world.view()))
+                        .evictions()
+                        .size());
+
+        assertInstanceOf(Step.Await.class, stop(FIRST).plan(world.view()));
+    }
+
+    @Test
+    void replacesAnAllocationThatCannotStayOnlyWithoutPlansInFlight() {
+        world.nodes(EngineWorld.node("n1", 2_000));
+        place(FIRST);
+        world.nodes(EngineWorld.node("n2", 2_000));
+        EvaluationRun second = run(SECOND);
+        Plan plan = submitted(second.plan(world.view()));
+        EvaluationRun moving = run(FIRST.withConstraints(List.of(new Constraint("${node.unique.id}", "=", "n2"))));
+        assertInstanceOf(Step.Await.class, moving.plan(world.view()));
+
+        commit(second, plan);
+
+        assertEquals("n2", nodeOf(submitted(moving.plan(world.view()))));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        // free slots, preemption, pool and priority of the later job
+        "0, false, default, 50, true",
+        "1, false, default, 50, false",
+        "0, true,  default, 50, false",
+        "1, false, default, 51, true",
+        "1, false, other,   50, true",
+        "1, false, all,     50, false"
+    })
+    void letsOnlyJobsPassThatTakeNothingFromAWaitingOne(
+            int freeCount, boolean mayPreempt, String pool, int priority, boolean passes) {
+        if (mayPreempt) {
+            allowPreemption();
+        }
+        world.nodes(EngineWorld.node("n1", 500 + 500 * freeCount));
+        submitted(run(FIRST).plan(world.view()));
+        Evaluation later = world.submit(THIRD.withNodePool(pool).withPriority(priority));
+        EvaluationRun large = run(job("large", group("web", 2, Update.NONE, "a")));
+        assertInstanceOf(Step.Await.class, large.plan(world.view()));
+
+        assertEquals(passes, large.mayBePassedBy(later, world.view()));
+        assertTrue(large.mayBePassedBy(stop(THIRD).evaluation(), world.view()));
     }
 
     @Test

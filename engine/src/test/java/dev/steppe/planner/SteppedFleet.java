@@ -42,7 +42,7 @@ final class SteppedFleet implements AutoCloseable {
     final SteppedRegion region;
 
     SteppedFleet(int plannerCount) throws OperatingFault {
-        region = SteppedRegion.builder().planners(plannerCount).open();
+        region = SteppedRegion.builder().racingPlanners(plannerCount).open();
         allowPreemption(true);
     }
 

@@ -66,7 +66,7 @@ final class QueueWorld implements ServerWatch, AutoCloseable {
 
     QueueWorld() {
         region = assertDoesNotThrow(
-                () -> SteppedRegion.builder().planners(2).watch(this).open());
+                () -> SteppedRegion.builder().racingPlanners(2).watch(this).open());
         logAgentCount = region.agents().stream().map(Agent::roleName).toList().indexOf("leader");
         view = region.view();
         reserve(ReservationConfig.OFF);

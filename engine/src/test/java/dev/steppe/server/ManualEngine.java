@@ -17,10 +17,14 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.Reschedule;
 import dev.steppe.model.job.policy.Update;
 import dev.steppe.model.node.Node;
+import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.JobState;
 import dev.steppe.model.placement.Progress;
+import dev.steppe.rank.Scorer;
+import dev.steppe.rank.Wish;
+import dev.steppe.state.proposal.ProposedState;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -40,6 +44,24 @@ final class ManualEngine implements AutoCloseable {
     ManualEngine(EngineConfig.Builder builder) {
         config = builder.clock(() -> now).threads(EngineThreads.INVOKED).build();
         open();
+    }
+
+    /** An engine in which each plan takes so long that a few jobs are a backlog for further planners. */
+    static ManualEngine withSlowPlans(EngineConfig.Builder builder) {
+        ManualEngine[] slow = new ManualEngine[1];
+        slow[0] = new ManualEngine(builder.scorer(new Scorer() {
+            @Override
+            public String name() {
+                return "slow";
+            }
+
+            @Override
+            public int score(Wish request, NodeRow node, ProposedState proposal) {
+                slow[0].now = slow[0].now.plusMillis(50);
+                return ABSENT;
+            }
+        }));
+        return slow[0];
     }
 
     private void open() {

@@ -241,7 +241,7 @@ final class NamedAmountsTest {
     @Test
     void keepsParallelPlannersWithinAmountsAndLimits() {
         try (ManualEngine parallel =
-                new ManualEngine(EngineConfig.builder().inMemory().planners(4))) {
+                ManualEngine.withSlowPlans(EngineConfig.builder().inMemory().planners(4))) {
             parallel.register(node("a").withAmount("mbit", 3));
             parallel.must(parallel.engine.putLimit("nuke", 2));
             parallel.done(parallel.engine.submitAll(IntStream.range(0, 64)

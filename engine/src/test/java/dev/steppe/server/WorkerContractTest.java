@@ -227,7 +227,7 @@ final class WorkerContractTest {
 
     @Test
     void showsACheckWhatOtherPlansHavePlaced() {
-        try (ManualEngine checked = new ManualEngine(EngineConfig.builder()
+        try (ManualEngine checked = ManualEngine.withSlowPlans(EngineConfig.builder()
                 .inMemory()
                 .planners(4)
                 .neighbourCheck((node, job, group, neighbours) -> neighbours.isEmpty() ? null : "not alone"))) {

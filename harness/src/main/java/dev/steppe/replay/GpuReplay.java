@@ -82,7 +82,7 @@ public final class GpuReplay {
 
     private static ReplayScheduler open(Setup setup) throws OperatingFault {
         SteppedRegion.Builder builder =
-                SteppedRegion.builder().planners(setup.planners()).haltSwitch(setup.halt());
+                SteppedRegion.builder().racingPlanners(setup.planners()).haltSwitch(setup.halt());
         Path directory = setup.directory();
         ReplayScheduler scheduler = new ReplayScheduler(directory == null ? builder : builder.directory(directory));
         scheduler.write(List.of(new Command.SetSchedulerConfig(

@@ -79,7 +79,7 @@ public final class VmReplay {
         Lifetimes lifetimes = setup.lifetimes();
         try (ArrivalSequence arrivals = ArrivalSequence.open(setup.arrivals(), flavors, lifetimes, setup.tables());
                 ReplayScheduler scheduler =
-                        new ReplayScheduler(SteppedRegion.builder().planners(setup.planners()))) {
+                        new ReplayScheduler(SteppedRegion.builder().racingPlanners(setup.planners()))) {
             List<Node> nodes = VmWorkload.nodes(setup.nodeCount(), setup.seed());
             scheduler.start(nodes, ReservationConfig.OFF);
             long cpuMhz =

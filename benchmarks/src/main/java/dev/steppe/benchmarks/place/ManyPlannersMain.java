@@ -128,7 +128,7 @@ public final class ManyPlannersMain extends BenchmarkProgram {
     private String run(int plannerCount) throws Exception {
         PlanCounts counts = new PlanCounts();
         SteppedRegion.Builder builder =
-                SteppedRegion.builder().planners(plannerCount).watch(counts);
+                SteppedRegion.builder().racingPlanners(plannerCount).watch(counts);
         try (SteppedRegion region = CommandWriter.open(builder, new Fleet(Fleet.Kind.DENSE, nodeCount, SEED))
                 .region()) {
             SimulatedCores cores = new SimulatedCores(region.agents());

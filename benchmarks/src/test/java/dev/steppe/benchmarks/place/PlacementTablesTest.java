@@ -13,10 +13,10 @@ import org.junit.jupiter.api.Test;
 final class PlacementTablesTest {
     /** A change that is meant to plan differently records new figures, and must pack as well. */
     private static final List<String> RECORDED_PLANS = List.of(
-            "| 0 | 10378 | 3015 | 166 | 117690911 |",
-            "| 1 | 6814 | 1938 | 15 | 4285412568 |",
-            "| 2 | 11497 | 2497 | 33 | 1574848504 |",
-            "| 3 | 10124 | 1329 | 43 | 2366494771 |");
+            "| 0 | 10393 | 3012 | 196 | 413540491 |",
+            "| 1 | 7187 | 2521 | 0 | 3663710833 |",
+            "| 2 | 11896 | 2907 | 33 | 2620372302 |",
+            "| 3 | 9931 | 1406 | 51 | 939843503 |");
 
     /** One seed; more with more effort. */
     @Test

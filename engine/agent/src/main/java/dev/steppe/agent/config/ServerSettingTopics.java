@@ -37,7 +37,7 @@ final class ServerSettingTopics {
                     new Entry(
                             "server.num_schedulers",
                             "half the processors, 1 to 8",
-                            "The parallel planners on the leader, from 1 to 64."),
+                            "The most planners on the leader, from 1 to 64. One works alone without a backlog."),
                     new Entry(
                             "server.reservation.after",
                             "How long a job waits before capacity is reserved for it, up to `8760h`. A setting"

@@ -99,9 +99,12 @@ final class EngineServer implements ServerProgram.ServerProcess {
     }
 
     private static AgentWiring.Scheduling scheduling(Setup.Scheduling setup, int entryMaxBytes) {
+        // Most setups let all planners race. Three come and go with the backlog, which a short one must cause here.
+        int backlogMs = setup.plannerCount() == 3 ? 1 : 0;
         PlannerConfig planning = new PlannerConfig(
                         Shard.WHOLE, setup.planRowsMax(), PlannerConfig.DEFAULT.conditionSetsMax())
-                .withEntryBytes(entryMaxBytes);
+                .withEntryBytes(entryMaxBytes)
+                .withBacklogMs(backlogMs);
         List<Planner> planners = IntStream.range(0, setup.plannerCount())
                 .mapToObj(position -> new Planner(planning.at(position, setup.plannerCount())))
                 .toList();

@@ -1,0 +1,58 @@
+package dev.steppe.leader;
+
+/**
+ * Decides how many planners are active. Each active planner keeps partly filled nodes of its own, and may lose races,
+ * so as few as possible work.
+ *
+ * <p>A backlog is a queue of evaluations that does not become empty: a burst that the active planners clear in time is
+ * none, however long it is. The number doubles for each backlog, and is halved after each second without one. Times are
+ * log time. Owned by the leader agent.
+ */
+final class PlannerScaling {
+    private static final long CALM_MS = 1_000;
+    /** A planner reads all nodes when its shard changes. That must not count as the next backlog. */
+    private static final int NODES_READ_PER_MS = 1_000;
+
+    private final int plannerCount;
+    private final int backlogMs;
+    private int activeCount;
+    private boolean isWaiting;
+    private long waitingSinceMs;
+    private long calmSinceMs;
+
+    /** With a {@code backlogMs} of 0, all planners are always active. */
+    PlannerScaling(int plannerCount, int backlogMs) {
+        this.plannerCount = plannerCount;
+        this.backlogMs = backlogMs;
+        activeCount = isFixed() ? plannerCount : 1;
+    }
+
+    /** Whether the number never changes. */
+    boolean isFixed() {
+        return plannerCount <= 1 || backlogMs == 0;
+    }
+
+    int activeCount() {
+        return activeCount;
+    }
+
+    /**
+     * Called in every duty cycle, unless the number {@link #isFixed}.
+     *
+     * @param waits whether any evaluation waits for a planner to start it
+     * @param mayShrink false while the first planner cannot be left alone
+     */
+    void update(boolean waits, boolean mayShrink, int nodeCount, long nowMs) {
+        waitingSinceMs = isWaiting ? waitingSinceMs : nowMs;
+        isWaiting = waits;
+        if (waits && nowMs - waitingSinceMs >= backlogMs + nodeCount / NODES_READ_PER_MS) {
+            activeCount = Math.min(plannerCount, 2 * activeCount);
+            waitingSinceMs = nowMs;
+            calmSinceMs = nowMs;
+        }
+        while (mayShrink && activeCount > 1 && nowMs - calmSinceMs >= CALM_MS) {
+            activeCount = (activeCount + 1) / 2;
+            calmSinceMs += CALM_MS;
+        }
+    }
+}
