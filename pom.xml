@@ -725,9 +725,10 @@
             <excludedEnvironmentVariables>
               <excludedEnvironmentVariable>JAVA_TOOL_OPTIONS</excludedEnvironmentVariable>
             </excludedEnvironmentVariables>
-            <!-- An agent that a test starts must not find the Consul of the machine. -->
+            <!-- An agent that a test starts must not find the Consul of the machine, nor warm up. -->
             <environmentVariables>
               <CONSUL_HTTP_ADDR>off</CONSUL_HTTP_ADDR>
+              <STEPPE_SERVER_WARM_UP>false</STEPPE_SERVER_WARM_UP>
             </environmentVariables>
             <systemPropertyVariables>
               <jqwik.database>target/jqwik-${surefire.forkNumber}.db</jqwik.database>

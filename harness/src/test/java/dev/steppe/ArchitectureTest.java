@@ -7,12 +7,12 @@ final class ArchitectureTest extends ArchitectureContract {
     @Override
     protected PackageTable table() {
         return PackageTable.under("dev.steppe").ofOtherModules("""
-            agent.config agent.log agent.object agent.process agent.routes agent.routes.job agent.serving agent.snapshot agent.state agent.tls
-            agent.variable applier capacity child client client.disk client.driver client.health
+            agent.config agent.log agent.metrics agent.object agent.process agent.routes agent.routes.job agent.serving agent.snapshot agent.state agent.tls
+            agent.variable api applier capacity child client client.disk client.driver client.health
             client.link client.network client.setup client.provider client.session codec command connect console feasible
             fsm gate gate.compare gate.fork
             gateway hcl jobfile jobspec keyvalue metrics model.condition model.config model.job
-            model.job.need model.job.policy model.node model.placement model.quota model.refusal model.rollout
+            model.job.need model.job.policy model.node model.placement model.quota model.refusal model.retention model.rollout
             model.timetable model.volume planner raft.api raft.api.machine raft.log raft.node
             raft.quorum raft.recovery raft.snapshot raft.storage raft.storage.file rank
             reconcile runtime server server.planning sim sim.engine sim.region state state.table text transport
@@ -27,14 +27,15 @@ final class ArchitectureTest extends ArchitectureContract {
             place.world  | IO |
             text.table   | IO |
             agent.dev    | IO | cluster
+            warmup       | IO | cluster
             demo         | IO | agent.dev cluster
             place        | IO | place.world
             replay       | IO | text.table
             bench.raft   | IO | doctor meter
-            bench.place  | IO |
+            bench.place  | IO | cluster
             load         | IO | agent.remote cluster doctor meter text.table
             bench        | IO | agent.remote bench.place bench.raft doctor load meter
-            cli.agent    | IO | agent.dev cli.options
+            cli.agent    | IO | agent.dev cli.options warmup
             cli.operator | IO | agent.remote cli.agent cli.options
             cli.tools    | IO | agent.remote bench cli.agent cli.operator cli.options demo doctor load load.report \
                                 meter place place.world replay text.table

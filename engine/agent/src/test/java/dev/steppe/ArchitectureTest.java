@@ -37,7 +37,7 @@ final class ArchitectureTest extends ArchitectureContract {
             agent.routes.job | IO | agent.api agent.http agent.log agent.object agent.routing agent.state agent.variable
             agent.routes     | IO | agent.api agent.audit agent.catalog agent.config agent.event agent.filter agent.health agent.http agent.identity agent.log agent.metrics agent.object agent.rekey agent.routes.acl agent.routes.job agent.routing agent.snapshot agent.state agent.tls agent.variable
             agent.serving    | IO | agent.audit agent.config agent.health agent.http agent.identity agent.metrics agent.object agent.rekey agent.routes agent.routes.job agent.routing agent.state agent.tls agent.ui
-            agent.process    | IO | agent.audit agent.config agent.event agent.health agent.log agent.object agent.routes agent.serving agent.snapshot agent.state agent.tls agent.variable
+            agent.process    | IO | agent.audit agent.config agent.event agent.health agent.log agent.metrics agent.object agent.routes agent.serving agent.snapshot agent.state agent.tls agent.variable
             """);
     }
 }

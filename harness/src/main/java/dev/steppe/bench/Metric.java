@@ -2,6 +2,7 @@ package dev.steppe.bench;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import java.util.List;
 import java.util.function.Function;
 
 /**
@@ -11,9 +12,15 @@ import java.util.function.Function;
  * @param label for people
  * @param source finds the figure in the document of a fork
  * @param error finds half the width of its confidence interval, if the fork has one
+ * @param labelOfRuns the label in a report, from the documents of all runs
  */
 record Metric(
-        String name, String label, Role role, Function<JsonNode, JsonNode> source, Function<JsonNode, JsonNode> error) {
+        String name,
+        String label,
+        Role role,
+        Function<JsonNode, JsonNode> source,
+        Function<JsonNode, JsonNode> error,
+        Function<List<JsonNode>, String> labelOfRuns) {
     /** What depends on the figure. */
     enum Role {
         /** It decides the verdict of a comparison. A fork in which it is not above 0 has measured nothing. */
@@ -22,6 +29,15 @@ record Metric(
         MAIN_OR_NONE,
         /** It explains the others, and may be 0. */
         DETAIL
+    }
+
+    Metric(
+            String name,
+            String label,
+            Role role,
+            Function<JsonNode, JsonNode> source,
+            Function<JsonNode, JsonNode> error) {
+        this(name, label, role, source, error, documents -> label);
     }
 
     Metric(String name, String label, Role role, Function<JsonNode, JsonNode> source) {
@@ -34,6 +50,11 @@ record Metric(
 
     static Metric detail(String name, String label, String pointer) {
         return new Metric(name, label, Role.DETAIL, document -> document.at(pointer));
+    }
+
+    /** The same with a label that depends on how the runs went. */
+    Metric labelledBy(Function<List<JsonNode>, String> newLabelOfRuns) {
+        return new Metric(name, label, role, source, error, newLabelOfRuns);
     }
 
     boolean isHigherBetter() {

@@ -74,11 +74,12 @@ final class PartResult {
 
     /** The leading figure of the last run, for a line of progress. */
     String lastFigure() {
-        double value = leading().value(runs.get(runs.size() - 1).get(0));
+        JsonNode last = runs.get(runs.size() - 1).get(0);
+        double value = leading().value(last);
         String number = String.format(Locale.ROOT, value >= 100 || value == 0 ? "%,.0f" : "%.2f", value);
         return number
                 + (leading().name().endsWith("Us") ? " µs " : " ")
-                + leading().label();
+                + leading().labelOfRuns().apply(List.of(last));
     }
 
     /** Whether the runs found that there is no leading figure, as in a ramp whose lowest rate misses its objective. */
@@ -123,7 +124,7 @@ final class PartResult {
 
     private static void write(ObjectNode node, Metric metric, List<JsonNode> documents) {
         node.put("name", metric.name());
-        node.put("label", metric.label());
+        node.put("label", metric.labelOfRuns().apply(documents));
         node.put("better", metric.isHigherBetter() ? "higher" : "lower");
         node.put("main", metric.role() != Metric.Role.DETAIL);
         List<Double> values =

@@ -1,5 +1,7 @@
 package dev.steppe.bench;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.bench.Metric.Role;
 import dev.steppe.bench.RegionMeasurement.Scale;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -10,15 +12,17 @@ import org.jspecify.annotations.Nullable;
 
 /** The plan of the part {@code region}. */
 final class RegionPlan {
-    private static final List<String> PHASES = List.of("warm", "cold");
+    private static final String WARM = "warm";
+    private static final String COLD = "cold";
+    private static final String PACED = "paced";
 
     private RegionPlan() {}
 
     /** With the program {@code nomad}, the part also compares both systems. */
     static PartPlan of(boolean isQuick, long seed, @Nullable Path nomad) {
         return isQuick
-                ? of(new Scale(1_000, 500, 60, 2_000), new Scale(0, 500, 20, 1_000), seed, nomad)
-                : of(new Scale(5_000, 1_000, 120, 3_000), new Scale(0, 500, 60, 1_000), seed, nomad);
+                ? of(new Scale(2_000, 500, 180, 10_000, 1_000), new Scale(0, 500, 60, 1_000, 0), seed, nomad)
+                : of(new Scale(5_000, 1_000, 360, 20_000, 2_000), new Scale(0, 500, 180, 1_000, 0), seed, nomad);
     }
 
     static PartPlan of(Scale placing, Scale compared, long seed, @Nullable Path nomad) {
@@ -27,11 +31,15 @@ final class RegionPlan {
                 Locale.ROOT,
                 "Three server processes on loopback force their logs, and get the mixed workload through the leader's"
                         + " HTTP API, with 64 jobs in flight. %,d simulated nodes run the jobs and report their tasks;"
-                        + " they and the client are a fourth process on the same processors. Updates and node events"
-                        + " come on top of the jobs; TLS, ACLs, reservations and CSI volumes are not"
-                        + " included. %s",
+                        + " they and the client are a fourth process on the same processors. Lives are short: batch"
+                        + " work ends after 2 s, services deploy and stop after 7 s, 40 %% of them are updated, and"
+                        + " rows are collected 10 s later. So warm and paced figures cover the whole life of a job."
+                        + " TLS, ACLs, node events, reservations and CSI volumes are not included. %s Paced: then %,d"
+                        + " jobs at %d a second.",
                 placing.nodeCount(),
-                phases(placing));
+                phases(placing),
+                placing.pacedJobCount(),
+                RegionMeasurement.PACED_PER_SECOND);
         if (nomad != null) {
             List<String> ofNomad = new ArrayList<>(words(compared, seed));
             ofNomad.add(nomad.toAbsolutePath().toString());
@@ -46,10 +54,11 @@ final class RegionPlan {
     private static String phases(Scale scale) {
         return String.format(
                 Locale.ROOT,
-                "Cold: the first %,d jobs. Warm: %,d jobs after at least %d s of further load.",
+                "Cold: the first %,d jobs. Warm: %,d jobs once the JIT compiler has settled, after at most %d s of"
+                        + " further load.",
                 scale.coldJobCount(),
                 scale.warmJobCount(),
-                scale.warmUpSeconds());
+                scale.settlingMaxSeconds());
     }
 
     private static List<String> words(Scale scale, long seed) {
@@ -57,8 +66,9 @@ final class RegionPlan {
                         Part.REGION.text(),
                         scale.nodeCount(),
                         scale.coldJobCount(),
-                        scale.warmUpSeconds(),
+                        scale.settlingMaxSeconds(),
                         scale.warmJobCount(),
+                        scale.pacedJobCount(),
                         seed)
                 .map(String::valueOf)
                 .toList();
@@ -66,37 +76,71 @@ final class RegionPlan {
 
     private static List<Metric> placingMetrics() {
         List<Metric> metrics = new ArrayList<>();
-        for (String phase : PHASES) {
-            metrics.add(Metric.main(
-                    phase + ".jobsPerSecond", "jobs/s accepted and planned, " + phase, "/" + phase + "/jobsPerSecond"));
+        for (String phase : List.of(WARM, COLD)) {
+            metrics.add(metric(Role.MAIN, "", phase, "jobsPerSecond", "jobs/s accepted and planned"));
             metrics.add(detail("", phase, "placedJobsPerSecond", "jobs/s placed wholly"));
             metrics.add(detail("", phase, "placementsPerSecond", "placements/s"));
             metrics.add(detail("", phase, "p50Us", "p50 of the response"));
             metrics.add(detail("", phase, "p99Us", "p99 of the response"));
-            metrics.add(detail("", phase, "placedP99Us", "p99 until a job is placed"));
-            metrics.add(detail("", phase, "cpuUs", "servers' processor time per job"));
+            addCosts(metrics, phase);
             metrics.add(detail("", phase, "clientCpuUs", "processor time of client and nodes per job"));
+            metrics.add(compilerShare("", phase));
         }
+        metrics.add(detail("", PACED, "placedP50Us", "p50 until a job is placed"));
+        addCosts(metrics, PACED);
         return metrics;
+    }
+
+    private static void addCosts(List<Metric> metrics, String phase) {
+        metrics.add(detail("", phase, "placedP99Us", "p99 until a job is placed"));
+        metrics.add(detail("", phase, "cpuUs", "servers' processor time per job"));
+        metrics.add(detail("", phase, "logEntries", "log entries per job"));
+        metrics.add(detail("", phase, "forces", "forces of all logs per job"));
+        metrics.add(detail("", phase, "logBytes", "bytes of log per job"));
+    }
+
+    private static Metric compilerShare(String system, String phase) {
+        return detail(system, phase, "compilerPct", "% of the servers' processor time in the JIT compiler");
     }
 
     private static List<Metric> comparedMetrics(String system) {
         List<Metric> metrics = new ArrayList<>();
-        for (String phase : PHASES) {
+        for (String phase : List.of(WARM, COLD)) {
             metrics.add(detail(system, phase, "jobsPerSecond", "jobs/s accepted"));
             metrics.add(detail(system, phase, "evaluatedPerSecond", "jobs/s evaluated"));
             metrics.add(detail(system, phase, "p50Us", "p50 of the response"));
             metrics.add(detail(system, phase, "p99Us", "p99 of the response"));
             metrics.add(detail(system, phase, "cpuUs", "servers' processor time per job"));
+            if (system.equals("Steppe")) {
+                metrics.add(compilerShare(system, phase));
+            }
         }
         return metrics;
     }
 
-    /** {@code system} is empty for the region with nodes. */
     private static Metric detail(String system, String phase, String field, String label) {
-        return Metric.detail(
-                (system.isEmpty() ? "" : system.toLowerCase(Locale.ROOT) + ".") + phase + "." + field,
-                label + ", " + phase + (system.isEmpty() ? "" : ", " + system + " without nodes"),
-                "/" + phase + "/" + field);
+        return metric(Role.DETAIL, system, phase, field, label);
+    }
+
+    /** {@code system} is empty for the region with nodes. */
+    private static Metric metric(Role role, String system, String phase, String field, String label) {
+        String name = (system.isEmpty() ? "" : system.toLowerCase(Locale.ROOT) + ".") + phase + "." + field;
+        String suffix = system.isEmpty() ? "" : ", " + system + " without nodes";
+        return new Metric(name, label + ", " + phase + suffix, role, document -> document.at("/" + phase + "/" + field))
+                .labelledBy(documents -> label + ", " + phaseOf(phase, documents) + suffix);
+    }
+
+    /** What a phase may be called after these runs. */
+    private static String phaseOf(String phase, List<JsonNode> documents) {
+        if (phase.equals(COLD)) {
+            return documents.stream()
+                            .anyMatch(run -> run.path("serverWarmUpJobs").asLong() > 0)
+                    ? "first jobs after the servers' own warm-up"
+                    : COLD;
+        }
+        if (documents.stream().allMatch(run -> run.path("settled").asBoolean())) {
+            return phase;
+        }
+        return (phase.equals(WARM) ? "after further load" : phase) + ", compiler not settled";
     }
 }

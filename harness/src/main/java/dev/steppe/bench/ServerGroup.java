@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.child.ChildServer;
+import dev.steppe.model.retention.Retention;
 import dev.steppe.transport.tcp.PortReservations;
 import java.io.IOException;
 import java.net.URI;
@@ -13,14 +14,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Three server processes of Steppe or of Nomad on the loopback interface. They end with this JVM, even if it is killed.
  * Owned by one thread.
  */
 public final class ServerGroup implements AutoCloseable {
+    /** The setting {@code server.warm_up} as a variable, which builds without it ignore. */
+    public static final String WARM_UP_VARIABLE = "STEPPE_SERVER_WARM_UP";
+
     static final int SERVER_COUNT = 3;
 
     /** Each server has consecutive ports for HTTP, for its log, and for gossip or requests. */
@@ -41,7 +45,15 @@ public final class ServerGroup implements AutoCloseable {
               enabled = true
               id      = %d
               members = { "1" = "127.0.0.1:%d", "2" = "127.0.0.1:%d", "3" = "127.0.0.1:%d" }
-            }
+            %s}
+            """;
+
+    private static final String RETENTION = """
+              job_gc_interval         = "%dms"
+              eval_gc_threshold       = "%dms"
+              batch_eval_gc_threshold = "%dms"
+              job_gc_threshold        = "%dms"
+              deployment_gc_threshold = "%dms"
             """;
     /** Nothing listens at the address of Consul, which Nomad would otherwise look for at its default port. */
     private static final String NOMAD = """
@@ -78,26 +90,36 @@ public final class ServerGroup implements AutoCloseable {
         firstPort = PortReservations.reserve(SERVER_COUNT * PORT_COUNT + 1);
     }
 
-    /** Starts the program {@code nomad}; if it is null, Steppe's agent with the flags of this JVM. */
-    void start(@Nullable Path nomad) throws IOException {
-        if (nomad == null) {
-            startEach(() -> ForkRunner.java(System.getProperty("java.class.path"), List.of(Fork.STEPPE_MAIN)), false);
-        } else {
-            start(List.of(nomad.toString()), true);
-        }
+    /** Starts Steppe's agent with the flags of this JVM. It warms up, unless the environment forbids that. */
+    void start(Retention retention) throws IOException {
+        startEach(
+                () -> ForkRunner.java(System.getProperty("java.class.path"), List.of(Fork.STEPPE_MAIN)),
+                false,
+                text(
+                        RETENTION,
+                        retention.intervalMs(),
+                        retention.evaluationMs(),
+                        retention.batchMs(),
+                        retention.jobMs(),
+                        retention.deploymentMs()));
     }
 
-    /** Starts the agent of the program that {@code command} runs. */
+    /** Starts the agent of the program that {@code command} runs, without a warm-up. */
     public void start(List<String> command, boolean isNomad) throws IOException {
-        startEach(() -> new ProcessBuilder(new ArrayList<>(command)), isNomad);
+        Supplier<ProcessBuilder> program = () -> {
+            ProcessBuilder builder = new ProcessBuilder(new ArrayList<>(command));
+            builder.environment().put(WARM_UP_VARIABLE, "false");
+            return builder;
+        };
+        startEach(program, isNomad, "");
     }
 
-    private void startEach(Supplier<ProcessBuilder> program, boolean isNomad) throws IOException {
+    private void startEach(Supplier<ProcessBuilder> program, boolean isNomad, String settings) throws IOException {
         for (int server = 0; server < SERVER_COUNT; server++) {
             Path home = Files.createDirectories(home(server));
             int port = httpPort(server);
             String own = !isNomad
-                    ? text(STEPPE, server + 1, httpPort(0) + 1, httpPort(1) + 1, httpPort(2) + 1)
+                    ? text(STEPPE, server + 1, httpPort(0) + 1, httpPort(1) + 1, httpPort(2) + 1, settings)
                     : text(NOMAD, httpPort(SERVER_COUNT), httpPort(0) + 2);
             Path config = home.resolve("agent.hcl");
             Files.writeString(config, text(COMMON, server + 1, port, port + 1, port + 2) + own);
@@ -154,6 +176,11 @@ public final class ServerGroup implements AutoCloseable {
 
     private String address(int server) {
         return "http://127.0.0.1:" + httpPort(server);
+    }
+
+    /** The addresses of all servers' APIs. */
+    List<String> addresses() {
+        return IntStream.range(0, SERVER_COUNT).mapToObj(this::address).toList();
     }
 
     /** The process of the server whose API has this address. */

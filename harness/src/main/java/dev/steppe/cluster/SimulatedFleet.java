@@ -1,7 +1,7 @@
 package dev.steppe.cluster;
 
 import dev.steppe.client.AssignedAllocation;
-import dev.steppe.client.link.GatewayClient;
+import dev.steppe.client.link.ServerRequests;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.RegisterNodes;
 import dev.steppe.command.Command.ReportAllocations;
@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Simulates the clients on the nodes of one region: they register, send heartbeats, read the specification of each
  * allocation, store the states of its tasks with its services, and report its status and health. Only the tasks are
- * simulated; messages use a real link. Owned by the thread that also runs its {@link GatewayClient}.
+ * simulated; messages reach a real server. Owned by the thread of its {@link ServerRequests}.
  *
  * <p>For demos and load, where thousands of nodes share one thread and one connection with servers on real time. It
  * shows nothing about the real client, which runs in {@code sim.region}.
@@ -61,7 +61,7 @@ public final class SimulatedFleet implements Agent {
     /** After a report with task states was refused, the servers get both separately for so long. */
     private static final long SEPARATE_MS = 10_000;
 
-    private final GatewayClient client;
+    private final ServerRequests client;
     private final SimulatedServices services;
     private final List<Node> firstNodes;
     private final Function<Assignment, Behaviour> behaviour;
@@ -114,7 +114,7 @@ public final class SimulatedFleet implements Agent {
 
     /** {@code behaviour} is called when a client starts an allocation or a version, and after {@link #reconsider}. */
     public SimulatedFleet(
-            GatewayClient client,
+            ServerRequests client,
             String region,
             List<Node> nodes,
             Pace pace,

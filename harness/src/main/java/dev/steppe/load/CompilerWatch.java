@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
  * Finds out when the JIT compiler has become quiet: it has then used little processor time in each of some seconds in
  * which jobs were placed. Stays quiet from then on. Owned by one thread.
  */
-final class CompilerWatch {
+public final class CompilerWatch {
     private static final long WINDOW_NS = TimeUnit.SECONDS.toNanos(1);
     private static final int QUIET_WINDOWS = 3;
     /** Of all processor time. */
@@ -18,7 +18,7 @@ final class CompilerWatch {
     private int quietCount;
 
     /** Adds a time in which jobs were placed. */
-    void add(long moreElapsedNs, long moreCpuNs, long moreCompilerNs) {
+    public void add(long moreElapsedNs, long moreCpuNs, long moreCompilerNs) {
         elapsedNs += moreElapsedNs;
         cpuNs += moreCpuNs;
         compilerNs += moreCompilerNs;
@@ -31,7 +31,8 @@ final class CompilerWatch {
         compilerNs = 0;
     }
 
-    boolean isQuiet() {
+    /** Whether the compiler has become quiet. */
+    public boolean isQuiet() {
         return quietCount >= QUIET_WINDOWS;
     }
 }

@@ -103,6 +103,15 @@ final class RemoteRegion {
         }
     }
 
+    /** The jobs with which the addressed agent has warmed itself up; 0 if it does not tell, as Nomad. */
+    long warmUpJobCount() throws OperatingFault, InterruptedException {
+        try {
+            return ScrapedMetrics.ofProcess(agent).warmUpJobCount();
+        } catch (RefusedByAgent noMetrics) {
+            return 0;
+        }
+    }
+
     /** The name of the region. */
     String name() throws OperatingFault, InterruptedException {
         return target.region().isEmpty()

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param options without nodes, only submissions were measured
  * @param replicas voting servers of the region
  * @param servers null if their metrics were not read
+ * @param serverWarmUpJobCount the most jobs with which a server had warmed itself up; without nodes, the addressed
+ *     agent
  * @param ramp the tests at other rates; null if there was none
  */
 public record RemoteReport(
@@ -18,6 +20,7 @@ public record RemoteReport(
         int replicas,
         Outcome outcome,
         @Nullable Servers servers,
+        long serverWarmUpJobCount,
         @Nullable Ramp ramp) {
     /**
      * The jobs, as their submitter saw them.
@@ -106,6 +109,6 @@ public record RemoteReport(
     }
 
     RemoteReport with(Ramp newRamp) {
-        return new RemoteReport(options, replicas, outcome, servers, newRamp);
+        return new RemoteReport(options, replicas, outcome, servers, serverWarmUpJobCount, newRamp);
     }
 }

@@ -90,7 +90,7 @@ final class RemoteRun {
         if (options.nodes() == 0) {
             submitAll(submissions());
             listener.onEnd();
-            return new RemoteReport(options, replicas, outcome(0), null, null);
+            return new RemoteReport(options, replicas, outcome(0), null, region.warmUpJobCount(), null);
         }
         List<Node> plain = mixed == null ? denseNodes() : mixed.workload().nodes(options.nodes());
         RemoteFleet nodes = new RemoteFleet(region, mark, plain, world, options.kind());
@@ -120,7 +120,7 @@ final class RemoteRun {
         listener.onEnd();
         RemoteReport.Servers servers = meter.measure();
         long placedCount = region.allocationCount(mark, namespace, mixed == null ? LIVE : ONCE_PLACED);
-        return new RemoteReport(options, replicas, outcome(placedCount), servers, null);
+        return new RemoteReport(options, replicas, outcome(placedCount), servers, meter.warmUpJobCount(), null);
     }
 
     private RemoteReport.Outcome outcome(long placedCount) {

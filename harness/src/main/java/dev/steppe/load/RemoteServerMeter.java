@@ -24,6 +24,8 @@ final class RemoteServerMeter {
     private final Consumer<String> warnings;
     private final List<Server> servers = new ArrayList<>();
 
+    private long warmUpJobCount;
+
     private record Server(String address, AgentClient agent, ScrapedMetrics first) {}
 
     /** Scrapes the servers at {@code addresses} for the first time. */
@@ -59,6 +61,7 @@ final class RemoteServerMeter {
                 }
                 all = all.plus(gained);
                 leader = last.sum("steppe_raft_leader") > 0 ? gained : leader;
+                warmUpJobCount = Math.max(warmUpJobCount, last.warmUpJobCount());
                 count++;
             } catch (OperatingFault fault) {
                 leaveOut(server.address(), String.valueOf(fault.getMessage()));
@@ -77,6 +80,11 @@ final class RemoteServerMeter {
                 Math.round(leader.sum("steppe_raft_written_bytes_total")),
                 leader.sum(CPU),
                 all.sum(CPU) - leader.sum(CPU));
+    }
+
+    /** After {@link #measure}: the most jobs with which a server has warmed itself up. */
+    long warmUpJobCount() {
+        return warmUpJobCount;
     }
 
     /** Whichever server leads times the plans, but every server times its own disk. */

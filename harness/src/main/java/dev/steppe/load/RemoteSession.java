@@ -22,7 +22,7 @@ public final class RemoteSession {
         void onProgress(LoadSession.Progress progress);
 
         /** The region is prepared, and the first job is about to be submitted. */
-        default void onBegin() {}
+        default void onBegin() throws OperatingFault, InterruptedException {}
 
         /** The jobs are planned and the nodes have reported; the clean-up has not begun. */
         default void onEnd() throws OperatingFault, InterruptedException {}
@@ -68,6 +68,11 @@ public final class RemoteSession {
             throw new InterruptedException("the load run was cancelled");
         }
         return new RemoteRun(options, region, world, listener, step).run(allowsOtherWork);
+    }
+
+    /** Sets up the mixed workload with the seed and the nodes of {@code options}, in a region that is thrown away. */
+    public RemoteLives lives(LoadOptions options) throws OperatingFault, InterruptedException {
+        return RemoteLives.open(options, region, world);
     }
 
     /** As {@link LoadSession#ramp}. */

@@ -1,5 +1,7 @@
 package dev.steppe.load;
 
+import dev.steppe.agent.remote.AgentClient;
+import dev.steppe.base.OperatingFault;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -10,8 +12,13 @@ import org.jspecify.annotations.Nullable;
  * The metrics of one server, by series as Prometheus' text format writes them: {@code name{label="value",…}}.
  * Immutable.
  */
-record ScrapedMetrics(Map<String, Double> series) {
+public record ScrapedMetrics(Map<String, Double> series) {
     private static final String STAGES = "steppe_stage_seconds";
+
+    /** Reads those metrics of {@code agent} that do not depend on the size of its region. */
+    public static ScrapedMetrics ofProcess(AgentClient agent) throws OperatingFault, InterruptedException {
+        return parse(agent.text("/v1/metrics?format=prometheus&scope=process"));
+    }
 
     /** Skips comments, and lines without a number. */
     static ScrapedMetrics parse(String text) {
@@ -35,7 +42,7 @@ record ScrapedMetrics(Map<String, Double> series) {
     }
 
     /** What the counters have gained since {@code before}. */
-    ScrapedMetrics since(ScrapedMetrics before) {
+    public ScrapedMetrics since(ScrapedMetrics before) {
         Map<String, Double> gained = new HashMap<>();
         series.forEach((key, value) -> gained.put(key, value - before.series.getOrDefault(key, 0.0)));
         return new ScrapedMetrics(gained);
@@ -48,17 +55,22 @@ record ScrapedMetrics(Map<String, Double> series) {
     }
 
     /** The sum of the series of a metric; not a number if the server has none. */
-    double sum(String name) {
+    public double sum(String name) {
         return sum(name, "");
     }
 
     /** The same for the series with {@code label}, such as {@code stage="plan"}. */
-    double sum(String name, String label) {
+    public double sum(String name, String label) {
         return series.entrySet().stream()
                 .filter(entry -> matches(entry.getKey(), name, label))
                 .mapToDouble(Map.Entry::getValue)
                 .reduce(Double::sum)
                 .orElse(Double.NaN);
+    }
+
+    /** The jobs with which the server has warmed itself up; 0 for an older build. */
+    public long warmUpJobCount() {
+        return Math.round(sum("steppe_warm_up_jobs"));
     }
 
     private static boolean matches(String key, String name, String label) {

@@ -133,6 +133,11 @@ final class SubmittedJobs implements JobTracker {
         }
     }
 
+    /** Ignores further evaluations of a job that is not pending: that of its stop is no placement. */
+    synchronized void forget(JobKey key) {
+        open.remove(key.id());
+    }
+
     private long spentNs(OpenJob job) {
         return Math.min(StageRecorder.SPENT_MAX_NS, clock.nanoTime() - job.startNs);
     }
@@ -154,6 +159,13 @@ final class SubmittedJobs implements JobTracker {
     /** Jobs that were planned and not fully placed. */
     synchronized long waitingJobCount() {
         return count(Result.WAITS_FOR_QUOTA) + count(Result.WAITS_FOR_NODES);
+    }
+
+    /** The same without the jobs that were {@linkplain #forget forgotten}. */
+    synchronized long stillWaitingCount() {
+        return open.values().stream()
+                .filter(job -> job.result != null && job.result.isWaiting())
+                .count();
     }
 
     /** Whether the job is submitted, and has yet to be accepted or planned. */

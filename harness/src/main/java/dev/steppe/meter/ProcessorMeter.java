@@ -118,19 +118,26 @@ public final class ProcessorMeter {
         Sample java = OWN.sample();
         Map<Long, ThreadUsage> byId = new HashMap<>(java.threads());
         CompilationMXBean compiler = ManagementFactory.getCompilationMXBean();
-        if (!addRuntimeThreads(byId) && compiler != null && compiler.isCompilationTimeMonitoringSupported()) {
+        if (!addRuntimeThreads(TASKS, byId) && compiler != null && compiler.isCompilationTimeMonitoringSupported()) {
             long compilerNs = TimeUnit.MILLISECONDS.toNanos(compiler.getTotalCompilationTime());
             byId.put(-1L, new ThreadUsage(COMPILER, new Usage(compilerNs, 0)));
         }
         return new Sample(java.processNs(), byId);
     }
 
+    /** Only {@link #COMPILER} and {@link #COLLECTOR} of the JVM with this process ID; no threads except on Linux. */
+    public static Sample sampleRuntimeOf(long pid) {
+        Map<Long, ThreadUsage> byId = new HashMap<>();
+        addRuntimeThreads(Path.of("/proc", Long.toString(pid), "task"), byId);
+        return new Sample(0, byId);
+    }
+
     /** False if the system does not show them. */
-    private static boolean addRuntimeThreads(Map<Long, ThreadUsage> byId) {
-        if (!Files.isReadable(TASKS.resolveSibling("schedstat"))) {
+    private static boolean addRuntimeThreads(Path directory, Map<Long, ThreadUsage> byId) {
+        if (!Files.isReadable(directory.resolveSibling("schedstat"))) {
             return false;
         }
-        try (DirectoryStream<Path> tasks = Files.newDirectoryStream(TASKS)) {
+        try (DirectoryStream<Path> tasks = Files.newDirectoryStream(directory)) {
             tasks.forEach(task -> addRuntimeThread(byId, task));
             return true;
         } catch (IOException hidden) {

@@ -1,10 +1,12 @@
 package dev.steppe.bench;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.bench.RegionMeasurement.Scale;
 import dev.steppe.processes.StartsProcesses;
@@ -12,6 +14,7 @@ import dev.steppe.waiting.Eventually;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
@@ -25,7 +28,7 @@ final class RegionMeasurementTest {
     private Path directory;
 
     private static List<Fork> forks(Path nomad) {
-        return RegionPlan.of(new Scale(9, 20, 0, 20), new Scale(0, 120, 0, 20), 3, nomad)
+        return RegionPlan.of(new Scale(9, 20, 0, 20, 5), new Scale(0, 120, 0, 20, 0), 3, nomad)
                 .forks();
     }
 
@@ -35,18 +38,42 @@ final class RegionMeasurementTest {
                 .toList();
     }
 
-    private void yieldsEachFigure(Fork fork) throws Exception {
+    private JsonNode yieldsEachFigure(Fork fork) throws Exception {
         JsonNode document = new ForkRunner(directory, 240).run(fork);
         for (Metric metric : fork.metrics()) {
             assertTrue(metric.value(document) > 0, metric.name() + " in " + document);
         }
         assertEquals(List.of(), servers());
+        return document;
     }
 
     @Test
     @Tag("system")
     void threeProcessesYieldEachFigure() throws Exception {
-        yieldsEachFigure(forks(directory).get(0));
+        JsonNode document = yieldsEachFigure(forks(directory).get(0));
+
+        assertFalse(document.get("settled").asBoolean(), document::toString);
+    }
+
+    private List<String> mainLabels(String... runs) throws Exception {
+        List<JsonNode> documents = new ArrayList<>();
+        for (String run : runs) {
+            documents.add(new JsonMapper().readTree(run));
+        }
+        return forks(directory).get(0).metrics().stream()
+                .filter(metric -> metric.role() == Metric.Role.MAIN)
+                .map(metric -> metric.labelOfRuns().apply(documents).replace("jobs/s accepted and planned, ", ""))
+                .toList();
+    }
+
+    @Test
+    void labelsTellOfAnUnsettledCompilerAndOfAWarmUpInAnyRun() throws Exception {
+        String plain = "{\"settled\": true, \"serverWarmUpJobs\": 0}";
+
+        assertEquals(List.of("warm", "cold"), mainLabels(plain, plain));
+        assertEquals(
+                List.of("after further load, compiler not settled", "first jobs after the servers' own warm-up"),
+                mainLabels(plain, "{\"settled\": false, \"serverWarmUpJobs\": 7}"));
     }
 
     @Test

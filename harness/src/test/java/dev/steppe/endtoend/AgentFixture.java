@@ -83,6 +83,7 @@ final class AgentFixture implements AutoCloseable {
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().put("STEPPE_JAVA_OPTIONS", HEAP + " -XX:TieredStopAtLevel=1");
         builder.environment().put("CONSUL_HTTP_ADDR", "off"); // Only a file may name a Consul.
+        builder.environment().put("STEPPE_SERVER_WARM_UP", "false");
         Path log = Files.createTempFile(directory, name + "-", ".err");
         RunningAgent agent = new RunningAgent(ChildServer.start("the agent " + name, builder, log, line -> false));
         agents.add(agent);

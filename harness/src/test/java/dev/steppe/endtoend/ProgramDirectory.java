@@ -89,7 +89,8 @@ public final class ProgramDirectory {
         Path program = Files.createDirectories(scratch.resolve("bin")).resolve("steppe");
         Files.writeString(
                 program,
-                "#!/bin/sh\nexport CONSUL_HTTP_ADDR=\"${CONSUL_HTTP_ADDR:-off}\"\nexec " + command + " \"$@\"\n");
+                "#!/bin/sh\nexport CONSUL_HTTP_ADDR=\"${CONSUL_HTTP_ADDR:-off}\" STEPPE_SERVER_WARM_UP=false\nexec "
+                        + command + " \"$@\"\n");
         assertTrue(program.toFile().setExecutable(true));
         return program.getParent();
     }

@@ -112,6 +112,7 @@ public final class JavaCommand {
         ProcessBuilder builder = new ProcessBuilder(words());
         builder.environment().remove("JAVA_TOOL_OPTIONS"); // The JVM would repeat it on standard error.
         builder.environment().put("CONSUL_HTTP_ADDR", "off"); // An agent would look for the machine's Consul.
+        builder.environment().put("STEPPE_SERVER_WARM_UP", "false");
         return builder;
     }
 }

@@ -4,6 +4,7 @@ import com.sun.tools.attach.AttachNotSupportedException;
 import com.sun.tools.attach.VirtualMachine;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.bench.ServerGroup;
 import dev.steppe.child.ChildServer;
 import dev.steppe.meter.ProcessorMeter;
 import dev.steppe.transport.tcp.PortReservations;
@@ -91,6 +92,7 @@ final class MeasuredAgent implements AutoCloseable {
         ProcessBuilder builder = new ProcessBuilder(command);
         if (!command.get(0).endsWith("nomad")) {
             builder.environment().put("CONSUL_HTTP_ADDR", "off");
+            builder.environment().put(ServerGroup.WARM_UP_VARIABLE, "false");
         }
         child = ChildServer.start("the agent", builder, directory.resolve("log"));
     }

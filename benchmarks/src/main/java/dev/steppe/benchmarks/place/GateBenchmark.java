@@ -1,11 +1,13 @@
 package dev.steppe.benchmarks.place;
 
+import dev.steppe.base.OperatingFault;
 import dev.steppe.bench.place.BatchWork;
 import dev.steppe.bench.place.Churn;
 import dev.steppe.bench.place.CommandWriter;
 import dev.steppe.bench.place.Fleet;
 import dev.steppe.bench.place.JobShape;
 import dev.steppe.bench.place.PlaceWorld;
+import dev.steppe.bench.place.SteppedLives;
 import dev.steppe.console.TemporaryDirectories;
 import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
@@ -25,6 +27,7 @@ import org.openjdk.jmh.annotations.Measurement;
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.OperationsPerInvocation;
 import org.openjdk.jmh.annotations.OutputTimeUnit;
+import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
@@ -68,6 +71,8 @@ public class GateBenchmark {
     private static final int LARGE_JOBS = 16;
     private static final int LONE_JOBS = 256;
     private static final int WARM_UP_REPLAYS = 20;
+    private static final int LIFE_NODES = 200;
+    private static final int LIFE_JOBS = 256;
 
     /** Whether the iteration is to get the JIT compiler further. */
     private static boolean warmsCompiler(IterationParams iteration) {
@@ -161,6 +166,48 @@ public class GateBenchmark {
         counters.forcesPerCommit = (double) (use.forces - forces) / (use.lastIndex - index);
         counters.visitedNodesPerPlacement = (double) (churn.visitedNodeCount() - visited) / PLACEMENTS;
         counters.rejectedPlans = churn.rejectedPlanCount() - rejected;
+    }
+
+    /** A region that has the nodes and the settings of the mixed workload, and no job. */
+    @State(Scope.Thread)
+    public static class Lives {
+        @Param
+        public SteppedLives.Arrival arrival;
+
+        private SteppedLives lives;
+
+        /** Opens a new region, so that all iterations do the same. */
+        @Setup(Level.Iteration)
+        public void open() throws OperatingFault {
+            lives = new SteppedLives(SEED, LIFE_NODES);
+        }
+
+        /** Drops the region. */
+        @TearDown(Level.Iteration)
+        public void close() {
+            lives.close();
+        }
+    }
+
+    /** What the whole life of a job writes. Does not depend on the machine. */
+    @AuxCounters(AuxCounters.Type.EVENTS)
+    @State(Scope.Thread)
+    public static class LifeCounters {
+        public double entriesPerJob;
+        public double forcesPerJob;
+        public double logBytesPerJob;
+    }
+
+    /** Mixed jobs are submitted, run, updated, stopped and collected, on nodes that report their tasks. */
+    @Benchmark
+    @BenchmarkMode(Mode.SingleShotTime)
+    @OutputTimeUnit(TimeUnit.NANOSECONDS)
+    @OperationsPerInvocation(LIFE_JOBS)
+    public void lives(Lives region, LifeCounters counters) {
+        SteppedLives.LogUse use = region.lives.play(LIFE_JOBS, region.arrival);
+        counters.entriesPerJob = (double) use.entryCount() / LIFE_JOBS;
+        counters.forcesPerJob = (double) use.forceCount() / LIFE_JOBS;
+        counters.logBytesPerJob = (double) use.writtenBytes() / LIFE_JOBS;
     }
 
     /** Two logs, of large jobs and of jobs that came one at a time, and states that have only the nodes. */

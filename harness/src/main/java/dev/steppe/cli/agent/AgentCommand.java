@@ -16,7 +16,9 @@ import dev.steppe.console.Console;
 import dev.steppe.console.ProcessSignals;
 import dev.steppe.console.Range;
 import dev.steppe.runtime.HaltSwitch;
+import dev.steppe.server.RegionServer;
 import dev.steppe.server.ServerWorld;
+import dev.steppe.warmup.WarmUp;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -24,6 +26,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -161,7 +164,16 @@ public final class AgentCommand implements Callable<Integer> {
                 PrintWriter out = spec.commandLine().getOut();
                 out.println("steppe agent ready region=" + config.region() + " http=" + agent.address());
                 out.flush();
-                signal.await();
+                WarmUp warmUp = new WarmUp(agent.warmUp());
+                RegionServer server = agent.server();
+                if (server != null && Objects.requireNonNull(config.server()).warmsUp()) {
+                    warmUp.start(server);
+                }
+                try {
+                    signal.await();
+                } finally {
+                    warmUp.cancel();
+                }
             }
         }
     }

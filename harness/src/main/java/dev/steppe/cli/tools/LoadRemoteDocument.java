@@ -66,6 +66,9 @@ final class LoadRemoteDocument {
         root.put("replicas", report.replicas());
         root.put("nodes", options.nodes());
         root.put("warmUpJobs", options.warmUpJobs());
+        if (report.serverWarmUpJobCount() > 0) {
+            root.put("serverWarmUpJobs", report.serverWarmUpJobCount());
+        }
         root.put("via", "http");
         root.put("count", options.count());
         if (report.hasNodes()) {

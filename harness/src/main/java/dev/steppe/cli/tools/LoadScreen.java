@@ -83,6 +83,9 @@ final class LoadScreen {
                 report.options().seed(),
                 report.options().warmUpJobs());
         mixed(outcome.mixed(), report.options(), outcome.elapsedNs());
+        if (report.serverWarmUpJobCount() > 0) {
+            print("the servers had warmed themselves up, with up to %,d jobs", report.serverWarmUpJobCount());
+        }
         RemoteReport.Servers servers = report.servers();
         if (servers != null) {
             print(

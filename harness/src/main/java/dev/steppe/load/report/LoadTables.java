@@ -31,6 +31,7 @@ final class LoadTables {
             "layout",
             "prefillPct",
             "warmUpJobs",
+            "serverWarmUpJobs",
             "ramp.objective");
 
     private static final List<String> OVERLAPPING_STAGES = List.of("total", "serverTotal", "submit", "force");

@@ -87,6 +87,7 @@ public record AgentConfig(
      * @param watcher the plugin that rolls jobs out over regions
      * @param authoritativeRegion whose ACLs, namespaces, quotas and node pools all regions copy; empty if none
      * @param listsOnlyPassing whether a service has only the instances whose checks pass
+     * @param warmsUp whether the process runs generated jobs in a region of its own while this server is idle
      */
     public record Server(
             int id,
@@ -106,7 +107,8 @@ public record AgentConfig(
             @Nullable ReservationConfig reservation,
             EventConfig events,
             boolean listsOnlyPassing,
-            IdentityConfig identities) {
+            IdentityConfig identities,
+            boolean warmsUp) {
         /** Takes ordered copies. */
         public Server {
             members = Collections.unmodifiableSortedMap(new TreeMap<>(members));

@@ -409,6 +409,7 @@ public final class AgentConfigReader {
                 IdentityConfig.read(section, root.defaultSection("vault").section("default_identity"));
         EventConfig events = EventConfig.read(section);
         boolean listsOnlyPassing = section.flag("list_only_passing_services", false);
+        boolean warmsUp = section.flag("warm_up", true);
         if (!isEnabled) {
             return null;
         }
@@ -436,7 +437,8 @@ public final class AgentConfigReader {
                 reservation,
                 events,
                 listsOnlyPassing,
-                identities);
+                identities,
+                warmsUp);
     }
 
     private static void checkMemberCount(ConfigSection section, int count, boolean isJoining) {

@@ -59,6 +59,10 @@ final class ServerSettingTopics {
                             "server.list_only_passing_services",
                             "Lists only those instances of a service whose checks pass."),
                     new Entry(
+                            "server.warm_up",
+                            "After its start, an idle server runs generated jobs in a separate region in memory, so"
+                                    + " that its code is compiled before the first real job."),
+                    new Entry(
                             "server.rollout_watcher",
                             "`multiregion`",
                             "The plugin that watches rollouts over regions."),

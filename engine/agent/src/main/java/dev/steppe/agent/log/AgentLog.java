@@ -6,6 +6,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ForkJoinTask;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.logging.Handler;
 import java.util.logging.LogRecord;
@@ -20,6 +22,7 @@ public final class AgentLog {
 
     private static final List<Reader> READERS = new CopyOnWriteArrayList<>();
     private static final ThreadLocal<Boolean> IS_MUTED = ThreadLocal.withInitial(() -> false);
+    private static final ThreadLocal<@Nullable AtomicBoolean> IS_FAMILY_MUTED = new InheritableThreadLocal<>();
     private static final int STACK_LINES_MAX = 30;
     private static @Nullable Reader shown;
 
@@ -62,6 +65,22 @@ public final class AgentLog {
     /** Drops the lines of the calling thread from now on, or ends that. */
     public static void mute(boolean isMuted) {
         IS_MUTED.set(isMuted);
+    }
+
+    /**
+     * Drops the lines of the calling thread, and of all threads that descend from it, until the result is run. A thread
+     * that the whole process shares may be among them, so the caller must run it.
+     */
+    public static Runnable muteFamily() {
+        AtomicBoolean isMuted = new AtomicBoolean(true);
+        IS_FAMILY_MUTED.set(isMuted);
+        return () -> isMuted.set(false);
+    }
+
+    /** The workers of the common pool serve everybody, whichever thread has started them. */
+    private static boolean isMuted() {
+        AtomicBoolean ofFamily = ForkJoinTask.inForkJoinPool() ? null : IS_FAMILY_MUTED.get();
+        return IS_MUTED.get() || (ofFamily != null && ofFamily.get());
     }
 
     private static synchronized void add(Reader reader) {
@@ -145,7 +164,7 @@ public final class AgentLog {
         @Override
         public void publish(LogRecord entry) {
             Level level = levelOf(entry);
-            if (level.getSeverity() >= least.getSeverity() && !IS_MUTED.get()) {
+            if (level.getSeverity() >= least.getSeverity() && !isMuted()) {
                 lines.accept(lineOf(entry, level));
             }
         }

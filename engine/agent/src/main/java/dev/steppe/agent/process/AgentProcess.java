@@ -4,6 +4,7 @@ import dev.steppe.agent.audit.AuditLog;
 import dev.steppe.agent.config.AgentConfig;
 import dev.steppe.agent.config.ConsulAdvertisement;
 import dev.steppe.agent.config.IdentityConfig;
+import dev.steppe.agent.metrics.WarmUpMeter;
 import dev.steppe.agent.routes.ApiOptions;
 import dev.steppe.agent.serving.ApiServer;
 import dev.steppe.agent.state.RegionAccess;
@@ -11,6 +12,7 @@ import dev.steppe.agent.tls.CertificateWatch;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.client.consul.AgentRegistrar;
 import dev.steppe.model.job.StrategyFields;
+import dev.steppe.server.RegionServer;
 import dev.steppe.server.ServerWorld;
 import java.util.List;
 import java.util.Objects;
@@ -117,6 +119,16 @@ public final class AgentProcess implements AutoCloseable {
     /** The address of the API. */
     public String address() {
         return address;
+    }
+
+    /** Null if this agent is only a client. */
+    public @Nullable RegionServer server() {
+        return server == null ? null : server.server();
+    }
+
+    /** What the metrics show about the warm-up of this process. */
+    public WarmUpMeter warmUp() {
+        return Objects.requireNonNull(api).warmUp();
     }
 
     /** Whether requests are taken: the server is current, and the servers know this machine. */

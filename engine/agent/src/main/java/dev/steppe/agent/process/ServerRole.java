@@ -91,6 +91,10 @@ final class ServerRole implements AutoCloseable {
         return new ServerRole(config, own, certificates, world);
     }
 
+    RegionServer server() {
+        return server;
+    }
+
     /** Records what rollouts change in the region. */
     void audit(AuditLog log) {
         server.auditRollouts(new RolloutTrail(log));

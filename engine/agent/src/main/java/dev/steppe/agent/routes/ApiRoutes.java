@@ -3,6 +3,7 @@ package dev.steppe.agent.routes;
 import dev.steppe.agent.health.HealthSources;
 import dev.steppe.agent.http.ApiPaths;
 import dev.steppe.agent.metrics.HttpMetrics;
+import dev.steppe.agent.metrics.WarmUpMeter;
 import dev.steppe.agent.object.ApiEvent;
 import dev.steppe.agent.routes.acl.AclLoginRoutes;
 import dev.steppe.agent.routes.acl.AclPolicyRoutes;
@@ -54,7 +55,7 @@ public final class ApiRoutes {
     public record Threads(ScheduledExecutorService feeds, ScheduledExecutorService files) {}
 
     /** What the agent knows about itself. */
-    public record Monitoring(HttpMetrics http, HealthSources health) {}
+    public record Monitoring(HttpMetrics http, HealthSources health, WarmUpMeter warmUp) {}
 
     /** The routes over {@code regions}. */
     public static RouteTable table(
@@ -117,7 +118,7 @@ public final class ApiRoutes {
         routes.addAll(ScalingPolicyRoutes.routes());
         routes.add(SubmissionRoutes.route());
         routes.addAll(new SnapshotRoutes(wallClock, new StatePoller(executor)).routes());
-        routes.add(new MetricsRoute(wallClock, certificates, health, monitoring.http()).route());
+        routes.add(new MetricsRoute(wallClock, certificates, monitoring).route());
         routes.add(events(streams));
         OpenApi openApi = new OpenApi(routes);
         routes.add(openApi.route());

@@ -12,6 +12,7 @@ import dev.steppe.agent.metrics.NomadClientMetrics;
 import dev.steppe.agent.metrics.NomadServerMetrics;
 import dev.steppe.agent.metrics.PrometheusText;
 import dev.steppe.agent.metrics.Scrape;
+import dev.steppe.agent.metrics.WarmUpMeter;
 import dev.steppe.agent.object.Metrics;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Responses;
@@ -55,10 +56,12 @@ public final class MetricsRoute {
     private final CertificateWatch certificates;
     private final HealthSources health;
     private final HttpMetrics http;
+    private final WarmUpMeter warmUp;
 
-    MetricsRoute(LongSupplier wallClock, CertificateWatch certificates, HealthSources health, HttpMetrics http) {
-        this.health = health;
-        this.http = http;
+    MetricsRoute(LongSupplier wallClock, CertificateWatch certificates, ApiRoutes.Monitoring monitoring) {
+        health = monitoring.health();
+        http = monitoring.http();
+        warmUp = monitoring.warmUp();
         this.wallClock = wallClock;
         this.certificates = certificates;
     }
@@ -90,6 +93,7 @@ public final class MetricsRoute {
     private Scrape ofProcess(Region region, Scrape.Resolution resolution) {
         Scrape scrape = new Scrape(region.name());
         JvmMetrics.addTo(scrape);
+        warmUp.addTo(scrape);
         http.addTo(scrape);
         for (CertificateWatch.Term term : certificates.terms()) {
             Map<String, String> file = Map.of("file", String.valueOf(term.file().getFileName()));

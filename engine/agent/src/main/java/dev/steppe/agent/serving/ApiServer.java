@@ -25,6 +25,7 @@ import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.http.ServedElsewhere;
 import dev.steppe.agent.http.VertxHttpServer;
 import dev.steppe.agent.metrics.HttpMetrics;
+import dev.steppe.agent.metrics.WarmUpMeter;
 import dev.steppe.agent.rekey.KeyFiles;
 import dev.steppe.agent.rekey.KeyWatch;
 import dev.steppe.agent.routes.ApiOptions;
@@ -65,6 +66,7 @@ import dev.steppe.jobspec.PublicIds;
 import dev.steppe.model.acl.Rights;
 import io.vertx.core.Vertx;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -72,7 +74,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
@@ -111,6 +112,7 @@ public final class ApiServer implements AutoCloseable {
     private final OpenConnections connections;
     private final CertificateWatch certificates;
     private final HealthSources health = new HealthSources();
+    private final WarmUpMeter warmUp = new WarmUpMeter();
     private final IdentityServices identities;
     private final TokenCheck tokens;
     private final @Nullable AuditTrail audit;
@@ -175,7 +177,7 @@ public final class ApiServer implements AutoCloseable {
                 new ApiRoutes.Threads(feeds, files),
                 wallClock,
                 options,
-                new ApiRoutes.Monitoring(http, health),
+                new ApiRoutes.Monitoring(http, health, warmUp),
                 identities);
         audit = options.audit() == null ? null : new AuditTrail(options.audit(), routes, tokens::rights);
         repeat(this::warn, PROBLEM_LOG_SECONDS);
@@ -229,19 +231,35 @@ public final class ApiServer implements AutoCloseable {
                 new VertxHttpServer.Binding(host, port, JobRequest.BODY_MAX_BYTES),
                 tls,
                 connections,
-                (request, exchange) -> {
-                    if (Readiness.isProbe(request)) { // Not behind the workers: a busy agent is not a silent one.
-                        exchange.respond(readiness(own).response());
-                        return;
-                    }
-                    if (UiHandler.serves(request.path())) {
-                        compute(workers.reads(), List.of(exchange), () -> servePage(own, request, exchange));
-                        return;
-                    }
-                    serveFromCache(own, request, own.barrier().readIndex(), exchange);
-                });
+                (request, exchange) -> serve(own, request, exchange));
         servers.put(region, server);
         return (tls == null ? "http://" : "https://") + host + ":" + server.port();
+    }
+
+    /** Serves {@code region} on a new Unix socket, without TLS, until this is closed. */
+    public void listen(String region, Path socket) throws IOException {
+        Region own = regions.named(region);
+        TaskApi.Listener unused = VertxHttpServer.listen(
+                loops,
+                socket,
+                JobRequest.BODY_MAX_BYTES,
+                connections,
+                (request, exchange) -> serve(own, request, exchange));
+    }
+
+    private void serve(Region own, Request request, Exchange exchange) {
+        if (Readiness.isProbe(request)) { // Not behind the workers: a busy agent is not a silent one.
+            exchange.respond(readiness(own).response());
+        } else if (UiHandler.serves(request.path())) {
+            compute(workers.reads(), List.of(exchange), () -> servePage(own, request, exchange));
+        } else {
+            serveFromCache(own, request, own.barrier().readIndex(), exchange);
+        }
+    }
+
+    /** What the metrics show about the warm-up of this process. */
+    public WarmUpMeter warmUp() {
+        return warmUp;
     }
 
     /** Serves {@code region} on the sockets of tasks. */
@@ -283,7 +301,7 @@ public final class ApiServer implements AutoCloseable {
         VertxHttpServer.close(loops);
         identities.close();
         workers.close();
-        List.of(files, catalogs, changes, events, keys, feeds).forEach(ThreadPoolExecutor::shutdownNow);
+        List.of(files, catalogs, changes, events, keys, feeds).forEach(ThreadPools::stop);
     }
 
     private void servePage(Region own, Request request, Exchange exchange) {

@@ -105,6 +105,6 @@ final class ApiWorkers implements AutoCloseable {
 
     @Override
     public void close() {
-        all.forEach(ThreadPoolExecutor::shutdownNow);
+        all.forEach(ThreadPools::stop);
     }
 }

@@ -14,6 +14,7 @@ import dev.steppe.agent.http.Query;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.http.VertxHttpServer;
 import dev.steppe.agent.metrics.HttpMetrics;
+import dev.steppe.agent.metrics.WarmUpMeter;
 import dev.steppe.agent.routing.Field;
 import dev.steppe.agent.routing.InputCheck;
 import dev.steppe.agent.routing.Route;
@@ -75,7 +76,7 @@ final class RouteInputsTest {
                     new ApiRoutes.Threads(executor, executor),
                     () -> 0,
                     ApiOptions.DEFAULT,
-                    new ApiRoutes.Monitoring(http, new HealthSources()),
+                    new ApiRoutes.Monitoring(http, new HealthSources(), new WarmUpMeter()),
                     new IdentityServices(List.of(), ApiOptions.DEFAULT.identities(), () -> 0, executor));
         } finally {
             executor.shutdownNow();
