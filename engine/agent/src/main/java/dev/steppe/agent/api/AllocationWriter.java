@@ -42,6 +42,8 @@ public final class AllocationWriter {
     private final RegionRows rows;
     private final Map<JobKey, EvaluationLinks> links = new HashMap<>(); // look-up only, never iterated
     private final Map<VersionKey, ObjectNode> jobs = new HashMap<>(); // look-up only, never iterated
+    /** Its neighbours mostly have its version and its evaluation. */
+    private @Nullable Joined lastJoined;
 
     private record VersionKey(JobKey job, long createIndex, long version) {}
 
@@ -83,15 +85,27 @@ public final class AllocationWriter {
 
     /** Looks up the other rows. */
     public Joined join(Allocation row) {
-        JobVersion version = version(row);
+        Joined sibling = lastJoined != null && areOfSamePlan(lastJoined.row(), row) ? lastJoined : null;
         NodeRow node = rows.view().node(row.nodeId());
-        return new Joined(
+        lastJoined = new Joined(
                 row,
-                version == null ? null : version.spec(),
+                sibling == null ? specOf(row) : sibling.job(),
                 node == null ? null : node.node(),
                 node == null ? "" : node.node().name(),
                 ReportedTasks.stored(rows.view(), row.id()),
-                evaluationOf(row));
+                sibling == null ? evaluationOf(row) : sibling.evalId());
+        return lastJoined;
+    }
+
+    private static boolean areOfSamePlan(Allocation left, Allocation right) {
+        return left.createIndex() == right.createIndex()
+                && left.origin().equals(right.origin())
+                && left.slot().job().equals(right.slot().job());
+    }
+
+    private @Nullable Job specOf(Allocation row) {
+        JobVersion version = version(row);
+        return version == null ? null : version.spec();
     }
 
     /** Takes the other rows from the archive; only the version of the job may still be in the view. */

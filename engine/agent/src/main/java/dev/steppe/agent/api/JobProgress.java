@@ -10,6 +10,7 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.TaskStatesRow;
 import dev.steppe.state.AllocationCursor;
+import dev.steppe.state.EvaluationCursor;
 import dev.steppe.state.StateView;
 import java.util.List;
 import java.util.SortedMap;
@@ -84,9 +85,9 @@ public record JobProgress(String status, SortedMap<String, Counts> groups, long 
                 return status(row, true, false);
             }
         }
-        List<Evaluation> evaluations = view.evaluationsOnDemand(row.key());
-        int open = evaluations.size() - 1;
-        while (open >= 0 && evaluations.get(open).status().isTerminal()) {
+        EvaluationCursor evaluations = view.evaluationCursorOf(row.key());
+        int open = evaluations.count() - 1;
+        while (open >= 0 && evaluations.at(open).status().isTerminal()) {
             open--;
         }
         return status(row, false, open >= 0);

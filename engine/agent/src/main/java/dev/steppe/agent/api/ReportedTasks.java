@@ -16,10 +16,9 @@ import dev.steppe.model.placement.TaskStatesRow;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.io.IOException;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,13 +62,20 @@ public final class ReportedTasks {
         return Math.max(row.modifyIndex(), stored == null ? 0 : stored.modifyIndex());
     }
 
-    /** The allocations that {@code view} has changed, or whose tasks it has; each once. */
-    public static Set<AllocationId> changedAllocations(StateView view) {
-        Set<AllocationId> changed = new LinkedHashSet<>(view.journal().allocations());
-        for (AllocationCursor row = view.journal().taskStatesCursor(); row.next(); ) {
-            changed.add(row.id());
+    /**
+     * Visits the allocations that {@code view} has changed, or whose tasks it has; each once. The visitor must not move
+     * the cursor.
+     */
+    public static void forEachChanged(StateView view, Consumer<AllocationCursor> visitor) {
+        AllocationCursor changed = view.journal().allocationCursor();
+        while (changed.next()) {
+            visitor.accept(changed);
         }
-        return changed;
+        for (AllocationCursor row = view.journal().taskStatesCursor(); row.next(); ) {
+            if (changed.positionOf(row.id()) < 0) {
+                visitor.accept(row);
+            }
+        }
     }
 
     /**

@@ -72,12 +72,9 @@ public final class ServiceCatalog {
                 }
             }
             journal.displaced().removedAllocations().forEach(id -> refreshIfListed(id, view));
-            journal.forEachNode(ordinal -> {
-                if (view.nodeAt(ordinal).modifyIndex() > journal.sinceIndex()) {
-                    refreshListed(view.liveCursorOn(ordinal), view);
-                    refreshListed(view.shuttingDownCursorOn(ordinal), view);
-                }
-            });
+            if (view.tableIndexes().of(TableIndexes.Table.NODES) > journal.sinceIndex()) { // not only their usage
+                journal.forEachNode(ordinal -> refreshNode(ordinal, view));
+            }
         }
         for (AllocationCursor row = journal.taskStatesCursor(); row.next(); ) {
             AllocationId id = row.id();
@@ -97,6 +94,13 @@ public final class ServiceCatalog {
             }
         });
         return services.commit(sourceIndex(view));
+    }
+
+    private void refreshNode(int ordinal, StateView view) {
+        if (view.nodeAt(ordinal).modifyIndex() > view.journal().sinceIndex()) {
+            refreshListed(view.liveCursorOn(ordinal), view);
+            refreshListed(view.shuttingDownCursorOn(ordinal), view);
+        }
     }
 
     private void refreshListed(AllocationCursor rows, StateView view) {

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A row is charged for the objects that the state may drop before the buffer does, except {@link SharedSpecs}.
  */
 final class ChangeCodec {
-    // The first field of a row
+    // The first field behind the job
     private static final int WHOLE = 0;
     private static final int JOB = 1;
     private static final int EVALUATION = 2;

@@ -36,6 +36,8 @@ public final class BlockingQueries {
     /** The same for reads of one service. The catalog names its changes, so they need no search of the journal. */
     private final Map<Interest, Map<ResponseCache.Key, Group>> ofServices = new LinkedHashMap<>();
 
+    private int nodeReadCount;
+
     /**
      * No reads yet.
      *
@@ -168,6 +170,7 @@ public final class BlockingQueries {
                     .computeIfAbsent(query.interest, unused -> new HashMap<>())
                     .computeIfAbsent(query.key, unused -> new Group())
                     .add(query);
+            nodeReadCount += query.interest instanceof Found.OfNode ? 1 : 0;
             if (index(query, newest.get()) > query.after) { // It changed before the read was in the list.
                 finish(query, true);
             } else {
@@ -187,6 +190,16 @@ public final class BlockingQueries {
     /** Whether any read depends on single rows. */
     boolean hasRowReads() {
         return !ofRows.isEmpty();
+    }
+
+    /** Whether a read depends on these rows. */
+    boolean hasReadsOf(Interest rows) {
+        return ofRows.containsKey(rows);
+    }
+
+    /** Whether any read depends on the rows of a node. */
+    boolean hasNodeReads() {
+        return nodeReadCount > 0;
     }
 
     /** There is a new state; {@code touched} are the rows that changed, null if any may have. */
@@ -250,6 +263,7 @@ public final class BlockingQueries {
 
     private void remove(BlockingQuery query) {
         query.isOver = true;
+        nodeReadCount -= query.interest instanceof Found.OfNode ? 1 : 0;
         Map<ResponseCache.Key, Group> byKey = groupsOf(query).getOrDefault(query.interest, Map.of());
         Group group = byKey.get(query.key);
         if (group != null) {

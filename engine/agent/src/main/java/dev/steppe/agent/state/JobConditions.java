@@ -84,7 +84,7 @@ public final class JobConditions {
                 changed.add(owner);
             }
         }
-        ReportedTasks.changedAllocations(after).forEach(id -> note(id, after));
+        ReportedTasks.forEachChanged(after, row -> changed.add(row.job()));
         journal.displaced().removedAllocations().forEach(id -> note(id, before));
         for (long id : journal.evaluations()) {
             note(after.evaluation(id));

@@ -2,26 +2,17 @@ package dev.steppe.agent.state;
 
 import dev.steppe.agent.api.EntryTimes;
 import dev.steppe.agent.api.RegionRows;
-import dev.steppe.agent.api.ReportedTasks;
 import dev.steppe.agent.catalog.CatalogChanges;
 import dev.steppe.agent.catalog.CatalogWatches;
 import dev.steppe.agent.catalog.ServiceCatalog;
 import dev.steppe.agent.catalog.ServiceKey;
-import dev.steppe.agent.state.Found.Interest;
 import dev.steppe.agent.state.RegionState.Changes;
 import dev.steppe.gateway.CatalogReader;
 import dev.steppe.jobspec.PublicIds;
-import dev.steppe.keyvalue.ScalingHistory;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Allocation;
-import dev.steppe.model.placement.AllocationId;
-import dev.steppe.model.placement.Evaluation;
-import dev.steppe.model.rollout.Deployment;
-import dev.steppe.state.AllocationCursor;
-import dev.steppe.state.Journal;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Queue;
@@ -35,7 +26,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Follows the state of one region for its readers. The region hands over each view and goes on; everything else happens
@@ -45,10 +35,6 @@ import org.jspecify.annotations.Nullable;
 public final class RegionFeed {
     /** Views that may wait; beyond that, their journals are given up. */
     private static final int WAITING_MAX = 1_024;
-    /**
-     * Rows of a journal that are looked up one by one for blocking queries; a longer journal counts as touching all.
-     */
-    private static final int ROWS_MAX = 20_000;
 
     private final Executor executor;
     private final LongSupplier wallClock;
@@ -216,7 +202,8 @@ public final class RegionFeed {
         conditions.onView(next.rows(), isNext);
         scalingPolicies.onState(next);
         state = next;
-        blockingQueries.onState(next, isNext && blockingQueries.hasRowReads() ? touched(view) : null);
+        boolean hasRowReads = blockingQueries.hasRowReads();
+        blockingQueries.onState(next, isNext && hasRowReads ? TouchedRows.of(view, blockingQueries) : null);
         blockingQueries.onServices(next, services);
         followers.forEach(follower -> follower.accept(view));
     }
@@ -230,48 +217,5 @@ public final class RegionFeed {
                 next.action().accept(now);
             }
         }
-    }
-
-    /** The jobs, nodes and keys whose rows changed; null if there are too many to name. */
-    private static @Nullable Set<Interest> touched(StateView view) {
-        Journal journal = view.journal();
-        if (journal.rowCount() > ROWS_MAX) {
-            return null;
-        }
-        Set<Interest> touched = new HashSet<>();
-        journal.jobs().forEach(job -> touched.add(new Found.OfJob(job)));
-        if (journal.hasJobs()) {
-            touched.add(new Found.OfScalingPolicies());
-        }
-        for (int ordinal : journal.nodeOrdinals()) {
-            touched.add(new Found.OfNode(view.nodeAt(ordinal).node().id()));
-        }
-        for (String key : journal.keys()) {
-            touched.add(new Found.OfKey(key));
-            JobKey job = ScalingHistory.TABLE.keyOf(key);
-            if (job != null) {
-                touched.add(new Found.OfJob(job));
-            }
-        }
-        for (AllocationId id : ReportedTasks.changedAllocations(view)) {
-            AllocationCursor row = view.cursorAt(id);
-            if (row != null) {
-                touched.add(new Found.OfJob(row.job()));
-                touched.add(new Found.OfNode(row.nodeId()));
-            }
-        }
-        for (long id : journal.evaluations()) {
-            Evaluation row = view.evaluation(id);
-            if (row != null) {
-                touched.add(new Found.OfJob(row.job()));
-            }
-        }
-        for (long id : journal.deployments()) {
-            Deployment row = view.deployment(id);
-            if (row != null) {
-                touched.add(new Found.OfJob(row.job()));
-            }
-        }
-        return touched;
     }
 }

@@ -4,6 +4,7 @@ import dev.steppe.agent.api.JobProgress;
 import dev.steppe.agent.api.ReportedTasks;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.rollout.Deployment;
@@ -75,31 +76,44 @@ public final class StatusCounts {
         private int jobCount;
         private long rowCount;
 
+        /** A journal names each row once: as written if the view has it, and otherwise as removed. */
         void add(StateView before, StateView after) {
             Journal journal = after.journal();
-            Set<JobKey> keys = new HashSet<>(journal.jobs());
-            keys.addAll(journal.displaced().removedJobs());
-            Set<AllocationId> allocations = ReportedTasks.changedAllocations(after);
-            allocations.addAll(journal.displaced().removedAllocations());
-            Set<Long> evaluations =
-                    union(journal.evaluations(), journal.displaced().removedEvaluations());
-            Set<Long> deployments =
-                    union(journal.deployments(), journal.displaced().removedDeployments());
-            for (int sign : new int[] {-1, 1}) {
-                StateView view = sign < 0 ? before : after;
-                keys.forEach(key -> addJob(view.job(key), sign));
-                allocations.forEach(id -> addAllocation(view.cursorAt(id), view, sign));
-                evaluations.forEach(id -> addEvaluation(view.evaluation(id), sign));
-                deployments.forEach(id -> addDeployment(view.deployment(id), sign));
+            for (JobKey key : journal.jobs()) { // with the removed ones
+                addJob(before.job(key), -1);
+                addJob(after.job(key), 1);
             }
+            ReportedTasks.forEachChanged(after, row -> {
+                AllocationCursor old = before.cursorAt(row.id());
+                move(old == null ? null : ReportedTasks.status(before, old), ReportedTasks.status(after, row));
+                jobs.add(row.job());
+            });
+            for (AllocationId id : journal.displaced().removedAllocations()) {
+                AllocationCursor old = before.cursorAt(id);
+                if (old != null) {
+                    count(rows, ReportedTasks.status(before, old), -1);
+                    jobs.add(old.job());
+                }
+            }
+            for (long id : journal.evaluations()) {
+                addEvaluation(before.evaluation(id), -1);
+                addEvaluation(after.evaluation(id), 1);
+            }
+            journal.displaced().removedEvaluations().forEach(id -> addEvaluation(before.evaluation(id), -1));
+            for (long id : journal.deployments()) {
+                addDeployment(before.deployment(id), -1);
+                addDeployment(after.deployment(id), 1);
+            }
+            journal.displaced().removedDeployments().forEach(id -> addDeployment(before.deployment(id), -1));
         }
 
-        private static Set<Long> union(long[] written, List<Long> removed) {
-            Set<Long> ids = new HashSet<>(removed);
-            for (long id : written) {
-                ids.add(id);
+        private void move(@Nullable ClientStatus from, ClientStatus to) {
+            if (from != to) {
+                count(rows, to, 1);
+                if (from != null) {
+                    count(rows, from, -1);
+                }
             }
-            return ids;
         }
 
         private void addJob(@Nullable JobVersion row, int sign) {
@@ -107,13 +121,6 @@ public final class StatusCounts {
                 count(groups, row.key().namespace(), sign * row.spec().groups().size());
                 jobCount += sign;
                 jobs.add(row.key());
-            }
-        }
-
-        private void addAllocation(@Nullable AllocationCursor row, StateView view, int sign) {
-            if (row != null) {
-                count(rows, ReportedTasks.status(view, row), sign);
-                jobs.add(row.job());
             }
         }
 

@@ -55,6 +55,7 @@ final class EventRecorderTest {
             history.play(SEED, 40);
             views = history.views;
         }
+        WRITTEN.clear();
         EventRecorder empty = recorded(List.of(), LARGE_BUFFER_BYTES);
         ServiceInstances services = new ServiceInstances(MixedHistory.REGION, false);
         StateView before = StateStore.ofEmptyLog().view();

@@ -1,6 +1,7 @@
 package dev.steppe.agent.state;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
@@ -8,6 +9,15 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import dev.steppe.agent.state.BlockingQueries.BlockingQuery;
 import dev.steppe.agent.state.RegionState.Changes;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Opaque;
+import dev.steppe.model.job.Resources;
+import dev.steppe.model.node.Node;
+import dev.steppe.model.node.NodeStatus;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.TaskStateKeys;
+import dev.steppe.state.StateStore;
+import dev.steppe.state.StateView;
 import dev.steppe.state.TableIndexes;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,6 +87,45 @@ final class BlockingQueriesTest {
         change(6, JOB);
         assertEquals(List.of("a", "b", "c"), woken);
         assertEquals(4, freeCount.get());
+    }
+
+    @Test
+    void aViewTouchesOnlyTheRowsThatReadsWaitFor() throws Exception {
+        StateStore store = new StateStore();
+        store.tx().putNode(Node.of("node", "dc1", new Resources(9, 9, 9)), NodeStatus.READY, 1);
+        store.tx().putAllocation(allocationOf(JOB, 0));
+        store.tx().putAllocation(allocationOf(OTHER, 1));
+        StateView placed = store.commit(1, 1);
+        store.tx().putKeyValue(TaskStateKeys.of(allocationOf(JOB, 0).id()), Opaque.of("{}"), 2);
+        StateView reported = store.commit(2, 2);
+
+        hold("job", JOB, 3);
+        assertEquals(Set.of(new Found.OfJob(JOB)), TouchedRows.of(placed, held));
+
+        Found node = Found.ofNode("node", 3, NullNode::getInstance);
+        Runnable giveUp = held.hold(
+                new BlockingQuery(new ResponseCache.Key("node", ""), state -> node, 3, node, null, ending -> {}),
+                WAIT_MS,
+                () -> at(3));
+        settle();
+        assertEquals(Set.of(new Found.OfJob(JOB), node.interest()), TouchedRows.of(reported, held));
+        giveUp.run();
+        settle();
+        assertFalse(held.hasNodeReads());
+    }
+
+    private static Allocation allocationOf(JobKey job, int row) {
+        return new Allocation(
+                AllocationId.of(1, 1, row),
+                new Allocation.Slot(job, "g", 0),
+                "node",
+                new Allocation.Origin(1, 0, 0),
+                new Resources(1, 1, 1),
+                null,
+                0,
+                Allocation.Status.PENDING,
+                1,
+                1);
     }
 
     @Test
