@@ -6,7 +6,6 @@ import dev.steppe.model.node.DeviceGroup;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.model.quota.DeviceNames;
-import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -34,13 +33,7 @@ public record GroupUsage(GroupResources resources, Usage least) {
             return least;
         }
         SortedMap<String, Long> devices = new TreeMap<>();
-        least.devices().forEach((name, thousandths) -> {
-            List<String> models = node.equipment().devices().stream()
-                    .map(DeviceGroup::id)
-                    .filter(model -> DeviceNames.covers(name, model))
-                    .toList();
-            devices.merge(models.size() == 1 ? models.get(0) : name, thousandths, Long::sum);
-        });
+        least.devices().forEach((name, thousandths) -> devices.merge(modelOf(name, node), thousandths, Long::sum));
         return new Usage(
                 resources.on(node).cpuMhz(),
                 least.coreCount(),
@@ -49,5 +42,19 @@ public record GroupUsage(GroupResources resources, Usage least) {
                 least.unboundedCount(),
                 devices,
                 least.amounts());
+    }
+
+    /** The only model of the node that {@code name} covers; else that name. */
+    private static String modelOf(String name, Node node) {
+        String model = name;
+        int count = 0;
+        for (DeviceGroup group : node.equipment().devices()) {
+            String id = group.id();
+            if (DeviceNames.covers(name, id)) {
+                model = id;
+                count++;
+            }
+        }
+        return count == 1 ? model : name;
     }
 }

@@ -3,6 +3,7 @@ package dev.steppe.feasible;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.TemplateCache;
+import dev.steppe.model.job.need.DeviceAsk;
 import dev.steppe.model.node.NodeRow;
 import java.util.HashMap;
 import java.util.Map;
@@ -20,6 +21,7 @@ public final class ConditionCache {
 
     private final TemplateCache<Numbered> byTemplate = new TemplateCache<>();
     private final Map<GroupRequirements, Numbered> byRequirements = new HashMap<>(); // look-up only, never iterated
+    private final Map<DeviceAsk, DeviceMatch> deviceMatches = new HashMap<>(); // look-up only, never iterated
     private @Nullable ConditionParser conditionParser;
     private long setCount;
     private @Nullable Job latestJob;
@@ -44,6 +46,17 @@ public final class ConditionCache {
     /** The conditions of {@code group} in all jobs of this template. */
     public Numbered ofTemplate(Job job, TaskGroup group, ConditionParser parser) {
         return conditionsOf(job, group, parser);
+    }
+
+    /** The parsed request. */
+    public DeviceMatch matchOf(DeviceAsk request, ConditionParser parser) {
+        if (parser != conditionParser) {
+            return DeviceMatch.of(request, parser);
+        }
+        if (deviceMatches.size() == SETS_MAX) {
+            deviceMatches.clear();
+        }
+        return deviceMatches.computeIfAbsent(request, unused -> DeviceMatch.of(request, parser));
     }
 
     /** The first reason why the node does not meet conditions of this cache; null if it does. */
@@ -91,6 +104,7 @@ public final class ConditionCache {
         if (parser != conditionParser || byRequirements.size() == SETS_MAX) {
             byTemplate.clear();
             byRequirements.clear();
+            deviceMatches.clear();
             conditionParser = parser;
         }
         known = shared(job, group, parser);

@@ -45,9 +45,8 @@ final class CsiVolumes {
     String refusal(NodeRow node, VolumeAsk request, String source) {
         Volume volume = context.find(Volume.Kind.CSI, job.namespace(), source);
         if (volume == null) {
-            return "CSI volume " + source + " not found";
+            return about(source) + " not found";
         }
-        String about = "CSI volume " + source;
         Plugin plugin = node.node().equipment().plugins().get(volume.where());
         if (plugin == null) {
             return "CSI plugin " + volume.where() + " is missing";
@@ -59,9 +58,13 @@ final class CsiVolumes {
             return "CSI plugin " + volume.where() + " has its most volumes, " + plugin.volumesMax();
         }
         if (!isReachable(volume, plugin)) {
-            return about + " cannot be reached from the node's topology";
+            return about(source) + " cannot be reached from the node's topology";
         }
-        return request.readOnly() ? ofReader(volume, about) : ofWriter(volume, request, about);
+        return request.readOnly() ? ofReader(volume, source) : ofWriter(volume, request, source);
+    }
+
+    private static String about(String source) {
+        return "CSI volume " + source;
     }
 
     private static boolean isReachable(Volume volume, Plugin plugin) {
@@ -73,23 +76,23 @@ final class CsiVolumes {
         return topology.entrySet().containsAll(segments.entrySet());
     }
 
-    private static @Nullable String ofReader(Volume volume, String about) {
-        return volume.ready() && volume.readable() ? null : about + " takes no more readers";
+    private static @Nullable String ofReader(Volume volume, String source) {
+        return volume.ready() && volume.readable() ? null : about(source) + " takes no more readers";
     }
 
-    private @Nullable String ofWriter(Volume volume, VolumeAsk request, String about) {
+    private @Nullable String ofWriter(Volume volume, VolumeAsk request, String source) {
         if (!volume.ready() || !volume.writable()) {
-            return about + " takes no more writers";
+            return about(source) + " takes no more writers";
         }
         if (isShared(volume, request)) {
             return null;
         }
         for (Volume.Claim claim : volume.claims()) {
             if (claim.write() && context.proposal().view().allocation(claim.allocation()) == null) {
-                return about + " waits for the claim of an allocation that is gone";
+                return about(source) + " waits for the claim of an allocation that is gone";
             }
             if (claim.write() && !claim.job().equals(job)) {
-                return about + " is written by job " + claim.job();
+                return about(source) + " is written by job " + claim.job();
             }
         }
         return null;

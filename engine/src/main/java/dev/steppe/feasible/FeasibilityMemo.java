@@ -8,6 +8,7 @@ import dev.steppe.state.NodePartitions;
 import dev.steppe.state.StateView;
 import dev.steppe.state.proposal.ProposedState;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -23,8 +24,11 @@ public final class FeasibilityMemo {
     private final Map<Requirements, FamilyVerdictCache> byRequirements =
             new HashMap<>(); // look-up only, never iterated
     private final TemplateCache<FamilyVerdictCache> byTemplate = new TemplateCache<>();
-    private final Map<@Nullable List<String>, NodeFamilies> byTargets = new HashMap<>(); // never iterated
+    /** The least recently used first. */
+    private final Map<@Nullable List<String>, NodeFamilies> byTargets = new LinkedHashMap<>(16, 0.75f, true);
+
     private final NodePartitions partitions = new NodePartitions(target -> NodeTarget.of(target)::valueOn);
+    private final HostVolumeNodes volumeNodes = new HostVolumeNodes();
     private final int setsMax;
     private final List<FeasibilityCheck> checks;
     private final List<NeighbourCheck> neighbourChecks;
@@ -62,7 +66,7 @@ public final class FeasibilityMemo {
     /** Feasibility of the nodes of {@code view} for {@code group} of {@code job}. */
     public GroupFeasibility of(Job job, TaskGroup group, StateView view) {
         FamilyVerdictCache verdicts = verdictsOf(job, group, ConditionParser.in(view::follows));
-        return new GroupFeasibility(view, partitions, verdicts, constraintsOf(job, group, view));
+        return new GroupFeasibility(view, partitions, volumeNodes, verdicts, constraintsOf(job, group, view));
     }
 
     private PlacementConstraints constraintsOf(Job job, TaskGroup group, StateView view) {
@@ -110,6 +114,19 @@ public final class FeasibilityMemo {
     private NodeFamilies familiesFor(@Nullable List<String> targets) {
         boolean hasOwn = byTargets.size() < TARGET_LISTS_MAX || byTargets.containsKey(targets);
         return byTargets.computeIfAbsent(hasOwn ? targets : null, NodeFamilies::new);
+    }
+
+    /**
+     * Forgets all jobs, and the registrations that {@code newest} no longer has; keeps what is known of its nodes.
+     * Costs a pass over the nodes for each list of targets if any node has changed.
+     */
+    public void keepOnlyNodesOf(StateView newest) {
+        clear();
+        noConstraints = null;
+        byTargets.values().removeIf(families -> !families.keepOnlyNodesOf(newest));
+        while (byTargets.size() > TARGET_LISTS_MAX / 2) { // Leaves room for the lists of later jobs.
+            byTargets.remove(byTargets.keySet().iterator().next());
+        }
     }
 
     private void clear() {

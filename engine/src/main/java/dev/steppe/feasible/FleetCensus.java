@@ -82,6 +82,11 @@ final class FleetCensus {
         return survey;
     }
 
+    /** Surveys refer to the requirements of jobs; the cohorts stay. */
+    void forgetSurveys() {
+        surveys.clear();
+    }
+
     /** Reads columns, and the rows only of nodes whose family is not known. */
     private Cohorts count(StateView view) {
         List<Cohort> all = new ArrayList<>();

@@ -31,6 +31,7 @@ public final class GroupFeasibility {
     private final StateView view;
     private final NodeFamilies families;
     private final NodePartitions partitions;
+    private final HostVolumeNodes volumeNodes;
     private final FamilyVerdictCache cache;
     private final PlacementConstraints placementConstraints;
     private final int fleet;
@@ -40,11 +41,13 @@ public final class GroupFeasibility {
     GroupFeasibility(
             StateView view,
             NodePartitions partitions,
+            HostVolumeNodes volumeNodes,
             FamilyVerdictCache verdicts,
             PlacementConstraints placementConstraints) {
         this.view = view;
         families = verdicts.families();
         this.partitions = partitions;
+        this.volumeNodes = volumeNodes;
         this.cache = verdicts;
         this.placementConstraints = placementConstraints;
         fleet = families.fleetIn(view);
@@ -108,6 +111,12 @@ public final class GroupFeasibility {
             }
         }
         return onlyNodes;
+    }
+
+    /** The same for the allocation in {@link #use}, which may also need a host volume that few nodes have. */
+    public int @Nullable [] onlyNodesOfAllocation() {
+        int[] named = onlyNodes();
+        return named == null ? placementConstraints.volumes().onlyNodes(volumeNodes, ONLY_NODES_MAX, view) : named;
     }
 
     private int @Nullable [] nodesWith(List<String> equation) {

@@ -38,6 +38,7 @@ final class NodeFamilies {
     private final FleetCensus census = new FleetCensus(this);
     private long nodeHash;
     private int fleet;
+    private int tidyFleet; // the last one from which outdated registrations were removed
 
     /** What the nodes of one family share; {@code values}: those of the targets, or the computed class. */
     private record Traits(
@@ -86,6 +87,26 @@ final class NodeFamilies {
             }
             registrations[page] = classes;
         }
+    }
+
+    /**
+     * Lets go of all requirements, and of the registrations that {@code newest} no longer has. False if most families
+     * must have lost their nodes, so that new numbers take less memory.
+     */
+    @SuppressWarnings("ReferenceEquality") // A new registration of a node is a different object.
+    boolean keepOnlyNodesOf(StateView newest) {
+        census.forgetSurveys();
+        if (fleetIn(newest) != tidyFleet) {
+            tidyFleet = fleet;
+            Arrays.fill(examples, null);
+            for (int ordinal = 0; ordinal < seen.length; ordinal++) {
+                if (ordinal >= newest.nodeCount()
+                        || seen[ordinal] != newest.nodeAt(ordinal).node()) {
+                    seen[ordinal] = null;
+                }
+            }
+        }
+        return numbers.size() <= 2 * newest.nodeCount();
     }
 
     /** The family of the node at {@code ordinal} if it is known for this fleet, else -1. Does not read the node. */

@@ -98,6 +98,10 @@ public final class PlacementConstraints {
         return volumes.isEmpty() && distinctRules.isEmpty() && neighbourRules == null;
     }
 
+    VolumeRequirements volumes() {
+        return volumes;
+    }
+
     /** Whether the node is feasible. Allocates nothing unless the group has volumes. */
     boolean admit(NodeRow node) {
         return (volumes.isEmpty() || volumes.refusal(node) == null)

@@ -4,6 +4,7 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.VolumeAsk;
 import dev.steppe.model.node.NodeRow;
+import dev.steppe.state.StateView;
 import dev.steppe.state.proposal.ProposedRows;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -100,6 +101,19 @@ final class VolumeRequirements {
             }
         }
         return null;
+    }
+
+    /** The nodes that have one of the allocation's host volumes, if they are at most {@code countMax}; else null. */
+    int @Nullable [] onlyNodes(HostVolumeNodes index, int countMax, StateView view) {
+        Requests now = current;
+        int[] ordinals = null;
+        for (int i = 0; now != null && ordinals == null && i < now.requests().size(); i++) {
+            Request request = now.requests().get(i);
+            if (request.volume().kind() == VolumeAsk.Kind.HOST) {
+                ordinals = index.with(request.source(), countMax, view);
+            }
+        }
+        return ordinals;
     }
 
     /** Volumes that are not registered, as {@code csi-volume:<namespace>:<id>}. */

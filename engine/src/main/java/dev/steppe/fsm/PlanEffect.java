@@ -49,6 +49,8 @@ final class PlanEffect {
     private boolean hasChangedAllocations;
 
     /** The place with which the draft began its group, and that group; null before the first. */
+    private @Nullable VolumeClaims volumeClaims; // null until a placement has volumes
+
     private int begunRow;
 
     private @Nullable TaskGroup begunGroup;
@@ -284,6 +286,9 @@ final class PlanEffect {
             placedCount += count;
             row += Math.max(1, count);
         }
+        if (volumeClaims != null) {
+            volumeClaims.store(plan.job());
+        }
         hasChangedAllocations |= placedCount > 0;
         return placedCount;
     }
@@ -317,8 +322,8 @@ final class PlanEffect {
         int end = hasVolumes || places.canary(row) || !plan.evictions().isEmpty() ? row + 1 : endOfRepeats(row);
         entry.state().placeAllocations(draft, places, row, end, verdict.nodeOf(row));
         if (hasVolumes) {
-            VolumeClaims.claim(
-                    entry, AllocationRows.named(entry, idOf(sequence)).record(), group);
+            volumeClaims = volumeClaims == null ? new VolumeClaims(entry) : volumeClaims;
+            volumeClaims.claim(AllocationRows.named(entry, idOf(sequence)).record(), group);
         }
         deltas.placed(begunDeploymentId, group.name(), end - row);
         if (places.canary(row)) {

@@ -1,6 +1,7 @@
 package dev.steppe.fsm;
 
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.VolumeAsk;
@@ -12,8 +13,12 @@ import dev.steppe.model.volume.Volume;
 import dev.steppe.state.AllocationCursor;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -24,22 +29,43 @@ import org.jspecify.annotations.Nullable;
  * allocation is collected ({@code engine/docs/reference/feasibility.md#host-volumes}).
  */
 final class VolumeClaims {
-    private VolumeClaims() {}
+    private final EntryTx entry;
+    private final Map<String, Added> byVolume = new LinkedHashMap<>(); // by id; a plan has one namespace
 
-    /** Claims the volumes of an allocation placed for {@code group}. */
-    static void claim(EntryTx entry, Allocation row, TaskGroup group) {
+    /** The new claims of a volume, and the groups whose ended allocations they replace there. */
+    private record Added(List<Volume.Claim> claims, Set<String> stickyGroups) {}
+
+    /** Collects the claims of one plan, so that each volume is written once. */
+    VolumeClaims(EntryTx entry) {
+        this.entry = entry;
+    }
+
+    /** Claims the volumes of an allocation placed for {@code group}; the state has them after {@link #store}. */
+    void claim(Allocation row, TaskGroup group) {
         for (VolumeAsk request : group.needs().volumes()) {
             boolean isBehindPlugin = request.kind() == VolumeAsk.Kind.CSI;
             Volume volume = isBehindPlugin ? volumeOf(entry, row, request) : directoryOf(entry, row, request);
             if (volume != null) {
-                List<Volume.Claim> claims = new ArrayList<>(volume.claims());
+                Added added =
+                        byVolume.computeIfAbsent(volume.id(), unused -> new Added(new ArrayList<>(), new TreeSet<>()));
+                added.claims.add(new Volume.Claim(row.id(), row.slot().job(), group.name(), !request.readOnly()));
                 if (!isBehindPlugin) {
-                    claims.removeIf(claim -> isOfGroup(claim, row) && !isLive(entry, claim));
+                    added.stickyGroups.add(group.name());
                 }
-                claims.add(new Volume.Claim(row.id(), row.slot().job(), group.name(), !request.readOnly()));
-                entry.state().putVolume(with(volume, claims));
             }
         }
+    }
+
+    /** Writes the volumes that the allocations of {@code job} have claimed. */
+    void store(JobKey job) {
+        byVolume.forEach((id, added) -> {
+            Volume volume = Objects.requireNonNull(entry.state().volume(job.namespace(), id));
+            List<Volume.Claim> claims = new ArrayList<>(volume.claims());
+            claims.removeIf(claim ->
+                    added.stickyGroups.contains(claim.group()) && claim.job().equals(job) && !isLive(entry, claim));
+            claims.addAll(added.claims);
+            entry.state().putVolume(with(volume, claims));
+        });
     }
 
     static boolean usesVolumes(EntryTx entry, AllocationCursor row) {
@@ -79,16 +105,21 @@ final class VolumeClaims {
 
     private static void drop(EntryTx entry, List<Volume> volumes, Volume.Kind kind, Predicate<Volume.Claim> isDropped) {
         for (Volume volume : volumes) {
-            List<Volume.Claim> claims = new ArrayList<>(volume.claims());
-            if (volume.kind() == kind && claims.removeIf(isDropped)) {
+            if (volume.kind() == kind && hasAny(volume.claims(), isDropped)) {
+                List<Volume.Claim> claims = new ArrayList<>(volume.claims());
+                claims.removeIf(isDropped);
                 entry.state().putVolume(with(volume, claims));
             }
         }
     }
 
-    private static boolean isOfGroup(Volume.Claim claim, Allocation row) {
-        return claim.job().equals(row.slot().job())
-                && claim.group().equals(row.slot().group());
+    private static boolean hasAny(List<Volume.Claim> claims, Predicate<Volume.Claim> isDropped) {
+        for (int i = 0; i < claims.size(); i++) {
+            if (isDropped.test(claims.get(i))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static @Nullable Volume volumeOf(EntryTx entry, Allocation row, VolumeAsk request) {

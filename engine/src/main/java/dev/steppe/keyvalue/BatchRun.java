@@ -42,7 +42,7 @@ public record BatchRun(long firstVersion, SortedMap<String, Long> inherited) imp
     public static final KeyValueTable<JobKey, BatchRun> TABLE = new KeyValueTable<>(
             "batch-run/",
             ScalingHistory.TABLE.keys(),
-            RowCodec.json(1, BatchRun::toFields, BatchRun::ofFields),
+            RowCodec.json(1, BatchRun::toFields, BatchRun::ofFields).remembering(),
             (state, job, row) -> !ScalingHistory.isOwned(state, job, row));
 
     /** Takes an ordered copy. */

@@ -50,7 +50,7 @@ public record JobGate(
     public static final KeyValueTable<JobKey, JobGate> TABLE = new KeyValueTable<>(
             VerifyView.GATE_PREFIX,
             ScalingHistory.TABLE.keys(),
-            RowCodec.json(1, JobGate::toFields, JobGate::ofFields),
+            RowCodec.json(1, JobGate::toFields, JobGate::ofFields).remembering(),
             (state, job, row) -> !ScalingHistory.isOwned(state, job, row));
 
     private static final int NAMED_MAX = 10;

@@ -26,7 +26,10 @@ public record Quota(String description, QuotaLimit limit, SortedMap<String, Quot
 
     /** By name. */
     public static final KeyValueTable<String, Quota> TABLE = new KeyValueTable<>(
-            PREFIX + "spec/", KeyCodec.NAME, RowCodec.json(1, Quota::fields, Quota::of), KeyValueTable.Owner.none());
+            PREFIX + "spec/",
+            KeyCodec.NAME,
+            RowCodec.json(1, Quota::fields, Quota::of).remembering(),
+            KeyValueTable.Owner.none());
 
     /** The name of the quota of each namespace that has one. */
     public static final KeyValueTable<String, String> ASSIGNMENTS = new KeyValueTable<>(

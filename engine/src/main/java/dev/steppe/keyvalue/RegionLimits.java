@@ -17,7 +17,8 @@ public final class RegionLimits {
     public static final KeyValueTable<String, Long> TABLE = new KeyValueTable<>(
             "limit/",
             KeyCodec.NAME,
-            RowCodec.json(1, amount -> new JsonFields().put("Amount", amount), fields -> fields.number("Amount")),
+            RowCodec.json(1, amount -> new JsonFields().put("Amount", amount), fields -> fields.number("Amount"))
+                    .remembering(),
             KeyValueTable.Owner.none());
 
     private RegionLimits() {}

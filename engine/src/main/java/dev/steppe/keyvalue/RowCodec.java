@@ -55,6 +55,11 @@ public final class RowCodec<V> {
         return new RowCodec<>(encoder, decoder);
     }
 
+    /** The same for immutable values that plans read: equal bytes are mostly decoded only once. */
+    RowCodec<V> remembering() {
+        return new RowCodec<>(encoder, new RecentValues<>(decoder));
+    }
+
     /** The bytes to store. */
     public Opaque encode(V value) {
         return encoder.apply(value);

@@ -232,12 +232,12 @@ final class PlannerAgent implements WakeableAgent {
         }
         forgetAll();
         lineage = view.lineage();
-        renew();
+        replacePlanner(planner.renewed());
         return true;
     }
 
-    private void renew() {
-        planner = planner.renewed();
+    private void replacePlanner(Planner next) {
+        planner = next;
         plannedIndex = 0;
         turnover.onRenewal();
     }
@@ -261,7 +261,10 @@ final class PlannerAgent implements WakeableAgent {
         examiner.onIndex(newest.index());
         boolean isIdle = isDormant() && submitted.isEmpty();
         if (isIdle && plannedIndex > 0 && turnover.isRenewalDue(newest.index() - plannedIndex)) {
-            renew();
+            AppendedView current = appended.get();
+            if (!renewFor(current)) {
+                replacePlanner(planner.successor(current.uncommitted()));
+            }
         }
         int workCount = inbox.drain(delivery, 2 * LEASES_MAX);
         if (slice != null) {

@@ -1,8 +1,8 @@
 package dev.steppe.leader;
 
 /**
- * Finds when an idle planner should start afresh. Its caches refer to the views that it has planned on, and so keep
- * rows on the heap that were removed since, outside the budget of the state. Owned by the planner agent.
+ * Finds when an idle planner should hand over to its successor. Its caches refer to the views that it has planned on,
+ * and so keep rows on the heap that were removed since, outside the budget of the state. Owned by the planner agent.
  */
 final class PlannerTurnover {
     private static final long REMOVED_MIN_BYTES = 4 << 20;

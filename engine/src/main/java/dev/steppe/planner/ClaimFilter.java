@@ -3,12 +3,14 @@ package dev.steppe.planner;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Restriction.Claim;
 import dev.steppe.rank.PlacementSearch;
 import dev.steppe.state.proposal.ProposedState;
+import java.util.List;
 import java.util.function.Predicate;
 import org.agrona.collections.Int2IntHashMap;
 import org.jspecify.annotations.Nullable;
@@ -159,10 +161,11 @@ final class ClaimFilter {
     /** Cores and devices are counted only if {@code need} has any. */
     private NodeAmounts freeFor(NodeAmounts need, int ordinal) {
         Resources free = search.free(ordinal);
-        NodeAmounts amounts = NodeAmounts.of(free.cpuMhz(), free.memoryMb(), free.diskMb());
-        return need.hasParts()
-                ? amounts.plus(
-                        NodeAmounts.partsOf(proposal.view().nodeAt(ordinal).node(), proposal.heldOn(ordinal)))
-                : amounts;
+        if (need.coreCount() == 0 && need.deviceThousandths() == 0) {
+            NamedAmounts named = need.named().isEmpty() ? NamedAmounts.NONE : proposal.freeAmounts(ordinal);
+            return new NodeAmounts(free.cpuMhz(), free.memoryMb(), free.diskMb(), 0, 0, List.of(), named);
+        }
+        return NodeAmounts.of(free.cpuMhz(), free.memoryMb(), free.diskMb())
+                .plus(NodeAmounts.partsOf(proposal.view().nodeAt(ordinal).node(), proposal.heldOn(ordinal)));
     }
 }

@@ -10,14 +10,31 @@ import dev.steppe.model.job.need.DeviceAsk;
 import dev.steppe.model.node.DeviceGroup;
 import dev.steppe.model.node.Node;
 import dev.steppe.rank.score.NodeReader;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 
-/** Lets the search evaluate constraints and targets by the rules of {@code feasible}, so that both always agree. */
-public record FeasibleNodeReader(ConditionParser conditionParser) implements NodeReader {
+/**
+ * Lets the search evaluate constraints and targets by the rules of {@code feasible}, so that both always agree. Owned
+ * by one thread.
+ */
+public final class FeasibleNodeReader implements NodeReader {
+    private static final int CONDITIONS_MAX = 256;
+
+    private final ConditionParser conditionParser;
+    private final Map<Constraint, Predicate<Node>> conditions = new HashMap<>(); // look-up only, never iterated
+
+    public FeasibleNodeReader(ConditionParser conditionParser) {
+        this.conditionParser = conditionParser;
+    }
+
     @Override
     public Predicate<Node> condition(Constraint condition) {
-        return NodeCondition.of(condition, conditionParser)::holdsOn;
+        if (conditions.size() == CONDITIONS_MAX) {
+            conditions.clear();
+        }
+        return conditions.computeIfAbsent(condition, unused -> NodeCondition.of(condition, conditionParser)::holdsOn);
     }
 
     @Override

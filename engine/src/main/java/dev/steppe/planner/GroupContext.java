@@ -35,13 +35,18 @@ record GroupContext(
     }
 
     @Override
+    public boolean mayAdmit(int ordinal, int nodeClass) {
+        return feasibility.admits(ordinal, nodeClass);
+    }
+
+    @Override
     public int nextClass(int nodeClass) {
         return feasibility.nextClass(nodeClass);
     }
 
     @Override
     public int @Nullable [] onlyNodes() {
-        return feasibility.onlyNodes();
+        return feasibility.onlyNodesOfAllocation();
     }
 
     GroupContext withoutQuota() {

@@ -73,6 +73,8 @@ public final class Planner {
     private final @Nullable RecordCache records; // kept only for scorers, which may read every node for every plan
     private ConditionParser conditionParser = ConditionParser.NEWEST;
     private @Nullable PlacementSearch search; // created on demand
+    private @Nullable PreemptionSearch victimSearch; // of that search
+    private int nodeCountMax; // of all views so far
     private long visitedBefore; // by earlier searches
     private long copiedBefore;
     private final PlansInFlight inFlight = new PlansInFlight();
@@ -121,6 +123,30 @@ public final class Planner {
         }
     }
 
+    /**
+     * A planner like this one that refers to no job, allocation or earlier view, and takes over what this one knows of
+     * the nodes; not if a quarter of them are gone, as that memory is sized by the fleet. This planner must have no
+     * plans in flight, and is not used afterwards.
+     *
+     * @param newest continues the views that this planner has seen
+     */
+    public Planner successor(StateView newest) {
+        Planner next = renewed();
+        if (search == null || victimSearch == null || newest.nodeCount() < nodeCountMax - nodeCountMax / 4) {
+            return next;
+        }
+        memo.keepOnlyNodesOf(newest);
+        next.shard = shard;
+        next.memo = memo;
+        next.checksEachNode = checksEachNode;
+        next.conditionParser = conditionParser;
+        next.nodeCountMax = nodeCountMax;
+        FeasibleNodeReader feasible = new FeasibleNodeReader(conditionParser);
+        next.victimSearch = victimSearch.successor(feasible, newest);
+        next.search = search.successor(feasible, next.victimSearch, newest);
+        return next;
+    }
+
     /** The checks that the embedder has added. */
     public PluginChecks checks() {
         return checks;
@@ -149,7 +175,8 @@ public final class Planner {
     private PlacementSearch search() {
         if (search == null) {
             FeasibleNodeReader feasible = new FeasibleNodeReader(conditionParser);
-            search = new PlacementSearch(shard, feasible, new PreemptionSearch(feasible), scorers);
+            victimSearch = new PreemptionSearch(feasible);
+            search = new PlacementSearch(shard, feasible, victimSearch, scorers);
         }
         return search;
     }
@@ -255,6 +282,7 @@ public final class Planner {
             search().resume();
         } else {
             proposal = new ProposedState(view, records);
+            nodeCountMax = Math.max(nodeCountMax, view.nodeCount());
             search().show(proposal);
             inFlight.settle(view);
             inFlight.placeAll(search(), view);

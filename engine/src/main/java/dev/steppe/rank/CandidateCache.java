@@ -20,7 +20,8 @@ final class CandidateCache {
 
     private @Nullable CandidateEvaluator candidates; // null between two owners
     private boolean isEmptiestFirst;
-    private CellCandidates[] cells = NO_CELLS; // by grid
+    private CellCandidates[] cells = NO_CELLS; // by grid; longer after a search of a pool with more grids
+    private int gridCount;
     private boolean isRequested;
     private int best;
     private int bestFullness;
@@ -48,7 +49,7 @@ final class CandidateCache {
 
     /** Removes a node that is no longer available; does nothing if it was not a candidate. */
     void drop(int ordinal) {
-        for (int i = 0; isRequested && i < cells.length; i++) {
+        for (int i = 0; isRequested && i < gridCount; i++) {
             cells[i].drop(ordinal);
         }
     }
@@ -59,8 +60,8 @@ final class CandidateCache {
             return UNKNOWN;
         }
         compare();
-        for (CellCandidates cellCandidates : cells) {
-            if (mayHaveBetter(cellCandidates)) {
+        for (int i = 0; i < gridCount; i++) {
+            if (mayHaveBetter(cells[i])) {
                 return UNKNOWN;
             }
         }
@@ -82,16 +83,17 @@ final class CandidateCache {
     }
 
     /** Starts or resumes a search over this many grids. */
-    void open(int gridCount) {
+    void open(int newGridCount) {
         isEmptiestFirst = candidates().isEmptiestFirst();
-        if (cells.length != gridCount) {
-            cells = new CellCandidates[gridCount];
+        if (cells.length < newGridCount) {
+            cells = new CellCandidates[newGridCount];
             Arrays.setAll(cells, unused -> new CellCandidates(this));
-        } else if (!isRequested) {
-            for (CellCandidates cellCandidates : cells) {
-                cellCandidates.forget();
+        } else if (!isRequested || gridCount != newGridCount) {
+            for (int i = 0; i < newGridCount; i++) {
+                cells[i].forget();
             }
         }
+        gridCount = newGridCount;
         isRequested = true;
         compare();
     }
@@ -127,8 +129,8 @@ final class CandidateCache {
 
     private void compare() {
         best = NONE;
-        for (CellCandidates cellCandidates : cells) {
-            offer(cellCandidates);
+        for (int i = 0; i < gridCount; i++) {
+            offer(cells[i]);
         }
     }
 

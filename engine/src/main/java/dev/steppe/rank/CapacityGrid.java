@@ -1,18 +1,25 @@
 package dev.steppe.rank;
 
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.stream.IntStream;
 
 /**
- * Nodes of similar capacity, in cells by free CPU (rows) and free memory (columns) in the steps of
+ * Nodes of one pool and of similar capacity, in cells by free CPU (rows) and free memory (columns) in the steps of
  * {@link CapacityScale}.
  */
 final class CapacityGrid {
+    /** The order in which grids are searched: smaller nodes first. */
+    static final Comparator<CapacityGrid> ORDER = Comparator.comparingInt(CapacityGrid::cpuMhz)
+            .thenComparingInt(CapacityGrid::memoryMb)
+            .thenComparing(grid -> grid.pool);
+
     private static final int STEPS = CapacityScale.STEPS;
     private static final int[] EMPTY_ROW =
             IntStream.generate(() -> NodeTreaps.NONE).limit(2L * STEPS).toArray();
 
     private final int number;
+    private final String pool;
     private final int cpuMhz;
     private final int memoryMb;
     private final long[] filled = new long[STEPS]; // by row: columns of the cells that have nodes
@@ -22,16 +29,12 @@ final class CapacityGrid {
     private long filledRows;
 
     /** An empty grid for nodes with at most this capacity, and not much less. */
-    CapacityGrid(int number, int cpuMhz, int memoryMb) {
+    CapacityGrid(int number, String pool, int cpuMhz, int memoryMb) {
         this.number = number;
+        this.pool = pool;
         this.cpuMhz = cpuMhz;
         this.memoryMb = memoryMb;
         Arrays.fill(sets, EMPTY_ROW);
-    }
-
-    /** Whether this grid is for smaller nodes; grids are searched in this order. */
-    boolean isSmallerThan(CapacityGrid other) {
-        return cpuMhz < other.cpuMhz || (cpuMhz == other.cpuMhz && memoryMb < other.memoryMb);
     }
 
     /** Identifies the grid in its index. */

@@ -158,7 +158,7 @@ final class EquivalentNodes implements CandidateEvaluator {
         }
         Resources requested = terms.requested();
         int optionsMax = Math.max(OPTIONS_MIN, Math.min(OPTIONS_MAX, terms.wantedCount()));
-        nodes.index(isNear).search(requested.cpuMhz(), requested.memoryMb(), optionsMax, candidateCache);
+        nodes.index(isNear).search(terms.pool(), requested.cpuMhz(), requested.memoryMb(), optionsMax, candidateCache);
         return candidateCache.best();
     }
 

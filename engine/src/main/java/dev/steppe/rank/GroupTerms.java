@@ -11,6 +11,7 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.need.VolumeAsk;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.rank.fragment.FragmentPolicy;
@@ -32,6 +33,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
+import org.agrona.collections.IntArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +51,7 @@ final class GroupTerms implements NodeSearch.Judge {
     private static final String SPREAD = "allocation-spread";
     private static final String DEVICES = "devices";
     private static final String PREEMPTION = "preemption";
+    private static final IntArrayList NO_NODES = new IntArrayList();
     private static final List<String> BUILT_IN =
             List.of(Scorer.POLICY, ANTI_AFFINITY, PENALTY, AFFINITY, SPREAD, DEVICES, PREEMPTION);
 
@@ -63,6 +66,9 @@ final class GroupTerms implements NodeSearch.Judge {
     private final @Nullable SpreadTerm spread;
     private final boolean isOfCanaries;
     private final boolean isFullnessAll;
+    private final boolean isRankedByStates;
+    private final boolean hasVolumesOfItsOwn; // each allocation may need other nodes
+    private final @Nullable PreferenceTerms preferences;
     private final NodeMarks marks;
     private final BitSet full = new BitSet(0); // nodes that have enough CPU, memory and disk, but lack something else
     private final ScoreSum sum = new ScoreSum();
@@ -73,6 +79,7 @@ final class GroupTerms implements NodeSearch.Judge {
     private Wish request;
     private @Nullable NodeOffer lastOffer; // for that request: the best node is checked first, and then assigned
     private int lastOfferOrdinal;
+    private PreferenceTerms.Best bestPreferences = PreferenceTerms.Best.NONE; // for that request
     private boolean isCounted;
     private int liveCount; // allocations of the group in the current plan
 
@@ -107,7 +114,7 @@ final class GroupTerms implements NodeSearch.Judge {
         Job job = version.spec();
         // System jobs run on every node, so only capacity counts for them.
         boolean hasPreferences = !job.type().isOnEveryNode();
-        PreferenceTerms preferences =
+        preferences =
                 hasPreferences ? PreferenceTerms.of(job, group, attempt.reader(), attempt.partitions(), view) : null;
         affinity = preferences == null ? null : preferences.affinity();
         spread = preferences == null ? null : preferences.spread();
@@ -116,13 +123,83 @@ final class GroupTerms implements NodeSearch.Judge {
                 && attempt.scorers().isEmpty()
                 && needs.coreCount() == 0
                 && needs.deviceWeights() == 0;
-        boolean isRankedByIndex = hasPreferences
+        boolean isIndexed = hasPreferences
                 && attempt.nodes().isIndexed()
                 && fragments == null
-                && amounts == null
-                && attempt.scorers().isEmpty()
-                && !needs.requestsParts();
+                && attempt.scorers().isEmpty();
+        boolean isRankedByIndex = isIndexed && amounts == null && !needs.requestsParts();
+        isRankedByStates = isIndexed && !isRankedByIndex && !group.scoresDisk();
+        hasVolumesOfItsOwn = hasVolumesOfItsOwn(group.needs().volumes());
         equivalenceSearch = isRankedByIndex ? new EquivalenceSearch(this, attempt.nodes(), marks, preferences) : null;
+    }
+
+    private static boolean hasVolumesOfItsOwn(List<VolumeAsk> requests) {
+        return !requests.isEmpty()
+                && requests.stream().anyMatch(request -> request.perAllocation() || request.sticky());
+    }
+
+    /** No node outside this pool is feasible. */
+    String pool() {
+        return version.spec().nodePool();
+    }
+
+    /** What the group needs besides CPU, memory and disk. */
+    GroupRequest needs() {
+        return needs;
+    }
+
+    /** Whether an {@link ExactSearch} applies. */
+    boolean isRankedByStates() {
+        return isRankedByStates;
+    }
+
+    /** Must precede the bounds of scores for each request. Costs one evaluation of the preferences for each part. */
+    void boundPreferences() {
+        bestPreferences = preferences == null ? PreferenceTerms.Best.NONE : preferences.best();
+    }
+
+    /** An upper bound of the scores of nodes whose fullness, by CPU and memory, is no better than this. */
+    int scoreAtMost(int fullness) {
+        if (needs.coreCount() > 0 && !isEmptiestFirst()) {
+            return Integer.MAX_VALUE; // Its cores make each node fuller by an amount of its own.
+        }
+        int whole = amounts == null ? fullness : amounts.fullnessAtBest(fullness, isEmptiestFirst());
+        return scoreAtMostBy(FitPolicy.of(config.algorithm(), whole));
+    }
+
+    /** The same for the nodes in the state of this one; {@link NodeSearch#NO_OPTION} if the request fits none. */
+    int scoreAtMostLike(int ordinal) {
+        Resources whole = requestedOn(ordinal);
+        NodeSearch nodes = attempt.nodes();
+        boolean fits = whole.cpuMhz() <= nodes.freeCpuMhz(ordinal)
+                && whole.memoryMb() <= nodes.freeMemoryMb(ordinal)
+                && (amounts == null || amounts.shortage(ordinal, List.of()) == null);
+        return fits ? scoreAtMostBy(policy(ordinal, nodes.fullness(ordinal, whole))) : NodeSearch.NO_OPTION;
+    }
+
+    /**
+     * The nodes that may exceed the bounds; a node may repeat. Anti-affinity and penalties are negative, so they raise
+     * only a mean that is negative too. Must not be modified.
+     */
+    IntArrayList nodesAboveBounds() {
+        return scoreAtMostBy(0) < 0 ? marks.marked() : NO_NODES;
+    }
+
+    private int scoreAtMostBy(int policy) {
+        int unspread = meanWith(policy, bestPreferences.affinityWithoutSpread(), 0);
+        return Math.max(unspread, meanWith(policy, bestPreferences.affinity(), bestPreferences.spread()));
+    }
+
+    private int meanWith(int policy, int affinityTerm, int spreadTerm) {
+        if (affinityTerm == PreferenceTerms.Best.NO_NODE) {
+            return NodeSearch.NO_OPTION;
+        }
+        sum.begin(null);
+        sum.add(Scorer.POLICY, policy);
+        addIfPresent(DEVICES, isAboutDevices() ? Millionths.ONE : Scorer.ABSENT);
+        addIfPresent(AFFINITY, affinity == null ? Scorer.ABSENT : affinityTerm);
+        addIfPresent(SPREAD, spreadTerm == 0 ? Scorer.ABSENT : spreadTerm);
+        return sum.mean();
     }
 
     /** Whether emptier nodes are better. */
@@ -197,8 +274,7 @@ final class GroupTerms implements NodeSearch.Judge {
     PreemptionSelector preemptionSelector() {
         VictimSearch victims = attempt.victims();
         if (preemptionSelector == null && victims != null) {
-            preemptionSelector = new PreemptionSelector(
-                    victims, needs, attempt.proposal(), attempt.nodes().nodeCount());
+            preemptionSelector = new PreemptionSelector(victims, needs, attempt.proposal(), marks.losses());
         }
         return preemptionSelector;
     }
@@ -207,6 +283,9 @@ final class GroupTerms implements NodeSearch.Judge {
     NodeMarks release() {
         if (equivalenceSearch != null) {
             equivalenceSearch.release();
+        }
+        if (preemptionSelector != null) {
+            marks.losses().clear();
         }
         return marks;
     }
@@ -325,8 +404,8 @@ final class GroupTerms implements NodeSearch.Judge {
         request = next;
         lastOffer = null;
         EquivalenceSearch search = equivalenceSearch;
-        if (search != null && !group.needs().volumes().isEmpty()) {
-            search.forget(); // Each allocation may have volumes of its own.
+        if (search != null && hasVolumesOfItsOwn) {
+            search.forget();
         }
         if (fragments != null) {
             fragments.refresh();

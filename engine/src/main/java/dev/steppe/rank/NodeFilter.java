@@ -10,6 +10,11 @@ public interface NodeFilter {
     /** Whether the node at {@code ordinal}, of class {@code nodeClass}, may be chosen. */
     boolean admits(int ordinal, int nodeClass);
 
+    /** The cheap part of {@link #admits}. A search may leave the rest to the nodes that would be its best so far. */
+    default boolean mayAdmit(int ordinal, int nodeClass) {
+        return admits(ordinal, nodeClass);
+    }
+
     /** The first class from {@code nodeClass} on that is not known to be infeasible as a whole; never below it. */
     default int nextClass(int nodeClass) {
         return nodeClass;

@@ -1,19 +1,25 @@
 package dev.steppe.rank;
 
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.Resources;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.agrona.collections.Long2ObjectHashMap;
+import org.agrona.collections.LongHashSet;
 
 /**
  * Nodes by free capacity, for queries such as "the fullest node that fits this request" at a cost that hardly grows
  * with the fleet. Owned by one planner; allocates nothing after warm-up. See {@code engine/docs/reference/scoring.md},
  * Search.
  *
- * <p>Nodes of similar capacity share a {@link CapacityGrid}. A search visits its cells from the most promising one on,
- * and the nodes of a cell by class and ordinal, until it has enough candidates. The result is therefore within one cell
- * width of the best node: 1 / 4,096 of the capacity on full nodes, 1 / 32 on empty ones.
+ * <p>Nodes of one pool and of similar capacity share a {@link CapacityGrid}. A search visits its cells from the most
+ * promising one on, and the nodes of a cell by class and ordinal, until it has enough candidates. The result is
+ * therefore within one cell width of the best node: 1 / 4,096 of the capacity on full nodes, 1 / 32 on empty ones.
  *
  * <p>Work is put off until a search needs it: the nodes of a cell are ordered when the cell is visited, which the cells
  * of full nodes never are, and a node that is set aside leaves the index only if a search meets it.
@@ -32,12 +38,32 @@ final class NodeIndex {
     private static final int FINE_GRIDS_MAX = 64;
 
     private final NodeTreaps trees = new NodeTreaps();
+    private final CellIterator order = new CellIterator(); // of a walk
     private final BitSet aside;
     private final ArrayDeque<CandidateCache> spareCaches = new ArrayDeque<>();
-    private final List<CapacityGrid> grids = new ArrayList<>(); // by capacity
+    private final List<CapacityGrid> allGrids = new ArrayList<>(); // by capacity, then by pool
     private final List<CapacityGrid> byNumber = new ArrayList<>();
-    private final Long2ObjectHashMap<CapacityGrid> byCapacity = new Long2ObjectHashMap<>(); // never iterated
+    private final Map<String, PoolGrids> byPool = new HashMap<>(); // never iterated
+    private final LongHashSet capacities = new LongHashSet(); // of all grids; never iterated
     private long visitedCount;
+
+    /** The grids of one pool, in the order of their capacities. */
+    private record PoolGrids(List<CapacityGrid> grids, Long2ObjectHashMap<CapacityGrid> byCapacity) {}
+
+    /** Receives the nodes of a {@link #walk}. */
+    interface Walker {
+        /** Whether a node of this fullness, in millionths, may still be wanted; if so, every better one is. */
+        boolean wants(int fullness);
+
+        /** Offers the first node of a class in a cell; returns whether to offer the others. */
+        boolean enter(int ordinal);
+
+        /** Offers a node of the class that was entered; returns whether to offer the next one. */
+        boolean offer(int ordinal);
+    }
+
+    /** The nodes that a {@link #walk} passes: those of a pool in [{@code from}, {@code to}) that may fit. */
+    record Course(String pool, int from, int to, Resources requested, boolean isEmptiestFirst) {}
 
     /** An index without nodes that are set aside. */
     NodeIndex() {
@@ -56,9 +82,16 @@ final class NodeIndex {
         trees.grow(nodeCount);
     }
 
-    /** Inserts or moves a node by its class, capacity and free amounts. */
-    void put(int ordinal, int nodeClass, int capacityCpuMhz, int capacityMemoryMb, int freeCpuMhz, int freeMemoryMb) {
-        CapacityGrid grid = gridFor(capacityCpuMhz, capacityMemoryMb, FINE_BITS);
+    /** Inserts or moves a node by its pool, class, capacity and free amounts. */
+    void put(
+            int ordinal,
+            String pool,
+            int nodeClass,
+            int capacityCpuMhz,
+            int capacityMemoryMb,
+            int freeCpuMhz,
+            int freeMemoryMb) {
+        CapacityGrid grid = gridFor(pool, capacityCpuMhz, capacityMemoryMb, FINE_BITS);
         int cell = grid.cellOf(freeCpuMhz, freeMemoryMb);
         int set = grid.number() * CELLS + cell;
         if (trees.setOf(ordinal) != set || trees.classOf(ordinal) != nodeClass) {
@@ -104,9 +137,12 @@ final class NodeIndex {
      * Searches nodes that may fit these amounts until {@code candidateCache} knows the best one: in each grid, the
      * nodes of the most promising cell that has any.
      *
+     * @param pool the same until the cache is reused
      * @param optionsMax number of candidates to collect from one cell
      */
-    void search(int requestedCpuMhz, int requestedMemoryMb, int optionsMax, CandidateCache candidateCache) {
+    void search(
+            String pool, int requestedCpuMhz, int requestedMemoryMb, int optionsMax, CandidateCache candidateCache) {
+        List<CapacityGrid> grids = gridsOf(pool);
         candidateCache.open(grids.size());
         for (int i = 0; i < grids.size(); i++) {
             CellCandidates cellCandidates = candidateCache.cell(i);
@@ -129,9 +165,6 @@ final class NodeIndex {
             if (!candidateCache.mayHaveBetter(cellCandidates)) {
                 return;
             }
-            if (grid.head(cell) != NodeTreaps.NONE) {
-                grid.set(cell, trees.addQueue(grid.root(cell), grid.head(cell)), NodeTreaps.NONE);
-            }
             int next = look(grid, cell, optionsMax, cellCandidates, candidateCache.candidates());
             if (next == NodeTreaps.NONE) {
                 cellCandidates.passCell();
@@ -145,7 +178,7 @@ final class NodeIndex {
     private int look(
             CapacityGrid grid, int cell, int optionsMax, CellCandidates cellCandidates, CandidateEvaluator candidates) {
         int optionCount = 0;
-        int node = trees.from(grid.root(cell), cellCandidates.nextKey());
+        int node = trees.from(orderedRoot(grid, cell), cellCandidates.nextKey());
         while (optionCount < optionsMax && node != NodeTreaps.NONE) {
             int nodeClass = trees.classOf(node);
             int wantedClass = candidates.nextClass(nodeClass);
@@ -174,31 +207,90 @@ final class NodeIndex {
         return fullness != CandidateEvaluator.NO_OPTION;
     }
 
+    /**
+     * Offers every node of the course that the walker may want: in each grid the most promising cell first, and the
+     * nodes of a class by ordinal. Unlike a search, it misses no better node. No node may be set aside.
+     */
+    void walk(Course course, Walker walker) {
+        Resources requested = course.requested();
+        List<CapacityGrid> grids = gridsOf(course.pool());
+        for (int i = 0; i < grids.size(); i++) {
+            CapacityGrid grid = grids.get(i);
+            if (grid.cpuMhz() >= requested.cpuMhz() && grid.memoryMb() >= requested.memoryMb()) {
+                order.begin(grid, requested.cpuMhz(), requested.memoryMb(), course.isEmptiestFirst());
+                while (order.cell(grid) != CellIterator.NO_CELL && walker.wants(order.fullnessAtBest())) {
+                    walk(orderedRoot(grid, order.cell(grid)), course, walker);
+                    order.pass();
+                }
+            }
+        }
+    }
+
+    private void walk(int root, Course course, Walker walker) {
+        int node = trees.from(root, 0);
+        while (node != NodeTreaps.NONE) {
+            int nodeClass = trees.classOf(node);
+            node = node < course.from() ? trees.from(root, NodeTreaps.key(nodeClass, course.from())) : node;
+            boolean isWanted = isOf(node, nodeClass) && node < course.to() && walker.enter(node);
+            while (isWanted) {
+                boolean wantsNext = walker.offer(node);
+                node = trees.next(node);
+                isWanted = wantsNext && isOf(node, nodeClass) && node < course.to();
+            }
+            node = isOf(node, nodeClass) ? trees.next(node) : node; // Most classes have one node.
+            node = isOf(node, nodeClass) ? trees.from(root, NodeTreaps.key(nodeClass + 1, 0)) : node;
+        }
+    }
+
+    private boolean isOf(int node, int nodeClass) {
+        return node != NodeTreaps.NONE && trees.classOf(node) == nodeClass;
+    }
+
+    /** Orders the nodes of the cell, and returns the root of their set. */
+    private int orderedRoot(CapacityGrid grid, int cell) {
+        if (grid.head(cell) != NodeTreaps.NONE) {
+            grid.set(cell, trees.addQueue(grid.root(cell), grid.head(cell)), NodeTreaps.NONE);
+        }
+        return grid.root(cell);
+    }
+
+    private List<CapacityGrid> gridsOf(String pool) {
+        if (pool.equals(Job.ALL_POOL)) {
+            return allGrids;
+        }
+        PoolGrids own = byPool.get(pool);
+        return own == null ? List.of() : own.grids;
+    }
+
     /** How many nodes the searches have looked at. */
     long visitedCount() {
         return visitedCount;
     }
 
-    private CapacityGrid gridFor(int cpuMhz, int memoryMb, int bitCount) {
+    private CapacityGrid gridFor(String pool, int cpuMhz, int memoryMb, int bitCount) {
         int most = roundUp(cpuMhz, bitCount);
         int mostMemory = roundUp(memoryMb, bitCount);
         long key = ((long) most << Integer.SIZE) | mostMemory;
-        CapacityGrid known = byCapacity.get(key);
+        PoolGrids own =
+                byPool.computeIfAbsent(pool, unused -> new PoolGrids(new ArrayList<>(), new Long2ObjectHashMap<>()));
+        CapacityGrid known = own.byCapacity.get(key);
         if (known != null) {
             return known;
         }
-        if (bitCount == FINE_BITS && grids.size() >= FINE_GRIDS_MAX) {
-            return gridFor(cpuMhz, memoryMb, FINE_BITS - 1);
+        if (bitCount == FINE_BITS && capacities.size() >= FINE_GRIDS_MAX && !capacities.contains(key)) {
+            return gridFor(pool, cpuMhz, memoryMb, FINE_BITS - 1);
         }
-        CapacityGrid grid = new CapacityGrid(byNumber.size(), most, mostMemory);
+        CapacityGrid grid = new CapacityGrid(byNumber.size(), pool, most, mostMemory);
         byNumber.add(grid);
-        byCapacity.put(key, grid);
-        int place = 0;
-        while (place < grids.size() && grids.get(place).isSmallerThan(grid)) {
-            place++;
-        }
-        grids.add(place, grid);
+        capacities.add(key);
+        own.byCapacity.put(key, grid);
+        insert(grid, own.grids);
+        insert(grid, allGrids);
         return grid;
+    }
+
+    private static void insert(CapacityGrid grid, List<CapacityGrid> grids) {
+        grids.add(-1 - Collections.binarySearch(grids, grid, CapacityGrid.ORDER), grid);
     }
 
     private static int roundUp(int amount, int bitCount) {

@@ -1,6 +1,7 @@
 package dev.steppe.rank;
 
 import org.agrona.collections.IntArrayList;
+import org.jspecify.annotations.Nullable;
 
 /**
  * By node: how many allocations of one group it has in the current plan, and whether it is penalised. Clearing costs as
@@ -11,11 +12,13 @@ final class NodeMarks {
 
     private final IntArrayList marked = new IntArrayList();
     private int[] marks = {};
+    private @Nullable NodeLosses losses; // created on demand
 
     /** Removes all marks, and makes space for nodes below {@code nodeCount}. */
     void reset(int nodeCount) {
         if (marks.length < nodeCount) {
             marks = new int[nodeCount];
+            losses = null;
         }
         for (int i = 0; i < marked.size(); i++) {
             marks[marked.getInt(i)] = 0;
@@ -26,6 +29,14 @@ final class NodeMarks {
     /** The nodes that have, or had, a mark; a node may repeat. Must not be modified. */
     IntArrayList marked() {
         return marked;
+    }
+
+    /** For the preemption of the same group, which clears them itself. */
+    NodeLosses losses() {
+        if (losses == null) {
+            losses = new NodeLosses(marks.length);
+        }
+        return losses;
     }
 
     boolean isMarked(int ordinal) {

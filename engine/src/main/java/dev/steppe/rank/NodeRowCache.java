@@ -37,6 +37,13 @@ final class NodeRowCache {
         view = next;
     }
 
+    /** Lets go of the view and its rows, until the next one is shown. */
+    void clear() {
+        Arrays.fill(rows, null);
+        Arrays.fill(ids, null);
+        view = null;
+    }
+
     NodeRow row(int ordinal) {
         numbersOf(ordinal);
         return Objects.requireNonNull(rows[ordinal]);

@@ -2,13 +2,16 @@ package dev.steppe.rank;
 
 import dev.steppe.base.Invariant;
 import dev.steppe.capacity.NodeFit;
+import dev.steppe.model.job.Job;
 import dev.steppe.model.job.Resources;
 import dev.steppe.rank.score.FitScore;
 import dev.steppe.state.table.NodeColumns;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.function.IntFunction;
 import org.agrona.collections.IntArrayList;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the best node for one allocation after another. Owned by one planner.
@@ -45,6 +48,10 @@ final class NodeSearch {
     private final IntArrayList movedFar = new IntArrayList();
     private final IntArrayList changed = new IntArrayList();
     private final NodeColumnCache columns = new NodeColumnCache();
+    private IntFunction<String> pools = ordinal -> Job.DEFAULT_POOL;
+    private @Nullable String[] poolOfClass = {};
+    private NodeStates statesWithDevices = new NodeStates(this, true);
+    private NodeStates allStates = new NodeStates(this, false);
     private int nodeCount;
     private int nearFrom;
     private int nearTo;
@@ -90,6 +97,11 @@ final class NodeSearch {
         this.indexedFrom = indexedFrom;
     }
 
+    /** {@code newPools} gives the pool of a node of the columns that are shown. */
+    void readPoolsBy(IntFunction<String> newPools) {
+        pools = newPools;
+    }
+
     /** Discards all placements and stops, and searches these columns from now on. */
     void show(NodeColumns nodes) {
         if (nodes.nodeCount() < nodeCount) {
@@ -102,6 +114,8 @@ final class NodeSearch {
         nearTo = shard.to(nodeCount);
         changed.clear();
         columns.show(nodes, changed);
+        statesWithDevices.discardPlan();
+        allStates.discardPlan();
         if (isMoved.length < columns.capacityCount()) {
             isMoved = Arrays.copyOf(isMoved, columns.capacityCount());
             near.grow(columns.capacityCount());
@@ -123,6 +137,9 @@ final class NodeSearch {
         scannedCount = visitedCount();
         near = new NodeIndex(aside);
         far = new NodeIndex(aside);
+        statesWithDevices = new NodeStates(this, true);
+        allStates = new NodeStates(this, false);
+        poolOfClass = new String[0];
         aside.clear();
         isMoved = new boolean[0];
         moved.clear();
@@ -164,15 +181,39 @@ final class NodeSearch {
             far.remove(ordinal);
         }
         if (isOption) {
-            (isNear ? near : far)
-                    .put(
-                            ordinal,
-                            columns.nodeClass(ordinal),
-                            columns.capacityCpuMhz(ordinal),
-                            columns.capacityMemoryMb(ordinal),
-                            columns.freeCpuMhz(ordinal),
-                            columns.freeMemoryMb(ordinal));
+            putInto(isNear ? near : far, ordinal, columns.nodeClass(ordinal));
         }
+    }
+
+    /** Inserts or moves the node by its pool and its amounts; {@code group} orders it in its cell. */
+    void putInto(NodeIndex index, int ordinal, int group) {
+        index.put(
+                ordinal,
+                poolOf(ordinal),
+                group,
+                columns.capacityCpuMhz(ordinal),
+                columns.capacityMemoryMb(ordinal),
+                columns.freeCpuMhz(ordinal),
+                columns.freeMemoryMb(ordinal));
+    }
+
+    /** All nodes of a computed class are in one pool. */
+    private String poolOf(int ordinal) {
+        int nodeClass = columns.nodeClass(ordinal);
+        if (nodeClass >= poolOfClass.length) {
+            poolOfClass = Arrays.copyOf(poolOfClass, 2 * nodeClass + 1);
+        }
+        String pool = poolOfClass[nodeClass];
+        if (pool == null) {
+            pool = pools.apply(ordinal);
+            poolOfClass[nodeClass] = pool;
+        }
+        return pool;
+    }
+
+    /** The nodes by their states: only those with free devices, or all. */
+    NodeStates states(boolean isOfDevices) {
+        return isOfDevices ? statesWithDevices : allStates;
     }
 
     /** Whether there is an index. */
@@ -409,12 +450,12 @@ final class NodeSearch {
             boolean fits = NodeFit.check(
                             nodes.freeCpuMhz(i), nodes.freeMemoryMb(i), nodes.freeDiskMb(i), cpuMhz, memoryMb, diskMb)
                     == NodeFit.FITS;
-            if (!fits || !nodes.isEligible(i) || !filter.admits(i, nodes.nodeClass(i))) {
+            if (!fits || !nodes.isEligible(i) || !filter.mayAdmit(i, nodes.nodeClass(i))) {
                 continue;
             }
             int fullness = FitScore.of(leftCpuMhz, nodes.capacityCpuMhz(i), leftMemoryMb, nodes.capacityMemoryMb(i));
             int score = judge.judge(i, fullness);
-            if (score > bestScore) {
+            if (score > bestScore && filter.admits(i, nodes.nodeClass(i))) {
                 score = judge.settle(i, score);
                 best = score > bestScore ? i : best;
                 bestScore = Math.max(bestScore, score);
@@ -428,6 +469,8 @@ final class NodeSearch {
             throw Invariant.broken("no such node: ordinal, nodes", ordinal, nodeCount);
         }
         columns.add(ordinal, sign, amount);
+        statesWithDevices.touch(ordinal);
+        allStates.touch(ordinal);
         arrange(ordinal);
     }
 }

@@ -30,17 +30,19 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>In a small fleet, and where every node must be scored individually, the search visits all ready, feasible nodes
  * that fit, so its result is optimal: amounts and scores come from columns, and the detailed {@link NodeOffer} is
- * computed only for a node that would be the best so far. Otherwise an {@link EquivalenceSearch} visits few nodes and
- * finds one that is as good to within the width of a cell of the {@link NodeIndex}. A request without preferences stays
- * in the planner's own shard if the best node there has no negative terms. Ties go to the lowest ordinal of the shard,
- * then of the fleet; through the index, to the first class.
+ * computed only for a node that would be the best so far. For devices, cores and named amounts, an {@link ExactSearch}
+ * finds the same node through an index. Otherwise an {@link EquivalenceSearch} visits few nodes and finds one that is
+ * as good to within the width of a cell of the {@link NodeIndex}. A request without preferences stays in the planner's
+ * own shard if the best node there has no negative terms. Ties go to the lowest ordinal of the shard, then of the
+ * fleet; through the index, to the first class.
  *
  * <p>Preemption is considered only if no node fits without it. Then the least loss decides, and the score only among
  * nodes with equal loss; the resources of the victims still count as used in that score. A node where the request fits
  * once allocations have finished shutting down is better than any loss.
  *
  * <p>Shards let parallel planners rarely collide, at the price of a slightly emptier node. If a constraint with
- * {@code =} leaves at most 64 nodes, such as one name or rack, these are looked up and no others are examined.
+ * {@code =} or a host volume leaves at most 64 nodes, such as one name or rack, these are looked up and no others are
+ * examined.
  */
 public final class PlacementSearch {
     /** The request fits without preemption. */
@@ -53,7 +55,7 @@ public final class PlacementSearch {
     private final List<Scorer> scorers;
     private final FragmentPolicy fragments;
     private final NodePartitions partitions;
-    private final NodeRowCache rows = new NodeRowCache();
+    private final NodeRowCache rows;
     private final List<GroupTerms> groups = new ArrayList<>();
     private final List<NodeMarks> spareMarks = new ArrayList<>();
     private @Nullable GroupTerms latestTerms; // of the last request, as the next one is mostly for the same group
@@ -72,13 +74,45 @@ public final class PlacementSearch {
 
     /** A search over {@code nodes}, which must have no other user. */
     PlacementSearch(NodeSearch nodes, NodeReader reader, @Nullable VictimSearch victimSearch, List<Scorer> scorers) {
+        this(
+                nodes,
+                new NodePartitions(target -> reader.target(target)::on),
+                new NodeRowCache(),
+                reader,
+                victimSearch,
+                scorers);
+    }
+
+    private PlacementSearch(
+            NodeSearch nodes,
+            NodePartitions partitions,
+            NodeRowCache rows,
+            NodeReader reader,
+            @Nullable VictimSearch victimSearch,
+            List<Scorer> scorers) {
         this.nodes = nodes;
+        this.partitions = partitions;
+        this.rows = rows;
         this.reader = reader;
         this.victimSearch = victimSearch;
         this.scorers = List.copyOf(scorers);
         cache = new GroupRequestCache(reader);
         fragments = new FragmentPolicy(reader);
-        partitions = new NodePartitions(target -> reader.target(target)::on);
+        nodes.readPoolsBy(ordinal -> rows.row(ordinal).node().nodePool());
+    }
+
+    /**
+     * A search without a view that takes over the indexes of this one, which is not used afterwards.
+     *
+     * @param newest takes the place of the view whose columns the indexes refer to
+     */
+    public PlacementSearch successor(NodeReader newReader, @Nullable VictimSearch newVictims, StateView newest) {
+        forgetGroups();
+        nodes.show(newest.nodes());
+        rows.clear();
+        PlacementSearch next = new PlacementSearch(nodes, partitions, rows, newReader, newVictims, scorers);
+        spareMarks.stream().limit(1).forEach(next.spareMarks::add); // Most jobs have one group.
+        return next;
     }
 
     /** Starts an attempt on this view, with an empty plan. */
@@ -213,6 +247,9 @@ public final class PlacementSearch {
             int own = terms.bestByDevices(nodes.nearFrom(), nodes.nearTo(), filter);
             return own == NodeSearch.NONE ? terms.bestByDevices(0, nodes.nodeCount(), filter) : own;
         }
+        if (terms.isRankedByStates()) {
+            return new ExactSearch(terms, filter, nodes, attempt().proposal()).best();
+        }
         int near = nodes.selectNear(requested, filter, terms);
         if (near != NodeSearch.NONE && !terms.shouldSearchFar(near)) {
             return near;
@@ -258,6 +295,7 @@ public final class PlacementSearch {
         PlacementChoice best = null;
         for (int i = from; i < (isOnly ? from + 1 : nodes.nodeCount()); i++) {
             boolean isOption = (isOnly || nodes.isEligible(i))
+                    && hasCapacity(i, terms.requested())
                     && view.shuttingDownCursorOn(i).count() > 0
                     && hasCapacity(i, terms.requestedOn(i))
                     && filter.admits(i, nodes.nodeClass(i));

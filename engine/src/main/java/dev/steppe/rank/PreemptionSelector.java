@@ -4,7 +4,6 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.rank.score.GroupRequest;
 import dev.steppe.rank.score.VictimTerm;
 import dev.steppe.state.proposal.ProposedState;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
@@ -19,18 +18,16 @@ import org.jspecify.annotations.Nullable;
  * group.
  *
  * <p>The least loss of the whole fleet decides, then the score of the node. Nodes are read in the order of their lowest
- * priority, as far as that priority can win. Each gets a lower bound of its loss; victims are searched only where that
- * bound can still win.
+ * priority, as far as that priority can win. A rough lower bound of the loss comes from numbers that are kept from job
+ * to job. Where it can still win, the node gets a closer bound; victims are searched only where that can win too.
  */
 final class PreemptionSelector {
-    private static final long UNKNOWN = -1;
     private static final Capacity NO_CAPACITY = new Capacity(null, Scorer.ABSENT);
 
     private final VictimSearch search;
     private final GroupRequest needs;
     private final ProposedState proposal;
-    private final long[] losses; // by node: exact if capacities has an entry, else a lower bound; or UNKNOWN
-    private final @Nullable Capacity[] capacities; // by node, if victims were searched
+    private final NodeLosses losses;
 
     /**
      * The capacity that preemption makes on a node.
@@ -55,14 +52,12 @@ final class PreemptionSelector {
         }
     }
 
-    /** For a group with {@code needs}, on a proposal with {@code nodeCount} nodes. */
-    PreemptionSelector(VictimSearch search, GroupRequest needs, ProposedState proposal, int nodeCount) {
+    /** For a group with {@code needs}; {@code losses} are empty. */
+    PreemptionSelector(VictimSearch search, GroupRequest needs, ProposedState proposal, NodeLosses losses) {
         this.search = search;
         this.needs = needs;
         this.proposal = proposal;
-        losses = new long[nodeCount];
-        Arrays.fill(losses, UNKNOWN);
-        capacities = new Capacity[nodeCount];
+        this.losses = losses;
     }
 
     /** The capacity that preemption makes on the node under the current plan. */
@@ -73,14 +68,12 @@ final class PreemptionSelector {
 
     /** Invalidates the result for a node whose allocations changed. */
     void forget(int ordinal) {
-        losses[ordinal] = UNKNOWN;
-        capacities[ordinal] = null;
+        losses.set(ordinal, NodeLosses.UNKNOWN, null);
     }
 
     /** Records that the request does not fit on the node even with preemption. */
     void refuse(int ordinal) {
-        losses[ordinal] = PreemptionLoss.NONE_HELP;
-        capacities[ordinal] = NO_CAPACITY;
+        losses.set(ordinal, PreemptionLoss.NONE_HELP, NO_CAPACITY);
     }
 
     /**
@@ -89,13 +82,13 @@ final class PreemptionSelector {
      */
     int best(Wish request, NodeFilter filter, GroupTerms terms, NodeSearch nodes) {
         BitSet options = new BitSet();
-        long least = leastLoss(findOptions(request, filter, nodes, options), request, options);
+        long least = leastLoss(findOptions(request, filter, terms, nodes, options), request, options);
         int best = bestOf(least, request, options, terms, nodes);
         if (best == NodeSearch.NONE || lossOn(best, request) == least) {
             return best;
         }
         for (int i = options.nextSetBit(0); i >= 0; i = options.nextSetBit(i + 1)) {
-            if (losses[i] == least) {
+            if (losses.loss(i) == least) {
                 lossOn(i, request);
             }
         }
@@ -103,7 +96,7 @@ final class PreemptionSelector {
     }
 
     /** Adds to {@code options} every node whose loss may be the least; returns the exact loss on a likely winner. */
-    private long findOptions(Wish request, NodeFilter filter, NodeSearch nodes, BitSet options) {
+    private long findOptions(Wish request, NodeFilter filter, GroupTerms terms, NodeSearch nodes, BitSet options) {
         long known = PreemptionLoss.NONE_HELP;
         for (Map.Entry<Integer, BitSet> tier : search.tiers(request, proposal).entrySet()) {
             if (tier.getKey() > PreemptionLoss.highestPriority(known)) {
@@ -113,23 +106,33 @@ final class PreemptionSelector {
             long least = known;
             BitSet members = tier.getValue();
             for (int i = members.nextSetBit(0); i >= 0; i = members.nextSetBit(i + 1)) {
-                if (losses[i] <= known && isOption(i, filter, nodes) && boundOn(i, request) <= known) {
-                    options.set(i);
-                    first = losses[i] < least ? i : first;
-                    least = Math.min(least, losses[i]);
+                if (roughBoundOn(i, terms) < least && isOption(i, filter, nodes) && boundOn(i, request) < least) {
+                    first = i;
+                    least = losses.loss(i);
                 }
             }
             known = first == NodeSearch.NONE ? known : Math.min(known, lossOn(first, request));
+            for (int i = members.nextSetBit(0); i >= 0; i = members.nextSetBit(i + 1)) {
+                if (roughBoundOn(i, terms) <= known && isOption(i, filter, nodes) && boundOn(i, request) <= known) {
+                    options.set(i);
+                }
+            }
         }
         return known;
     }
 
+    /** A lower bound of the loss that does not read the node. */
+    private long roughBoundOn(int ordinal, GroupTerms terms) {
+        long known = losses.loss(ordinal);
+        return known == NodeLosses.UNKNOWN ? search.lossAtLeast(terms.requested(), ordinal, proposal) : known;
+    }
+
     /** Searches victims where the bound is below {@code known}, the lowest bound first, which excludes most others. */
     private long leastLoss(long known, Wish request, BitSet options) {
-        PriorityQueue<Integer> open = new PriorityQueue<>(Comparator.comparingLong(ordinal -> losses[ordinal]));
-        options.stream().filter(ordinal -> losses[ordinal] < known).forEach(open::add);
+        PriorityQueue<Integer> open = new PriorityQueue<>(Comparator.comparingLong(losses::loss));
+        options.stream().filter(ordinal -> losses.loss(ordinal) < known).forEach(open::add);
         long least = known;
-        while (!open.isEmpty() && losses[open.element()] < least) {
+        while (!open.isEmpty() && losses.loss(open.element()) < least) {
             least = Math.min(least, lossOn(open.remove(), request));
         }
         return least;
@@ -141,21 +144,20 @@ final class PreemptionSelector {
 
     /** A lower bound of the loss. */
     private long boundOn(int ordinal, Wish request) {
-        if (losses[ordinal] == UNKNOWN) {
-            losses[ordinal] = search.lossAtLeast(request, needs, ordinal, proposal);
+        if (losses.loss(ordinal) == NodeLosses.UNKNOWN) {
+            losses.set(ordinal, search.lossAtLeast(request, needs, ordinal, proposal), null);
         }
-        return losses[ordinal];
+        return losses.loss(ordinal);
     }
 
     /** The exact loss. */
     private long lossOn(int ordinal, Wish request) {
-        if (capacities[ordinal] == null) {
+        if (losses.capacity(ordinal) == null) {
             Capacity capacity = on(ordinal, request);
             Victims victims = capacity.victims();
-            capacities[ordinal] = capacity;
-            losses[ordinal] = victims == null ? PreemptionLoss.NONE_HELP : victims.loss();
+            losses.set(ordinal, victims == null ? PreemptionLoss.NONE_HELP : victims.loss(), capacity);
         }
-        return losses[ordinal];
+        return losses.loss(ordinal);
     }
 
     /** The node with the highest score among those with this loss; the first among equals. */
@@ -171,10 +173,11 @@ final class PreemptionSelector {
         int best = NodeSearch.NONE;
         int bestScore = NodeSearch.NO_OPTION;
         for (int ordinal = options.nextSetBit(0); ordinal >= 0; ordinal = options.nextSetBit(ordinal + 1)) {
-            boolean isEqual = losses[ordinal] == loss && (!terms.isAboutDevices() || lossOn(ordinal, request) == loss);
+            boolean isEqual =
+                    losses.loss(ordinal) == loss && (!terms.isAboutDevices() || lossOn(ordinal, request) == loss);
             if (isEqual) {
                 // The device affinity term depends on which allocations are preempted.
-                Capacity capacity = capacities[ordinal];
+                Capacity capacity = losses.capacity(ordinal);
                 int score = terms.scoreWithout(ordinal, capacity == null ? List.of() : capacity.gone(), term);
                 boolean winsTie = score == bestScore && best < from && ordinal >= from;
                 best = best == NodeSearch.NONE || score > bestScore || winsTie ? ordinal : best;

@@ -1,5 +1,6 @@
 package dev.steppe.rank;
 
+import dev.steppe.model.job.Resources;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.model.quota.QuotaBudget;
@@ -26,7 +27,13 @@ public interface VictimSearch {
     Usage evictableUsage(StateView view, String quota, int priority);
 
     /**
-     * A lower bound of the {@link PreemptionLoss} of {@link #victims}, much cheaper to compute;
+     * A rough lower bound of the loss for any group that requests so much, which reads neither the node nor its
+     * allocations. Only after {@link #tiers} for this proposal.
+     */
+    long lossAtLeast(Resources requested, int nodeOrdinal, ProposedState proposal);
+
+    /**
+     * A closer lower bound of the {@link PreemptionLoss} of {@link #victims}, much cheaper to compute;
      * {@link PreemptionLoss#NONE_HELP} only if there are no victims.
      */
     long lossAtLeast(Wish request, GroupRequest needs, int nodeOrdinal, ProposedState proposal);

@@ -5,6 +5,7 @@ import dev.steppe.state.table.NodeChanges;
 import dev.steppe.state.table.NodeColumns;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,7 @@ public final class NodePartition {
     private final boolean isOfClass;
     private final Map<List<@Nullable String>, Integer> byValues = new HashMap<>(); // never iterated
     private final IntArrayList listed = new IntArrayList();
+    private final BitSet lackingParts = new BitSet();
     private int[] ofClass = {};
     private int[] ofNode = {};
     private int[] next = {}; // by node: the list of its part
@@ -110,6 +112,7 @@ public final class NodePartition {
         sizes = grown(sizes, part + 1);
         first[part] = NONE;
         sizes[part] = 0;
+        lackingParts.set(part, values.contains(null));
         return part;
     }
 
@@ -169,6 +172,11 @@ public final class NodePartition {
     /** The part with these values of the targets, or {@link #NONE}. */
     public int partWith(List<String> values) {
         return byValues.getOrDefault(values, NONE);
+    }
+
+    /** Whether a target does not resolve on the nodes of the part. */
+    public boolean lacksValue(int part) {
+        return lackingParts.get(part);
     }
 
     /** The number of nodes in the part. */

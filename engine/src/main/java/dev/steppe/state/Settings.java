@@ -1,5 +1,6 @@
 package dev.steppe.state;
 
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.NodePool;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.placement.AllocationId;
@@ -7,6 +8,7 @@ import dev.steppe.model.retention.Past;
 import dev.steppe.model.time.LogShift;
 import dev.steppe.model.volume.Volume;
 import dev.steppe.state.table.CanonicalHash;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -103,6 +105,7 @@ final class Settings {
 
     void putLevel(int newLevel) {
         internalHashSum += hashOfLevel(newLevel) - hashOfLevel(level);
+        volumes.values().forEach(volume -> operatorHashSum += hashOf(volume, newLevel) - hashOf(volume, level));
         level = newLevel;
     }
 
@@ -123,12 +126,36 @@ final class Settings {
 
     void put(Volume volume) {
         Volume before = volumes.put(new VolumeKey(volume.namespace(), volume.id()), volume);
-        operatorHashSum += hashOf(volume) - (before == null ? 0 : hashOf(before));
+        if (before != null && ApplyRule.HASHES_CLAIMS.holdsAt(level)) {
+            operatorHashSum +=
+                    hashOfFields(volume).value() - hashOfFields(before).value();
+            operatorHashSum += changeOfClaims(before.claims(), volume);
+        } else {
+            operatorHashSum += hashOf(volume, level) - (before == null ? 0 : hashOf(before, level));
+        }
+    }
+
+    /** Hashes only the claims that were removed and appended, if the others keep their order. */
+    private static long changeOfClaims(List<Volume.Claim> before, Volume volume) {
+        List<Volume.Claim> claims = volume.claims();
+        long change = 0;
+        int at = 0;
+        for (Volume.Claim claim : before) {
+            if (at < claims.size() && claim.equals(claims.get(at))) {
+                at++;
+            } else {
+                change -= hashOf(claim, volume);
+            }
+        }
+        for (; at < claims.size(); at++) {
+            change += hashOf(claims.get(at), volume);
+        }
+        return change;
     }
 
     void dropVolume(String namespace, String id) {
         Volume before = volumes.remove(new VolumeKey(namespace, id));
-        operatorHashSum -= before == null ? 0 : hashOf(before);
+        operatorHashSum -= before == null ? 0 : hashOf(before, level);
     }
 
     static long hashOf(SchedulerConfig row) {
@@ -186,7 +213,23 @@ final class Settings {
                 .value();
     }
 
-    static long hashOf(Volume row) {
+    static long hashOf(Volume row, int level) {
+        CanonicalHash hash = hashOfFields(row);
+        if (ApplyRule.HASHES_CLAIMS.holdsAt(level)) {
+            return hash.value() + changeOfClaims(List.of(), row);
+        }
+        hash.number(row.claims().size());
+        row.claims().forEach(claim -> add(claim, hash));
+        return hash.value();
+    }
+
+    private static long hashOf(Volume.Claim claim, Volume volume) {
+        return add(claim, new CanonicalHash("claim").text(volume.namespace()).text(volume.id()))
+                .value();
+    }
+
+    /** Without the claims. */
+    private static CanonicalHash hashOfFields(Volume row) {
         CanonicalHash hash = new CanonicalHash("volume")
                 .text(row.namespace())
                 .text(row.id())
@@ -200,15 +243,15 @@ final class Settings {
         row.modes().forEach(mode -> hash.text(mode.access()).text(mode.attachment()));
         hash.number(row.topologies().size());
         row.topologies().forEach(hash::texts);
-        hash.number(row.claims().size());
-        for (Volume.Claim claim : row.claims()) {
-            hash.number(claim.allocation().term())
-                    .number(claim.allocation().sequence())
-                    .text(claim.job().namespace())
-                    .text(claim.job().id())
-                    .text(claim.group())
-                    .flag(claim.write());
-        }
-        return hash.value();
+        return hash;
+    }
+
+    private static CanonicalHash add(Volume.Claim claim, CanonicalHash hash) {
+        return hash.number(claim.allocation().term())
+                .number(claim.allocation().sequence())
+                .text(claim.job().namespace())
+                .text(claim.job().id())
+                .text(claim.group())
+                .flag(claim.write());
     }
 }

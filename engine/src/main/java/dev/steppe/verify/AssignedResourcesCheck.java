@@ -127,8 +127,7 @@ final class AssignedResourcesCheck {
         for (Task task : group.tasks()) {
             for (DeviceAsk request : task.needs().devices()) {
                 int end = endOfModels(devices, next, request, mayMix);
-                if (!areRequested(
-                        devices.subList(next, end), task, DeviceMatch.of(request, context.conditionParser()), node)) {
+                if (!areRequested(devices.subList(next, end), task, context.matchOf(request), node)) {
                     return "task " + task.name() + " lacks devices that it requests: " + request.name();
                 }
                 next = end;

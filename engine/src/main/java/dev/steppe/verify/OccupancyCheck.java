@@ -56,8 +56,8 @@ final class OccupancyCheck {
         if (!isCounted(context, node) && hasOnlyUnusedPorts(places.held(row), node)) {
             return null;
         }
-        Occupancy occupancy = new Occupancy(node.node());
-        if (!EvictionCheck.mayTakeOver(context)) {
+        Occupancy occupancy = places.held(row).isNone() ? null : new Occupancy(node.node());
+        if (occupancy != null && !EvictionCheck.mayTakeOver(context)) {
             occupancy.takeAll(ProposedRows.shuttingDownOn(node.ordinal(), context.view(), this::isGone));
         }
         int count = 0;
@@ -79,9 +79,10 @@ final class OccupancyCheck {
             return context.nameOf(row) + " is there already";
         }
         int countMax = node.node().equipment().allocationsMax();
-        return countMax != 0 && count >= countMax
-                ? "it has " + count + " allocations, at most " + countMax
-                : AssignedResourcesCheck.take(places.held(row), occupancy);
+        if (countMax != 0 && count >= countMax) {
+            return "it has " + count + " allocations, at most " + countMax;
+        }
+        return occupancy == null ? null : AssignedResourcesCheck.take(places.held(row), occupancy);
     }
 
     private boolean isGone(AllocationId id) {
@@ -92,8 +93,8 @@ final class OccupancyCheck {
         return places.ordinal(row) == ordinal && places.group(row).equals(group);
     }
 
-    private static void take(Held held, Occupancy occupancy) {
-        if (!held.isNone()) {
+    private static void take(Held held, @Nullable Occupancy occupancy) {
+        if (occupancy != null && !held.isNone()) {
             occupancy.take(held);
         }
     }

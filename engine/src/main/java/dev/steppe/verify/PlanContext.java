@@ -3,10 +3,12 @@ package dev.steppe.verify;
 import dev.steppe.base.Invariant;
 import dev.steppe.feasible.ConditionCache;
 import dev.steppe.feasible.ConditionParser;
+import dev.steppe.feasible.DeviceMatch;
 import dev.steppe.keyvalue.Quota;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.need.DeviceAsk;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
@@ -136,6 +138,10 @@ final class PlanContext {
             reason = legacyChecks.refusal(this, row, spec, group, node);
         }
         return reason == null ? null : "it does not meet the conditions of group " + group.name() + ": " + reason;
+    }
+
+    DeviceMatch matchOf(DeviceAsk request) {
+        return conditions.matchOf(request, conditionParser);
     }
 
     /** Makes {@link #infeasibility} cheaper for the nodes of the plan and the group that was checked last. */

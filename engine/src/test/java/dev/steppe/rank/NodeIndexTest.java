@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.model.job.Job;
 import dev.steppe.rank.score.FitScore;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
@@ -39,7 +40,7 @@ final class NodeIndexTest {
         /** The best node. */
         int find(NodeIndex index) {
             if (candidateCache.best() == CandidateCache.UNKNOWN) {
-                index.search(demand, demand, 4, candidateCache);
+                index.search(Job.DEFAULT_POOL, demand, demand, 4, candidateCache);
             }
             return candidateCache.best();
         }
@@ -154,6 +155,7 @@ final class NodeIndexTest {
         } else {
             index.put(
                     ordinal,
+                    Job.DEFAULT_POOL,
                     place.nodeClass(),
                     place.capacity(),
                     place.capacity(),
@@ -239,7 +241,7 @@ final class NodeIndexTest {
         long sum = 0;
         for (int i = 0; i < count; i++) {
             candidateCache.forget();
-            index.search(500, 500, 4, candidateCache);
+            index.search(Job.DEFAULT_POOL, 500, 500, 4, candidateCache);
             int found = candidateCache.best();
             index.remove(found);
             put(index, found, places[found]);

@@ -60,7 +60,8 @@ final class PlacementSearchTest {
         int nodeCount = 1 + random.nextInt(40);
         for (int i = 0; i < nodeCount; i++) {
             String rack = random.nextInt(6) == 0 ? "none=" : "rack=r" + random.nextInt(4);
-            world.node("n" + i, 1_000 + random.nextInt(5) * 500, rack, "dc=dc" + random.nextInt(3));
+            world.node(
+                    "n" + i, 1_000 + random.nextInt(5) * 500, rack, "dc=dc" + random.nextInt(3), "pool=p" + i % 5 / 4);
         }
         List<Allocation> live = new ArrayList<>();
         for (int i = random.nextInt(nodeCount); i > 0; i--) {
@@ -68,7 +69,9 @@ final class PlacementSearchTest {
             live.add(world.live(random.nextInt(3) == 0 ? "filler" : "web", group, "n" + i, 100, Held.NONE));
         }
         world.config(random.nextInt(4) == 0 ? spreading() : SchedulerConfig.DEFAULT);
-        JobVersion web = RankWorld.versionOf(Job.of("web", randomGroup(random)));
+        Job job = Job.of("web", randomGroup(random));
+        String pool = List.of("p0", "p0", "p1", Job.ALL_POOL).get(random.nextInt(4));
+        JobVersion web = RankWorld.versionOf(job.toBuilder().nodePool(pool).build());
         int[] ready = new int[nodeCount];
         for (int i = 0; i < nodeCount; i++) {
             ready[i] = i;
@@ -101,16 +104,19 @@ final class PlacementSearchTest {
             RankWorld world, Wish request, ReferenceSampler sampler, int limit, double tolerance) {
         ScoreOracle oracle = new ScoreOracle(request, world.proposal());
         StateView view = world.proposal().view();
+        NodeFilter inPool = (ordinal, nodeClass) -> List.of(
+                        Job.ALL_POOL, view.nodeAt(ordinal).node().nodePool())
+                .contains(request.version().spec().nodePool());
         double best = Double.NEGATIVE_INFINITY;
         for (int i = 0; i < view.nodes().nodeCount(); i++) {
-            Double score = oracle.on(view.nodeAt(i));
+            Double score = inPool.admits(i, 0) ? oracle.on(view.nodeAt(i)) : null;
             best = Math.max(best, score == null ? best : score);
         }
-        PlacementChoice placementChoice = world.search().choose(request, ALL);
+        PlacementChoice placementChoice = world.search().choose(request, inPool);
         assertEquals(best == Double.NEGATIVE_INFINITY, placementChoice == null);
         int sampled = sampler.next(limit, node -> {
             Integer score = world.search().scores(request, node).get("normalized-score");
-            return score == null ? ReferenceSampler.NO_OPTION : score;
+            return score == null || !inPool.admits(node, 0) ? ReferenceSampler.NO_OPTION : score;
         });
         assertEquals(placementChoice == null, sampled == ReferenceSampler.NONE);
         if (placementChoice != null) {

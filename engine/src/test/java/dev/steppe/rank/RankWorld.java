@@ -60,7 +60,7 @@ final class RankWorld {
                                 attributes,
                                 new TreeMap<>(),
                                 capacity,
-                                "default",
+                                attributes.getOrDefault("pool", "default"),
                                 equipment),
                         NodeStatus.READY,
                         1);

@@ -321,7 +321,7 @@ public final class StateRecount {
             sum += Settings.hashOf(pool);
         }
         for (Volume volume : state.volumes()) {
-            sum += Settings.hashOf(volume);
+            sum += Settings.hashOf(volume, state.level());
         }
         return sum;
     }

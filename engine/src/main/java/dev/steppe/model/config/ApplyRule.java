@@ -392,7 +392,9 @@ public enum ApplyRule {
      * Task states are a compact column of the allocations, and a report may carry them. Before, they are JSON in the
      * key-value table, where the states of earlier levels stay until they are replaced or collected.
      */
-    TASK_STATES_ARE_A_COLUMN(4);
+    TASK_STATES_ARE_A_COLUMN(4),
+    /** Each claim of a volume enters the state's hash by itself. Before, a volume is hashed with all its claims. */
+    HASHES_CLAIMS(4);
 
     /** The newest level that this build supports; its leader raises the region to it. */
     public static final int NEWEST_LEVEL = 4;

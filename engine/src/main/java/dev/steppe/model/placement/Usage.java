@@ -70,7 +70,7 @@ public record Usage(
 
     /** What an allocation with these amounts and parts uses. */
     public static Usage of(Resources resources, Held held) {
-        SortedMap<String, Long> devices = new TreeMap<>();
+        SortedMap<String, Long> devices = held.devices().isEmpty() ? NONE.devices : new TreeMap<>();
         for (Held.Device device : held.devices()) {
             long whole = WHOLE_DEVICE * device.instances().size();
             devices.merge(device.group(), device.thousandths() == 0 ? whole : device.thousandths(), Long::sum);
@@ -139,7 +139,7 @@ public record Usage(
 
     /** The difference, which may be negative. */
     public Usage minus(Usage other) {
-        return plus(other, -1);
+        return other.isNone() ? this : plus(other, -1);
     }
 
     /** Each amount times {@code factor}, which may be negative. */
@@ -154,18 +154,22 @@ public record Usage(
     }
 
     private Usage plus(Usage other, long factor) {
-        SortedMap<String, Long> sums = other.devices.isEmpty() ? devices : new TreeMap<>(devices);
-        other.devices.forEach((name, thousandths) -> {
-            sums.merge(name, thousandths * factor, Long::sum);
-            sums.remove(name, 0L);
-        });
         return new Usage(
                 cpuMhz + other.cpuMhz * factor,
                 coreCount + other.coreCount * factor,
                 memoryMb + other.memoryMb * factor,
                 memoryMaxMb + other.memoryMaxMb * factor,
                 unboundedCount + other.unboundedCount * factor,
-                sums,
+                other.devices.isEmpty() ? devices : devicesPlus(other, factor),
                 amounts.plus(other.amounts.times(factor)));
+    }
+
+    private SortedMap<String, Long> devicesPlus(Usage other, long factor) {
+        SortedMap<String, Long> sums = new TreeMap<>(devices);
+        other.devices.forEach((name, thousandths) -> {
+            sums.merge(name, thousandths * factor, Long::sum);
+            sums.remove(name, 0L);
+        });
+        return sums;
     }
 }

@@ -12,10 +12,9 @@ public final class DeviceNames {
 
     /** Whether every device that {@code specific} names is also named by {@code general}. */
     public static boolean covers(String general, String specific) {
-        List<String> parts = partsOf(specific);
-        return general.indexOf('/') < 0
-                ? general.equals(parts.get(parts.size() == 1 ? 0 : 1))
-                : (specific + "/").startsWith(general + "/");
+        int from = general.indexOf('/') < 0 ? specific.indexOf('/') + 1 : 0; // a type follows its vendor
+        int end = from + general.length();
+        return specific.startsWith(general, from) && (end == specific.length() || specific.charAt(end) == '/');
     }
 
     /** The thousandths of the devices in {@code usage} that {@code name} covers. */
@@ -33,10 +32,6 @@ public final class DeviceNames {
     }
 
     static boolean isValid(String name) {
-        return !partsOf(name).contains("");
-    }
-
-    private static List<String> partsOf(String name) {
-        return List.of(name.split("/", 3));
+        return !List.of(name.split("/", 3)).contains("");
     }
 }

@@ -1,6 +1,7 @@
 package dev.steppe.rank.preempt;
 
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.Resources;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
@@ -31,6 +32,7 @@ public final class EvictionIndex {
 
     private final IntArrayList changed = new IntArrayList();
     private final Map<List<Object>, PartialSum> sums = new HashMap<>(); // by quota and priority; look-up only
+    private final LossBounds bounds = new LossBounds();
     private @Nullable RankedAllocations[] ranked = {}; // by node
     private @Nullable NodeChanges shown;
     private long shownIndex;
@@ -111,7 +113,18 @@ public final class EvictionIndex {
         return readCount;
     }
 
-    private void show(StateView view) {
+    /** See {@link LossBounds#of}; for the view of the last query. */
+    long lossAtLeast(Resources requested, int ordinal) {
+        return bounds.of(requested, ordinal);
+    }
+
+    /** Whether it has followed any view. */
+    boolean isShown() {
+        return shown != null;
+    }
+
+    /** Catches up with the view. */
+    void show(StateView view) {
         NodeChanges before = shown;
         NodeChanges now = view.nodes().changes();
         if (now == before && view.index() == shownIndex) {
@@ -125,22 +138,31 @@ public final class EvictionIndex {
         shownIndex = view.index();
         originChangeCount = view.originChangeCount();
         while (keys.size() > view.nodeCount()) {
-            move(keys.size() - 1, EMPTY);
+            empty(keys.size() - 1);
             keys.popInt();
         }
         while (keys.size() < view.nodeCount()) {
             keys.addInt(EMPTY);
         }
+        bounds.grow(keys.size());
         int count = isListed ? changed.size() / NodeChanges.FIELD_COUNT : keys.size();
         for (int i = 0; i < count; i++) {
             int ordinal = isListed ? changed.getInt(i * NodeChanges.FIELD_COUNT) : i;
-            if (ordinal < keys.size()) {
-                move(
-                        ordinal,
-                        view.liveCountOn(ordinal) == 0
-                                ? EMPTY
-                                : on(ordinal, view).priorityAtLeast());
+            if (ordinal < keys.size() && view.liveCountOn(ordinal) == 0) {
+                empty(ordinal);
+            } else if (ordinal < keys.size()) {
+                RankedAllocations live = on(ordinal, view);
+                move(ordinal, live.priorityAtLeast());
+                bounds.set(ordinal, live, view);
             }
+        }
+    }
+
+    private void empty(int ordinal) {
+        move(ordinal, EMPTY);
+        bounds.clear(ordinal);
+        if (ordinal < ranked.length) {
+            ranked[ordinal] = null;
         }
     }
 

@@ -26,8 +26,8 @@ final class GroupNeed {
     /** The number of countable measures that all groups have; the named amounts of a group follow them. */
     static final int MEASURES = 7;
 
-    private static final int CPU = 0;
-    private static final int MEMORY = 1;
+    static final int CPU = 0;
+    static final int MEMORY = 1;
     private static final int DISK = 2;
     private static final int SLOTS = 3;
     private static final int CORES = 4;

@@ -3,6 +3,7 @@ package dev.steppe.rank.preempt;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation;
@@ -29,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 /** Searches victims by the rules of {@link Preemption}. Owned by one planner; caches the latest results. */
 public final class PreemptionSearch implements VictimSearch {
     private final NodeReader reader;
-    private final EvictionIndex index = new EvictionIndex();
+    private final EvictionIndex index;
+    private final long inheritedReadCount;
     private @Nullable GroupNeed lastNeed;
     private @Nullable ProposedNeighbours lastNeighbours;
     private @Nullable UnderQuota lastUnderQuota;
@@ -39,7 +41,25 @@ public final class PreemptionSearch implements VictimSearch {
 
     /** A search with an empty cache. */
     public PreemptionSearch(NodeReader reader) {
+        this(reader, new EvictionIndex());
+    }
+
+    private PreemptionSearch(NodeReader reader, EvictionIndex index) {
         this.reader = reader;
+        this.index = index;
+        inheritedReadCount = index.readCount();
+    }
+
+    /**
+     * A search that refers to no view before {@code newest}. It takes over the index if this search has used it, and
+     * this search is not used afterwards.
+     */
+    public PreemptionSearch successor(NodeReader newReader, StateView newest) {
+        if (index.readCount() == inheritedReadCount || !index.isShown()) {
+            return new PreemptionSearch(newReader);
+        }
+        index.show(newest);
+        return new PreemptionSearch(newReader, index);
     }
 
     /** Whether {@code live} is unimportant enough to make way for another job of this priority. */
@@ -72,6 +92,11 @@ public final class PreemptionSearch implements VictimSearch {
         unknown.or(tiers.getOrDefault(0, unknown));
         tiers.put(0, unknown);
         return tiers;
+    }
+
+    @Override
+    public long lossAtLeast(Resources requested, int nodeOrdinal, ProposedState proposal) {
+        return proposal.isChangedOn(nodeOrdinal) ? 0 : index.lossAtLeast(requested, nodeOrdinal);
     }
 
     @Override

@@ -126,6 +126,25 @@ final class RankedAllocations {
         return hasFixedPriorities ? lowestPriority : 0;
     }
 
+    /** How many allocations are sure to have the lowest priority; they have the first ranks. */
+    int lowestCount() {
+        int lowestCount = 0;
+        while (hasFixedPriorities && lowestCount < count && at(PRIORITY, lowestCount) == lowestPriority) {
+            lowestCount++;
+        }
+        return lowestCount;
+    }
+
+    /** What the allocation of this rank frees of a measure. */
+    int freed(int measure, int rank) {
+        return at(measure, rank);
+    }
+
+    /** The size of the allocation of this rank. */
+    int amount(int rank) {
+        return at(AMOUNT, rank);
+    }
+
     /** Whether some allocation has at most this priority. */
     boolean hasAnyUpTo(int priorityMax) {
         return count > 0 && lowestPriority <= priorityMax;

@@ -24,6 +24,11 @@ final class NodeValueCache {
         Arrays.fill(known, UNKNOWN);
     }
 
+    /** Whether {@link #on} was called for a node of the same part. */
+    boolean isKnown(int ordinal) {
+        return known[partition.partOfNode(ordinal)] != UNKNOWN;
+    }
+
     int on(int ordinal) {
         int part = partition.partOfNode(ordinal);
         if (known[part] == UNKNOWN) {

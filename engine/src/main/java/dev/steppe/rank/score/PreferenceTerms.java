@@ -26,6 +26,20 @@ public record PreferenceTerms(
         NodePartition partition,
         @Nullable AffinityTerm affinity,
         @Nullable SpreadTerm spread) {
+    /**
+     * The best terms of any node. A spread term of 0 is left out of the mean, so such nodes count separately.
+     *
+     * @param affinityWithoutSpread the highest among the nodes whose spread term is 0, or {@link #NO_NODE}
+     * @param affinity with {@code spread}, the highest sum among the other nodes; or {@link #NO_NODE}
+     */
+    public record Best(int affinityWithoutSpread, int affinity, int spread) {
+        /** There is no such node. */
+        public static final int NO_NODE = Integer.MIN_VALUE;
+
+        /** Of a group without preferences. */
+        public static final Best NONE = new Best(0, NO_NODE, 0);
+    }
+
     /** The terms of a group without allocations; null if it has no preferences. */
     public static @Nullable PreferenceTerms of(
             Job job, TaskGroup group, NodeReader reader, NodePartitions partitions, StateView view) {
@@ -62,6 +76,28 @@ public record PreferenceTerms(
                 || !job.preferences().spreads().isEmpty()
                 || !group.preferences().affinities().isEmpty()
                 || !group.preferences().spreads().isEmpty();
+    }
+
+    /** Under the current plan. */
+    public Best best() {
+        int withoutSpread = Best.NO_NODE;
+        int bestAffinity = Best.NO_NODE;
+        int bestSpread = 0;
+        for (int part = 0; part < partition.partCount(); part++) {
+            int ordinal = partition.firstOf(part);
+            if (ordinal == NodePartition.NONE) {
+                continue;
+            }
+            int liked = affinity == null ? 0 : affinity.on(ordinal);
+            int share = spread == null ? 0 : spread.on(ordinal);
+            if (share == 0) {
+                withoutSpread = Math.max(withoutSpread, liked);
+            } else if (bestAffinity == Best.NO_NODE || (long) liked + share > (long) bestAffinity + bestSpread) {
+                bestAffinity = liked;
+                bestSpread = share;
+            }
+        }
+        return new Best(withoutSpread, bestAffinity, bestSpread);
     }
 
     /** An array for {@link #describe}. */

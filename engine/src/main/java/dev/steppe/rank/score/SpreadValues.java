@@ -28,6 +28,8 @@ final class SpreadValues {
     private final int weights;
     private final int count;
     private final NodeValueCache valueOfNode;
+    private final NodePartition partition;
+    private final boolean hasOnePartPerValue;
     private final Map<String, Integer> places = new HashMap<>(); // never iterated
     private final BitSet onNodes = new BitSet();
     private int[] percent = new int[8];
@@ -50,6 +52,8 @@ final class SpreadValues {
         this.weights = weights;
         this.count = Math.max(1, count);
         NodeReader.Value value = reader.target(spread.attribute());
+        this.partition = partition;
+        hasOnePartPerValue = partition.targetCount() == 1 && spread.attribute().startsWith("${");
         valueOfNode = new NodeValueCache(view, partition, node -> {
             String text = value.on(node);
             return text == null ? NO_VALUE : placeOf(text);
@@ -132,6 +136,10 @@ final class SpreadValues {
 
     /** The number of the node's value; negative if it has none, and for all unused values of an even spread. */
     int describe(int ordinal) {
+        if (isEven() && hasOnePartPerValue && !valueOfNode.isKnown(ordinal)) {
+            // Most values stay unused, and so need no entry.
+            return partition.lacksValue(partition.partOfNode(ordinal)) ? NO_VALUE : UNUSED;
+        }
         int place = valueOfNode.on(ordinal);
         return place != NO_VALUE && isEven() && existing[place] == 0 && live[place] == 0 ? UNUSED : place;
     }

@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class QuotaBudgetTest {
     private static final String GPU = "nvidia/gpu/t4";
@@ -65,5 +67,24 @@ class QuotaBudgetTest {
 
     private static Usage device(String name) {
         return new Usage(100, 0, 100, 100, 0, new TreeMap<>(Map.of(name, Usage.WHOLE_DEVICE)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "gpu, gpu, true",
+        "gpu, acme/gpu, true",
+        "gpu, acme/gpu/a/b, true",
+        "gpu, gpus, false",
+        "gpu, gpu/tpu, false",
+        "gpu, acme/gpus/a, false",
+        "a, acme/gpu/a, false",
+        "acme/gpu, acme/gpu, true",
+        "acme/gpu, acme/gpu/a, true",
+        "acme/gpu, acme/gpus, false",
+        "acme/gpu, gpu, false",
+        "acme/gpu/a, acme/gpu, false"
+    })
+    void nameCoversWholePartsOfAnother(String general, String specific, boolean covers) {
+        assertEquals(covers, DeviceNames.covers(general, specific));
     }
 }

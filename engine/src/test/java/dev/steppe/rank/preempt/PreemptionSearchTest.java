@@ -3,6 +3,7 @@ package dev.steppe.rank.preempt;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.model.condition.Preferences;
 import dev.steppe.model.config.SchedulerConfig;
@@ -27,10 +28,16 @@ import dev.steppe.rank.PlacementChoice;
 import dev.steppe.rank.PlacementSearch;
 import dev.steppe.rank.Shard;
 import dev.steppe.rank.Wish;
+import dev.steppe.rank.score.GroupRequest;
 import dev.steppe.state.StateStore;
+import dev.steppe.state.StateView;
 import dev.steppe.state.proposal.ProposedState;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -166,5 +173,76 @@ final class PreemptionSearchTest {
                 List.of(cheapest),
                 choose(job("urgent", 100, task(500), NetworkAsk.NONE), true).victims());
         return victims.readCount() - readBefore;
+    }
+
+    @Test
+    void readsFewOfTheNodesWhoseVictimsHaveOnePriority() {
+        long reads = new PreemptionSearchTest().readsAmongEquals(100);
+        assertEquals(reads, readsAmongEquals(1_000));
+    }
+
+    /** Node 7 has the smallest victim, and all others lose more. */
+    private long readsAmongEquals(int nodeCount) {
+        store.tx().putJob(job("low", 20, task(500), NetworkAsk.NONE));
+        for (int i = 0; i < nodeCount; i++) {
+            node("n" + i);
+            lives("low", "n" + i, i == 7 ? 600 : 700 + i % 300, Held.NONE);
+        }
+        StateView view = store.commit(2, 2);
+        search.show(new ProposedState(view));
+        assertNotNull(choose(job("first", 100, task(800), NetworkAsk.NONE), true));
+
+        PreemptionSearch nextVictims = victims.successor(Neighbourhood.READING, view);
+        PlacementSearch next = search.successor(Neighbourhood.READING, nextVictims, view);
+        next.show(new ProposedState(view));
+        long readBefore = victims.readCount();
+        JobVersion job = job("second", 90, task(500), NetworkAsk.NONE);
+        Wish request = new Wish(job, job.spec().groups().get(0), 0, SchedulerConfig.DEFAULT, Wish.Where.ANYWHERE, true);
+        assertEquals(7, next.choose(request, (ordinal, nodeClass) -> true).nodeOrdinal());
+        return nextVictims.readCount() - readBefore;
+    }
+
+    @Test
+    void findsTheLeastLossOfTheFleetInViewAfterView() {
+        SplittableRandom random = new SplittableRandom(72);
+        List.of(20, 21, 50)
+                .forEach(priority -> store.tx().putJob(job("p" + priority, priority, task(1), NetworkAsk.NONE)));
+        IntStream.range(0, 12).forEach(number -> node("n" + number));
+        List<Allocation> live = new ArrayList<>();
+        for (int index = 2; index < 150; index++) {
+            for (int node = 0; node < 12; node++) {
+                while (store.tx().freeCpuMhz(node) >= 250) {
+                    String owner = List.of("p20", "p20", "p21", "p50").get(random.nextInt(4));
+                    live.add(lives(owner, "n" + node, 100 + random.nextInt(150), Held.NONE));
+                }
+            }
+            ProposedState proposal = new ProposedState(store.commit(index, index));
+            search.show(proposal);
+            assertLeastLoss(job("asker", 60, task(250 + random.nextInt(600)), NetworkAsk.NONE), proposal);
+            Allocation.Status complete = new Allocation.Status(
+                    Allocation.DesiredStatus.RUN, Allocation.ClientStatus.COMPLETE, Allocation.Health.UNKNOWN, "");
+            for (int i = 0; i < 5; i++) {
+                store.tx()
+                        .putAllocation(live.remove(random.nextInt(live.size())).withStatus(complete, index));
+            }
+        }
+    }
+
+    /** Searches the victims of every node, with a search that has seen no other view. */
+    private void assertLeastLoss(JobVersion job, ProposedState proposal) {
+        TaskGroup group = job.spec().groups().get(0);
+        Wish request = new Wish(job, group, 0, SchedulerConfig.DEFAULT, Wish.Where.ANYWHERE, true);
+        GroupRequest needs =
+                new GroupRequest(group, GroupRequest.Rules.in(proposal.view(), false), Neighbourhood.READING);
+        PreemptionSearch fresh = new PreemptionSearch(Neighbourhood.READING);
+        long[] losses = IntStream.range(0, proposal.view().nodeCount())
+                .mapToLong(node -> fresh.victims(request, needs, node, proposal).loss())
+                .toArray();
+        assertEquals(
+                Arrays.stream(losses).min().orElseThrow(),
+                losses[choose(job, true).nodeOrdinal()]);
+        for (int node = 0; node < losses.length; node++) {
+            assertTrue(victims.lossAtLeast(group.resources(), node, proposal) <= losses[node]);
+        }
     }
 }
