@@ -44,6 +44,9 @@ final class RequestTable {
             ofNode(GatewayMessage.Renew.class, (renew, scope) -> scope.checkNodes(renew.nodeIds())),
             ofNode(GatewayMessage.Sync.class, (sync, scope) -> scope.checkNodes(sync.nodeIds())),
             ofNode(GatewayMessage.Watch.class, (watch, scope) -> scope.checkNode(watch.nodeId())),
+            ofNode(
+                    GatewayMessage.WatchWithSpecs.class,
+                    (request, scope) -> scope.checkNode(request.watch().nodeId())),
             ofNode(GatewayMessage.WatchVariables.class, (watch, scope) -> scope.checkNode(watch.nodeId())),
             ofNode(GatewayMessage.WatchServices.class, (watch, scope) -> scope.checkNode(watch.nodeId())),
             ofNode(GatewayMessage.ReadAllocationStates.class, (read, scope) -> scope.checkNode(read.nodeId())),

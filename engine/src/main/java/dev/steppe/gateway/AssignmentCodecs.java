@@ -9,6 +9,7 @@ import dev.steppe.codec.WireReader;
 import dev.steppe.codec.WireWriter;
 import dev.steppe.gateway.GatewayMessage.AllocationState;
 import dev.steppe.gateway.GatewayMessage.Assignment;
+import dev.steppe.gateway.GatewayMessage.AssignmentChanges;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
@@ -55,7 +56,19 @@ final class AssignmentCodecs {
         PlacementCodecs.HELD.put(assignment.held(), writer);
     }
 
-    static List<AllocationId> takeIds(WireReader reader) throws MalformedBytes {
+    static void putChanges(AssignmentChanges changes, WireWriter writer) {
+        writer.i64(changes.index()).i64(changes.sinceIndex());
+        writer.var(changes.assignments().size());
+        changes.assignments().forEach(assignment -> put(assignment, writer));
+        writer.var(changes.endedIds().size());
+        changes.endedIds().forEach(id -> writer.i64(id.term()).i64(id.sequence()));
+    }
+
+    static AssignmentChanges takeChanges(long requestId, WireReader reader) throws MalformedBytes {
+        return new AssignmentChanges(requestId, reader.i64(), reader.i64(), take(reader), takeIds(reader));
+    }
+
+    private static List<AllocationId> takeIds(WireReader reader) throws MalformedBytes {
         int count = reader.count(2 * Long.BYTES);
         List<AllocationId> ids = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {

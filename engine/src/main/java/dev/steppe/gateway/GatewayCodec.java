@@ -122,6 +122,7 @@ public final class GatewayCodec {
     static final int READ_VARIABLES_WITH_PATHS = 70;
     static final int WATCH_VARIABLES_WITH_PATHS = 71;
     static final int FIND_API_ADDRESSES = 110;
+    private static final int WATCH_WITH_SPECS = 150;
     private static final int WITH_EFFECT = 197;
     private static final int VIA_FOLLOWER = 198;
     private static final int RELAYED = 199;
@@ -133,6 +134,7 @@ public final class GatewayCodec {
     private static final int APPLIED = 205;
     static final int API_ADDRESSES = 210;
     private static final int CANARY_SPEC = 240;
+    private static final int CHANGES_WITH_SPECS = 245;
 
     private final CommandCodec commands = new CommandCodec();
     private final JobCodec jobs = new JobCodec();
@@ -225,7 +227,9 @@ public final class GatewayCodec {
         } else if (request instanceof Renew renew) {
             writer.u8(RENEW).i64(renew.requestId()).texts(renew.nodeIds());
         } else if (request instanceof Watch watch) {
-            writer.u8(WATCH).i64(watch.requestId()).text(watch.nodeId()).i64(watch.sinceIndex());
+            encodeWatch(WATCH, watch);
+        } else if (request instanceof GatewayMessage.WatchWithSpecs withSpecs) {
+            encodeWatch(WATCH_WITH_SPECS, withSpecs.watch());
         } else if (request instanceof ReadSpec read) {
             AllocationId id = read.allocation();
             writer.u8(READ_SPEC).i64(read.requestId()).i64(id.term()).i64(id.sequence());
@@ -243,6 +247,10 @@ public final class GatewayCodec {
         } else if (!putBySubject(request)) {
             throw Invariant.broken("a request that has no codec", request.toString());
         }
+    }
+
+    private void encodeWatch(int kind, Watch watch) {
+        writer.u8(kind).i64(watch.requestId()).text(watch.nodeId()).i64(watch.sinceIndex());
     }
 
     private void encodeEnvelope(GatewayMessage.Envelope envelope, MutableDirectBuffer buffer) {
@@ -297,12 +305,11 @@ public final class GatewayCodec {
             writer.var(assigned.assignments().size());
             assigned.assignments().forEach(assignment -> AssignmentCodecs.put(assignment, writer));
         } else if (response instanceof AssignmentChanges changes) {
-            writer.u8(ASSIGNMENT_CHANGES).i64(changes.requestId());
-            writer.i64(changes.index()).i64(changes.sinceIndex());
-            writer.var(changes.assignments().size());
-            changes.assignments().forEach(assignment -> AssignmentCodecs.put(assignment, writer));
-            writer.var(changes.endedIds().size());
-            changes.endedIds().forEach(id -> writer.i64(id.term()).i64(id.sequence()));
+            AssignmentCodecs.putChanges(changes, writer.u8(ASSIGNMENT_CHANGES).i64(changes.requestId()));
+        } else if (response instanceof GatewayMessage.ChangesWithSpecs withSpecs) {
+            writer.u8(CHANGES_WITH_SPECS).i64(withSpecs.requestId());
+            AssignmentCodecs.putChanges(withSpecs.changes(), writer);
+            putSpecs(withSpecs.specs(), buffer);
         } else if (response instanceof Renewed renewed) {
             writer.u8(RENEWED).i64(renewed.requestId()).i64(renewed.ttlMs()).texts(renewed.unregisteredIds());
         } else if (response instanceof Spec spec) {
@@ -391,6 +398,8 @@ public final class GatewayCodec {
             case SYNC -> new Sync(requestId, reader.texts());
             case RENEW -> new Renew(requestId, reader.texts());
             case WATCH -> new Watch(requestId, reader.text(), reader.i64());
+            case WATCH_WITH_SPECS ->
+                new GatewayMessage.WatchWithSpecs(new Watch(requestId, reader.text(), reader.i64()));
             case READ_SPEC -> new ReadSpec(requestId, new AllocationId(reader.i64(), reader.i64()));
             case READ_SHUTDOWN -> new ReadShutdown(requestId, new AllocationId(reader.i64(), reader.i64()));
             case READ_VARIABLES, READ_VARIABLES_WITH_PATHS ->
@@ -488,6 +497,33 @@ public final class GatewayCodec {
         return new SubmitRollout(requestId, job(buffer), checkIndexes, isForced, submitTimeMs, takeSource(hasSource));
     }
 
+    private void putSpecs(List<AssignedSpec> specs, MutableDirectBuffer buffer) {
+        writer.var(specs.size());
+        for (AssignedSpec spec : specs) {
+            Job job = spec.job();
+            BasicCodecs.ALLOCATION_ID.put(spec.id(), writer);
+            writer.var(spec.deploymentId()).flag(spec.isCanary());
+            writer.i64(spec.specHash()).flag(job != null);
+            if (job != null) {
+                writer.nested(jobs.encode(job, buffer, writer.offset() + Integer.BYTES));
+            }
+        }
+    }
+
+    private List<AssignedSpec> takeSpecs(DirectBuffer buffer) throws MalformedBytes {
+        int count = reader.count(Long.BYTES);
+        List<AssignedSpec> specs = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            specs.add(new AssignedSpec(
+                    BasicCodecs.ALLOCATION_ID.take(reader),
+                    reader.var(),
+                    reader.flag(),
+                    reader.i64(),
+                    reader.flag() ? job(buffer) : null));
+        }
+        return specs;
+    }
+
     private Job job(DirectBuffer buffer) throws MalformedBytes {
         int lengthBytes = reader.nestedBytes();
         Job job = jobs.decode(buffer, reader.offset(), lengthBytes);
@@ -507,13 +543,9 @@ public final class GatewayCodec {
             case NOT_LEADER -> new NotLeader(requestId, reader.i32());
             case UNKNOWN -> new Unknown(requestId, reader.text());
             case ASSIGNED -> new Assigned(requestId, reader.i64(), AssignmentCodecs.take(reader));
-            case ASSIGNMENT_CHANGES ->
-                new AssignmentChanges(
-                        requestId,
-                        reader.i64(),
-                        reader.i64(),
-                        AssignmentCodecs.take(reader),
-                        AssignmentCodecs.takeIds(reader));
+            case ASSIGNMENT_CHANGES -> AssignmentCodecs.takeChanges(requestId, reader);
+            case CHANGES_WITH_SPECS ->
+                new GatewayMessage.ChangesWithSpecs(AssignmentCodecs.takeChanges(requestId, reader), takeSpecs(buffer));
             case RENEWED -> new Renewed(requestId, reader.i64(), reader.texts());
             case MEMBERS -> new Members(requestId, ServerCodecs.takeMembers(reader));
             case VARIABLES -> new Variables(requestId, VariableCodecs.VARIABLES.take(reader));

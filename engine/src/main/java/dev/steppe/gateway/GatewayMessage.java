@@ -233,6 +233,32 @@ public sealed interface GatewayMessage {
     }
 
     /**
+     * A watch that is answered {@link ChangesWithSpecs} if changes contain assignments. A server of an earlier release
+     * receives only the watch.
+     */
+    @Internal
+    record WatchWithSpecs(Watch watch) implements Ask {
+        @Override
+        public long requestId() {
+            return watch.requestId();
+        }
+    }
+
+    /** The response to {@link WatchWithSpecs}, for a {@link JobCache}. An assignment may lack its specification. */
+    @Internal
+    record ChangesWithSpecs(AssignmentChanges changes, List<AssignedSpec> specs) implements Answer {
+        /** Takes an ordered copy. */
+        public ChangesWithSpecs {
+            specs = List.copyOf(specs);
+        }
+
+        @Override
+        public long requestId() {
+            return changes.requestId();
+        }
+    }
+
+    /**
      * Requests the job that an allocation runs, in the version of its {@link Assignment}. Answered {@link Spec};
      * refused if the allocation was stopped or removed.
      */

@@ -224,8 +224,8 @@ public final class LeaderRequests {
                 && link.peer().memberId() == relayId
                 && OlderPeers.knowsEnvelopes(link.peerLevel())
                 && !(request.request instanceof GatewayMessage.Envelope);
-        Ask message =
-                request.isRelayed ? new GatewayMessage.ViaFollower(request.request) : knownTo(link, request.request);
+        Ask known = knownTo(link, request.request);
+        Ask message = request.isRelayed ? new GatewayMessage.ViaFollower(known) : known;
         int lengthBytes = codec.encode(message, scratch, 0);
         Refusal refusal = refusal(link, request.request, lengthBytes);
         if (refusal != null) {

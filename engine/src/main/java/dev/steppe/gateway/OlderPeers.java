@@ -22,6 +22,7 @@ final class OlderPeers {
     private static final int CANARY_LEVEL = 2;
     private static final int PATHS_LEVEL = 2;
     private static final int TASK_VARIABLE_LEVEL = 3;
+    private static final int SPECS_LEVEL = 4;
 
     private OlderPeers() {}
 
@@ -45,17 +46,22 @@ final class OlderPeers {
         return response;
     }
 
-    /** The request without the task of a variable, if the peer decides for whole groups. */
+    /**
+     * A watch without specifications, if the peer sends none; the request without the task of a variable, if the peer
+     * decides for whole groups.
+     */
     static Ask readable(Ask request, int peerLevel) {
-        if (peerLevel >= TASK_VARIABLE_LEVEL) {
+        if (peerLevel >= SPECS_LEVEL) {
             return request;
+        } else if (request instanceof GatewayMessage.WatchWithSpecs withSpecs) {
+            return withSpecs.watch();
         } else if (request instanceof Relayed relayed) {
             return new Relayed(
                     relayed.requestId(),
                     relayed.clientId(),
                     relayed.ownsJobs(),
                     readable(relayed.request(), peerLevel));
-        } else if (request instanceof GatewayMessage.ReadTaskVariable read) {
+        } else if (request instanceof GatewayMessage.ReadTaskVariable read && peerLevel < TASK_VARIABLE_LEVEL) {
             // Such a peer refuses all paths, and sends the variables of the job unasked.
             return peerLevel < PATHS_LEVEL && read.path().startsWith("nomad/jobs")
                     ? new GatewayMessage.ReadVariables(read.requestId(), read.allocation())

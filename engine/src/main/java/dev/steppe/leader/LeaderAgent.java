@@ -66,6 +66,7 @@ public final class LeaderAgent implements WakeableAgent {
     private final SettledJobs settled = new SettledJobs();
     private final DeferredResponses deferredResponses = new DeferredResponses();
     private final NodeWatches nodeWatches = new NodeWatches();
+    private final ReportCadence cadence = new ReportCadence(() -> queueView() != null, nodeWatches);
     private final GroupRequests group;
     private final LeadershipCheck leadership;
     private final Autopilot autopilot;
@@ -280,6 +281,7 @@ public final class LeaderAgent implements WakeableAgent {
         }
         newRegion.lead(seen, levelUpgrade.level());
         autopilot.lead(raft.entryTimeMs());
+        cadence.restart();
         leaderTasks.lead(term, seen, raft.entryTimeMs());
         federation.lead(term, seen);
         replication.lead(term);
@@ -353,6 +355,8 @@ public final class LeaderAgent implements WakeableAgent {
             onResponse.accept(listing().apiAddresses(requestId, published.get()));
         } else if (request.message() instanceof GatewayMessage.Watch watch) {
             nodeWatches.add(watch, onResponse, seen, raft.entryTimeMs());
+        } else if (request.message() instanceof GatewayMessage.WatchWithSpecs watch) {
+            nodeWatches.add(watch, onResponse, seen, raft.entryTimeMs());
         } else if (request.message() instanceof GatewayMessage.WatchVariables watch) {
             variables.watches().add(watch, onResponse, seen, raft.entryTimeMs());
         } else if (request.message() instanceof GatewayMessage.SignIdentity sign) {
@@ -370,7 +374,7 @@ public final class LeaderAgent implements WakeableAgent {
         } else if (request.message() instanceof GatewayMessage.ReadTaskVariable read) {
             variables.handle(read.ofGroup(), read.task(), onResponse, published.get());
         } else if (!(request.message() instanceof GatewayMessage.OfServer message)) {
-            handler.handle(request, published.get(), levelUpgrade.level());
+            handle(request);
         } else if (message instanceof GatewayMessage.Relayed relayed) {
             onRequest(ClientRelay.unwrap(relayed, onResponse));
         } else if (message instanceof GatewayMessage.WithEffect write) {
@@ -391,6 +395,14 @@ public final class LeaderAgent implements WakeableAgent {
             onResponse.accept(new GatewayMessage.Accepted(requestId, 0, -1));
         } else {
             group.readUnderLease(requestId, onResponse);
+        }
+    }
+
+    private void handle(LeaderMessage.Request request) {
+        int waitingCount = handler.waitingReportCount();
+        handler.handle(request, published.get(), levelUpgrade.level());
+        if (handler.waitingReportCount() > waitingCount) {
+            cadence.onQueued(request);
         }
     }
 
@@ -463,6 +475,7 @@ public final class LeaderAgent implements WakeableAgent {
 
     @Override
     public int doWork() {
+        long entryCount = proposals.acceptedCount();
         int workCount = inbox.drain(delivery, DRAIN_MAX) + dispatcher().drainPlanners(delivery, DRAIN_MAX);
         workCount += onViews() + onRequests();
         long clockMs = members.clockMs();
@@ -487,9 +500,24 @@ public final class LeaderAgent implements WakeableAgent {
             workCount += variables.watches().doWork(seen, raft.entryTimeMs());
         }
         return workCount
-                + handler.doWork(levelUpgrade.level())
+                + handler.proposeJobs()
+                + proposeReports(proposals.acceptedCount() > entryCount)
                 + proposals.doWork()
                 + deferredResponses.doWork(published.get().index(), clockMs);
+    }
+
+    /** A leader is never dormant, so it notices within a millisecond that reports are due. */
+    private int proposeReports(boolean sharesForce) {
+        if (!cadence.isHolding()) {
+            return 0;
+        }
+        long nowMs = raft.entryTimeMs();
+        boolean isDue = !leading || cadence.isDue(seen, nowMs, sharesForce);
+        int proposedCount = isDue ? handler.doWork(levelUpgrade.level()) : 0;
+        if (handler.waitingReportCount() == 0) {
+            cadence.onDrained(nowMs);
+        }
+        return proposedCount;
     }
 
     /**

@@ -52,6 +52,7 @@ final class LeadershipCheck {
     private static boolean readsView(Ask request) {
         return request instanceof GatewayMessage.Sync
                 || request instanceof GatewayMessage.Watch
+                || request instanceof GatewayMessage.WatchWithSpecs
                 || request instanceof GatewayMessage.ReadSpec
                 || request instanceof GatewayMessage.ReadShutdown
                 || request instanceof GatewayMessage.ReadPredecessors

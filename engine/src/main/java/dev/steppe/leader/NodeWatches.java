@@ -1,12 +1,16 @@
 package dev.steppe.leader;
 
 import dev.steppe.feasible.NodeWork;
+import dev.steppe.gateway.AssignedSpec;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Assigned;
 import dev.steppe.gateway.GatewayMessage.Assignment;
 import dev.steppe.gateway.GatewayMessage.AssignmentChanges;
+import dev.steppe.gateway.GatewayMessage.ChangesWithSpecs;
 import dev.steppe.gateway.GatewayMessage.Watch;
+import dev.steppe.gateway.GatewayMessage.WatchWithSpecs;
 import dev.steppe.leader.node.Assignments;
+import dev.steppe.leader.node.SentJobs;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
@@ -50,10 +54,11 @@ final class NodeWatches {
     private @Nullable NodeWork work;
 
     private long nextMs;
+    private long withheldCount;
     private long forcedCollectionIndex;
     private boolean hasAcls;
 
-    private record Waiting(Watch watch, Consumer<Answer> onResponse, long deadlineMs) {}
+    private record Waiting(Watch watch, boolean takesSpecs, Consumer<Answer> onResponse, long deadlineMs) {}
 
     /** The client of a node. */
     private static final class NodeClient {
@@ -64,20 +69,39 @@ final class NodeWatches {
         /** Allocations that it was not told of, because they may not start yet. */
         private final TreeSet<AllocationId> delayed = new TreeSet<>();
 
+        /** Null until a specification was sent after the last full response. */
+        private @Nullable SentJobs sentJobs;
+
         private @Nullable Waiting waiting;
 
         private void forget() {
             toldIndex = 0;
             changes.clear();
+            sentJobs = null;
+        }
+
+        private List<AssignedSpec> specsOf(List<Allocation> rows, StateView view) {
+            if (sentJobs == null) {
+                sentJobs = new SentJobs();
+            }
+            return sentJobs.specsOf(rows, view);
         }
     }
 
     /** Answers now if the client does not know what should run; otherwise when that changes. */
     void add(Watch watch, Consumer<Answer> onResponse, StateView view, long nowMs) {
-        NodeClient client = clients.computeIfAbsent(watch.nodeId(), id -> new NodeClient());
+        add(new Waiting(watch, false, onResponse, nowMs + WAIT_MAX_MS), view);
+    }
+
+    /** The same; changes come with their specifications. A full response names mostly what the client runs already. */
+    void add(WatchWithSpecs request, Consumer<Answer> onResponse, StateView view, long nowMs) {
+        add(new Waiting(request.watch(), true, onResponse, nowMs + WAIT_MAX_MS), view);
+    }
+
+    private void add(Waiting newer, StateView view) {
+        NodeClient client = clients.computeIfAbsent(newer.watch().nodeId(), id -> new NodeClient());
         Waiting older = client.waiting;
         client.waiting = null;
-        Waiting newer = new Waiting(watch, onResponse, nowMs + WAIT_MAX_MS);
         if (older != null) {
             response(client, older, view, true); // The client has connected again.
         }
@@ -113,6 +137,20 @@ final class NodeWatches {
                 view.shuttingDownOn(ordinal).forEach(row -> wakeSuccessors(row.id()));
             }
         });
+    }
+
+    /** Whether an allocation that is withheld from a client may start when {@code row} has shut down. */
+    boolean isAwaited(AllocationCursor row) {
+        if (awaiting.isEmpty()) {
+            return false;
+        }
+        NodeClient client = clients.get(row.nodeId());
+        return awaiting.containsKey(row.id()) || (client != null && !client.delayed.isEmpty());
+    }
+
+    /** A number that grows whenever an allocation is withheld until another one has ended. */
+    long withheldCount() {
+        return withheldCount;
     }
 
     private void wakeSuccessors(AllocationId id) {
@@ -257,6 +295,10 @@ final class NodeWatches {
             waiter.onResponse().accept(all);
             return true;
         }
+        if (!isDue && client.changes.isEmpty() && client.delayed.isEmpty()) {
+            return false;
+        }
+        List<Allocation> rows = new ArrayList<>();
         List<Assignment> assignments = new ArrayList<>();
         List<AllocationId> endedIds = new ArrayList<>();
         client.changes.addAll(client.delayed);
@@ -268,6 +310,7 @@ final class NodeWatches {
             } else {
                 Allocation allocation = row.record();
                 if (mayStart(allocation, client, view)) {
+                    rows.add(allocation);
                     assignments.add(Assignments.assignment(allocation, view));
                 }
             }
@@ -277,9 +320,9 @@ final class NodeWatches {
             return false;
         }
         client.toldIndex = view.index();
-        waiter.onResponse()
-                .accept(new AssignmentChanges(
-                        watch.requestId(), view.index(), watch.sinceIndex(), assignments, endedIds));
+        var changes = new AssignmentChanges(watch.requestId(), view.index(), watch.sinceIndex(), assignments, endedIds);
+        boolean hasSpecs = waiter.takesSpecs() && !rows.isEmpty();
+        waiter.onResponse().accept(hasSpecs ? new ChangesWithSpecs(changes, client.specsOf(rows, view)) : changes);
         return true;
     }
 
@@ -293,6 +336,7 @@ final class NodeWatches {
             client.delayed.add(row.id());
         }
         if (!verdict.awaited().isEmpty()) {
+            withheldCount++;
             awaiting.computeIfAbsent(verdict.awaited().get(0), id -> new LinkedHashSet<>())
                     .add(client);
         }

@@ -45,6 +45,7 @@ final class Proposals {
     private final ArrayDeque<Repetition> declined = new ArrayDeque<>();
     private final AtomicInteger backlogCount = new AtomicInteger();
     private int openCount;
+    private long acceptedCount;
     private long repeatMs;
     private int endedLeadershipCount;
     private int repetitionCount;
@@ -92,6 +93,11 @@ final class Proposals {
     /** Whether a command waits for the log to take it. */
     boolean isWaiting() {
         return !waiting.isEmpty();
+    }
+
+    /** How many commands the log has taken. */
+    long acceptedCount() {
+        return acceptedCount;
     }
 
     /** Proposes the command at once, or as soon as a proposal in flight ends. */
@@ -169,6 +175,7 @@ final class Proposals {
         OutcomeListener listener = new OutcomeListener(next.handler());
         ProposeVerdict verdict = raft.propose(scratch, 0, lengthBytes, listener);
         if (verdict == ProposeVerdict.ACCEPTED) {
+            acceptedCount++;
             return true;
         }
         if (verdict == ProposeVerdict.BACK_PRESSURED) {

@@ -47,6 +47,10 @@ final class ReportQueue {
         this.bytesMax = bytesMax;
     }
 
+    int waitingCount() {
+        return waiting.size();
+    }
+
     /** Whether the next report should be refused as {@code Busy}. */
     boolean isFull() {
         return waiting.size() >= WAITING_MAX || waitingBytes >= WAITING_MAX_BYTES;

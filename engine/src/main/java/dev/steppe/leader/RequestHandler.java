@@ -181,6 +181,16 @@ final class RequestHandler {
         return submissions.doWork() + taskStates.doWork() + reports.doWork(level);
     }
 
+    /** The same for the jobs alone. */
+    int proposeJobs() {
+        return submissions.doWork();
+    }
+
+    /** The requests with reports or task states that {@link #doWork} has yet to propose. */
+    int waitingReportCount() {
+        return taskStates.waitingCount() + reports.waitingCount();
+    }
+
     /** Deletes evaluations; {@code term} is that of this leader. */
     void delete(GatewayMessage.DeleteEvaluations delete, long term, StateView view, Consumer<Answer> onResponse) {
         Refusal refusal = EvaluationDeletion.refusal(delete.evaluations(), view);

@@ -73,6 +73,10 @@ final class TaskStateQueue {
         return nodeId == null ? null : ReportWithStates.of(new Command.ReportAllocations(nodeId, List.of()), states);
     }
 
+    int waitingCount() {
+        return waiting.size();
+    }
+
     /** Whether the next writes should be refused as {@code Busy}. */
     boolean isFull() {
         return waitingBytes >= WAITING_MAX_BYTES;

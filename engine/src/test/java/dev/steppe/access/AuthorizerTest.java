@@ -42,6 +42,7 @@ final class AuthorizerTest {
             "Renew",
             "Sync",
             "Watch",
+            "WatchWithSpecs",
             "WatchVariables",
             "WatchServices",
             "ReadSpec",

@@ -16,7 +16,9 @@ import dev.steppe.transport.PeerRole;
 import dev.steppe.transport.Transport;
 import dev.steppe.transport.memory.MemoryNetwork;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Test;
@@ -31,18 +33,28 @@ final class FollowerRelayTest {
 
     private final MemoryNetwork network = new MemoryNetwork(1_000, 100_000);
     private final List<Long> acceptingIds = new ArrayList<>();
+    private final Set<GatewayMessage> received = new HashSet<>();
     private long nowMs;
     private long nextRequestId = 1;
     private final LeaderRequests requests = new LeaderRequests(
             new LeaderRequests.Route() {}, new LeaderRequests.Patience(60_000, 60_000, true), () -> nowMs);
 
     /** Accepts requests with its own id as the index. */
-    private record Server(int id, int namedLeaderId) implements LinkListener {
+    private final class Server implements LinkListener {
+        private final int id;
+        private final int namedLeaderId;
+
+        Server(int id, int namedLeaderId) {
+            this.id = id;
+            this.namedLeaderId = namedLeaderId;
+        }
+
         @Override
         public boolean onFrame(Link link, DirectBuffer buffer, int offset, int length) {
             try {
                 GatewayCodec codec = new GatewayCodec();
                 GatewayMessage request = codec.decode(buffer, offset, length);
+                received.add(request);
                 boolean accepts = id == LEADER || (id == FOLLOWER && request instanceof GatewayMessage.ViaFollower);
                 GatewayMessage response = accepts
                         ? new Accepted(request.requestId(), id, -1)
@@ -87,13 +99,23 @@ final class FollowerRelayTest {
         assertEquals(List.of(), acceptingIds);
     }
 
+    @Test
+    void sendsAFollowerOfAnEarlierReleaseAPlainWatch() throws Exception {
+        connect(new Server(FOLLOWER, LEADER), 3);
+        var watch = new GatewayMessage.Watch(1, "n1", 0);
+        requests.ask(new GatewayMessage.WatchWithSpecs(watch), response -> {});
+        passASecond();
+
+        assertEquals(Set.of(watch, new GatewayMessage.ViaFollower(watch)), received);
+    }
+
     private void connect(Server server, int level) throws Exception {
-        String address = "server" + server.id();
-        Transport transport = network.join(new PeerIdentity(1, "eu", PeerRole.SERVER, server.id(), 1));
+        String address = "server" + server.id;
+        Transport transport = network.join(new PeerIdentity(1, "eu", PeerRole.SERVER, server.id, 1));
         transport.announceLevel(level);
         transport.listen(address, PeerPolicy.sameRegion(), server);
-        network.join(new PeerIdentity(1, "eu", PeerRole.CLIENT, 10 + server.id(), 1))
-                .dial(address, PeerPolicy.server(server.id()), new ServerListener(server.id(), event -> {
+        network.join(new PeerIdentity(1, "eu", PeerRole.CLIENT, 10 + server.id, 1))
+                .dial(address, PeerPolicy.server(server.id), new ServerListener(server.id, event -> {
                     event.deliver(requests);
                     return true;
                 }));

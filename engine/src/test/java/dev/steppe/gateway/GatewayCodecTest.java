@@ -195,6 +195,23 @@ final class GatewayCodecTest {
                 OlderPeers.readable(new GatewayMessage.ReadTaskVariable(7, id, "t", "nomad/jobs"), 1));
     }
 
+    /** Other builds read these bytes. */
+    @Example
+    void keepsTheFormOfAssignmentsWithSpecsAndAsksEarlierReleasesForNone() {
+        var watch = new GatewayMessage.Watch(7, "n", 5);
+        var request = new GatewayMessage.WatchWithSpecs(watch);
+        var changes = new GatewayMessage.AssignmentChanges(7, 9, 5, List.of(), List.of());
+        var spec = new AssignedSpec(new AllocationId(1, 2), 3, true, 4, null);
+        assertEquals("01960700000000000000026e0500000000000000", hex(request));
+        assertEquals(
+                "01f5070000000000000009000000000000000500000000000000" + "0000" + "0202040601040000000000000000",
+                hex(new GatewayMessage.ChangesWithSpecs(changes, List.of(spec))));
+        assertEquals(request, OlderPeers.readable(request, 4));
+        assertEquals(
+                new GatewayMessage.Relayed(8, 1, false, watch),
+                OlderPeers.readable(new GatewayMessage.Relayed(8, 1, false, request), 3));
+    }
+
     @Example
     void keepsTheFormOfMessagesAboutRights() throws MalformedBytes {
         GatewayMessage read = new GatewayMessage.ReadRights(7, "h");

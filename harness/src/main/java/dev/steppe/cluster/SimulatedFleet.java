@@ -14,6 +14,11 @@ import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Assigned;
 import dev.steppe.gateway.GatewayMessage.Assignment;
 import dev.steppe.gateway.GatewayMessage.AssignmentChanges;
+import dev.steppe.gateway.GatewayMessage.ChangesWithSpecs;
+import dev.steppe.gateway.GatewayMessage.Spec;
+import dev.steppe.gateway.GatewayMessage.Watch;
+import dev.steppe.gateway.GatewayMessage.WatchWithSpecs;
+import dev.steppe.gateway.JobCache;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
@@ -61,6 +66,10 @@ public final class SimulatedFleet implements Agent {
     /** After a report with task states was refused, the servers get both separately for so long. */
     private static final long SEPARATE_MS = 10_000;
 
+    /** The nodes share one cache, since a job for each of them would not fit. */
+    private static final int CACHED_JOB_COUNT = 4_096;
+
+    private final JobCache sentJobs = new JobCache(CACHED_JOB_COUNT);
     private final ServerRequests client;
     private final SimulatedServices services;
     private final List<Node> firstNodes;
@@ -291,12 +300,16 @@ public final class SimulatedFleet implements Agent {
             node.isWatching = false;
             return;
         }
-        client.request(requestId -> new GatewayMessage.Watch(requestId, node.node.id(), node.seenIndex), response -> {
+        String nodeId = node.node.id();
+        client.request(requestId -> new WatchWithSpecs(new Watch(requestId, nodeId, node.seenIndex)), response -> {
             // An older response is of a server that does not know yet that it lost the leadership.
             if (response instanceof Assigned assigned && assigned.index() >= node.seenIndex) {
                 onAssigned(node, assigned);
             } else if (response instanceof AssignmentChanges changes && changes.sinceIndex() == node.seenIndex) {
-                onChanges(node, changes);
+                onChanges(node, changes, Map.of());
+            } else if (response instanceof ChangesWithSpecs whole
+                    && whole.changes().sinceIndex() == node.seenIndex) {
+                onChanges(node, whole.changes(), sentJobs.specsOf(whole));
             }
             node.nextWatchMs = nowMs() + syncMs;
             dueNodes.add(node);
@@ -314,7 +327,7 @@ public final class SimulatedFleet implements Agent {
         Set<AllocationId> wanted = new HashSet<>(); // look-up only
         for (Assignment assignment : assigned.assignments()) {
             wanted.add(assignment.id());
-            run(node, assignment, nowMs);
+            run(node, assignment, null, nowMs);
         }
         for (AllocationId id : List.copyOf(node.allocations.keySet())) {
             if (!wanted.contains(id)) {
@@ -323,10 +336,10 @@ public final class SimulatedFleet implements Agent {
         }
     }
 
-    private void onChanges(SimulatedNode node, AssignmentChanges changes) {
+    private void onChanges(SimulatedNode node, AssignmentChanges changes, Map<AllocationId, Spec> specs) {
         node.seenIndex = changes.index();
         long nowMs = nowMs();
-        changes.assignments().forEach(assignment -> run(node, assignment, nowMs));
+        changes.assignments().forEach(assignment -> run(node, assignment, specs.get(assignment.id()), nowMs));
         changes.endedIds().forEach(id -> stop(node, id));
         if (!node.allocations.keySet().containsAll(changes.endedIds())) {
             endUnknown(node);
@@ -356,34 +369,43 @@ public final class SimulatedFleet implements Agent {
     }
 
     /** Starts an allocation that is new, or was updated in place: its health in the new version is not known yet. */
-    private void run(SimulatedNode node, Assignment assignment, long nowMs) {
+    private void run(SimulatedNode node, Assignment assignment, @Nullable Spec spec, long nowMs) {
         SimulatedAllocation running = node.allocations.get(assignment.id());
         if (running == null || running.assignment.jobVersion() != assignment.jobVersion()) {
             SimulatedAllocation started =
                     new SimulatedAllocation(assignment, nowMs, world.wallClock().time(), running);
             node.allocations.put(assignment.id(), started);
             behave(started, behaviour.apply(assignment));
-            readSpec(node, started);
+            readSpec(node, started, spec);
         } else if (running.tasks != null && running.tasks.isCanary()) {
-            readSpec(node, running); // A promotion changes the tags of its services.
+            readSpec(node, running, spec); // A promotion changes the tags of its services.
         }
     }
 
-    private void readSpec(SimulatedNode node, SimulatedAllocation allocation) {
-        request(requestId -> new GatewayMessage.ReadSpec(requestId, allocation.assignment.id()), response -> {
-            if (response instanceof GatewayMessage.Spec spec) {
-                follow(spec, allocation);
-                allocation.tasks = tasks(spec, allocation, node.node);
-            } else if (response instanceof GatewayMessage.Refused) {
-                allocation.tasks = SimulatedAllocation.Tasks.NONE;
-            } else {
-                readSpec(node, allocation);
-            }
-            changed.add(allocation);
-        });
+    /** {@code sent} is the specification that came with the assignment; without it the node requests one. */
+    private void readSpec(SimulatedNode node, SimulatedAllocation allocation, @Nullable Spec sent) {
+        if (sent != null) {
+            onSpec(node, allocation, sent);
+        } else {
+            request(
+                    requestId -> new GatewayMessage.ReadSpec(requestId, allocation.assignment.id()),
+                    response -> onSpec(node, allocation, response));
+        }
     }
 
-    private void follow(GatewayMessage.Spec spec, SimulatedAllocation allocation) {
+    private void onSpec(SimulatedNode node, SimulatedAllocation allocation, Answer response) {
+        if (response instanceof Spec spec) {
+            follow(spec, allocation);
+            allocation.tasks = tasks(spec, allocation, node.node);
+        } else if (response instanceof GatewayMessage.Refused) {
+            allocation.tasks = SimulatedAllocation.Tasks.NONE;
+        } else {
+            readSpec(node, allocation, null);
+        }
+        changed.add(allocation);
+    }
+
+    private void follow(Spec spec, SimulatedAllocation allocation) {
         if (runTimesMs != null && spec.job().type().runsToCompletion()) {
             allocation.runMs = runTimesMs.applyAsLong(spec.job());
             behave(allocation, Behaviour.ENDS);
@@ -392,7 +414,7 @@ public final class SimulatedFleet implements Agent {
         }
     }
 
-    private SimulatedAllocation.Tasks tasks(GatewayMessage.Spec spec, SimulatedAllocation allocation, Node node) {
+    private SimulatedAllocation.Tasks tasks(Spec spec, SimulatedAllocation allocation, Node node) {
         Assignment assignment = allocation.assignment;
         TaskGroup group = spec.job().group(assignment.slot().group()).orElse(null);
         if (group == null) {

@@ -19,6 +19,10 @@ import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Assigned;
 import dev.steppe.gateway.GatewayMessage.Assignment;
 import dev.steppe.gateway.GatewayMessage.AssignmentChanges;
+import dev.steppe.gateway.GatewayMessage.ChangesWithSpecs;
+import dev.steppe.gateway.GatewayMessage.Watch;
+import dev.steppe.gateway.GatewayMessage.WatchWithSpecs;
+import dev.steppe.gateway.JobCache;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.refusal.RefusalCode;
@@ -84,6 +88,7 @@ public final class ClientSession implements Agent, ClientListener {
     private final Attempt report = new Attempt();
     private final Attempt comparison = new Attempt();
     private final JobCodec jobs = new JobCodec();
+    private final JobCache sentJobs = new JobCache(JobCache.JOB_COUNT);
     private final StoredTaskStates taskStates = new StoredTaskStates();
     private final VariableWatch variableWatch;
     private final ShutdownWatch shutdownWatch;
@@ -101,6 +106,12 @@ public final class ClientSession implements Agent, ClientListener {
     private long beatMs;
     /** From then on, the servers may have missed this machine. */
     private long leaseEndMs = Long.MAX_VALUE;
+
+    /** How many leases have begun: the first, and one after each gap. */
+    private long leaseCount;
+
+    /** When the latest report was sent. */
+    private long reportMs;
     /** A connection was lost, or another leader has answered, whose state may have been restored from a backup. */
     private boolean isComparisonWanted;
 
@@ -133,6 +144,10 @@ public final class ClientSession implements Agent, ClientListener {
         private @Nullable AllocationUpdate reported;
         /** The index of the entry with its first report. */
         private long reportedIndex = Long.MAX_VALUE;
+
+        boolean takesSpec() {
+            return !isRequested && !hasEnded && !awaitsComparison;
+        }
 
         void reportedAt(long index) {
             reportedIndex = Math.min(reportedIndex, index);
@@ -314,6 +329,7 @@ public final class ClientSession implements Agent, ClientListener {
                 client.contacted();
                 isRegistered = renewed.unregisteredIds().isEmpty();
                 dueMs = renewed.ttlMs() == 0 ? dueMs : sentMs + renewed.ttlMs() / 2;
+                leaseCount += hasLease() ? 0 : 1;
                 if (nowMs() > leaseEndMs) {
                     reportAgain();
                 }
@@ -322,6 +338,10 @@ public final class ClientSession implements Agent, ClientListener {
             heartbeat.end(dueMs);
         });
         return 1;
+    }
+
+    private boolean hasLease() {
+        return leaseCount > 0 && nowMs() <= leaseEndMs;
     }
 
     /** Servers that have missed this machine count its allocations as unknown until it reports on them. */
@@ -338,12 +358,18 @@ public final class ClientSession implements Agent, ClientListener {
         String nodeId = client.node().id();
         long sinceIndex = isEverythingWanted ? 0 : seenIndex;
         isEverythingWanted = false;
-        servers.request(requestId -> new GatewayMessage.Watch(requestId, nodeId, sinceIndex), response -> {
+        long sentInLease = Math.max(1, leaseCount);
+        servers.request(requestId -> new WatchWithSpecs(new Watch(requestId, nodeId, sinceIndex)), response -> {
             boolean isNew = true;
             if (response instanceof Assigned assigned && assigned.index() >= seenIndex) {
                 onAssigned(client, assigned);
             } else if (response instanceof AssignmentChanges changes && changes.sinceIndex() == seenIndex) {
-                onChanges(client, changes);
+                onChanges(client, changes, Map.of());
+            } else if (response instanceof ChangesWithSpecs whole
+                    && whole.changes().sinceIndex() == seenIndex) {
+                Map<AllocationId, GatewayMessage.Spec> specs = sentJobs.specsOf(whole);
+                // A response that has outlasted a lease may name what was lost and replaced since. ReadSpec tells.
+                onChanges(client, whole.changes(), hasLease() && leaseCount == sentInLease ? specs : Map.of());
             } else {
                 // An older response is of a server that has lost the leadership without knowing it, or of a shorter
                 // log.
@@ -371,7 +397,7 @@ public final class ClientSession implements Agent, ClientListener {
                 run.awaitsComparison = true;
                 isComparisonUrgent = true;
             }
-            run(client, assignment, false);
+            run(client, assignment, false, null);
         }
         orphans.clear();
         runs.forEach((id, run) -> {
@@ -384,9 +410,9 @@ public final class ClientSession implements Agent, ClientListener {
         });
     }
 
-    private void onChanges(ClientRuntime client, AssignmentChanges changes) {
+    private void onChanges(
+            ClientRuntime client, AssignmentChanges changes, Map<AllocationId, GatewayMessage.Spec> specs) {
         seenIndex = changes.index();
-        changes.assignments().forEach(assignment -> run(client, assignment, true));
         for (AllocationId id : changes.endedIds()) {
             Run run = runs.get(id);
             if (run != null) {
@@ -395,20 +421,24 @@ public final class ClientSession implements Agent, ClientListener {
                 isComparisonWanted = true; // Stopped before this client heard of it; its end may be awaited.
             }
         }
+        changes.assignments().forEach(assignment -> run(client, assignment, true, specs.get(assignment.id())));
     }
 
-    private void run(ClientRuntime client, Assignment assignment, boolean hasChanged) {
+    private void run(
+            ClientRuntime client, Assignment assignment, boolean hasChanged, GatewayMessage.@Nullable Spec spec) {
         Run run = run(assignment.id());
         run.wanted = assignment;
-        // Only the spec shows a promotion, or a purged job that was submitted again with the same version number.
-        if (hasChanged || run.jobVersion != assignment.jobVersion() || run.isCanary) {
+        if (spec != null && run.takesSpec()) {
+            onSpec(client, assignment, run, spec);
+        } else if (hasChanged || run.jobVersion != assignment.jobVersion() || run.isCanary) {
+            // Only the spec shows a promotion, or a purged job that was submitted again with the same version number.
             readSpec(client, run);
         }
     }
 
     private void readSpec(ClientRuntime client, Run run) {
         Assignment assignment = run.wanted;
-        if (assignment != null && !run.isRequested && !run.hasEnded && !run.awaitsComparison) {
+        if (assignment != null && run.takesSpec()) {
             run.isRequested = true;
             servers.request(
                     requestId -> new GatewayMessage.ReadSpec(requestId, assignment.id()),
@@ -556,6 +586,7 @@ public final class ClientSession implements Agent, ClientListener {
     }
 
     private int report(ClientRuntime client) {
+        reportMs = nowMs();
         List<AllocationUpdate> updates = new ArrayList<>();
         int messageChars = 0;
         while (updates.size() < REPORTS_MAX && messageChars < MESSAGES_MAX_CHARS) {
@@ -661,7 +692,8 @@ public final class ClientSession implements Agent, ClientListener {
     }
 
     private void onReported(ClientRuntime client, List<AllocationUpdate> updates, boolean isAccepted) {
-        report.end(nowMs() + (isAccepted ? TOGETHER_MS : RETRY_MS));
+        // The time that a report has waited for the leader's cadence counts, or it would delay the next report.
+        report.end(isAccepted ? reportMs + TOGETHER_MS : nowMs() + RETRY_MS);
         for (AllocationUpdate update : updates) {
             if (!isAccepted) {
                 changes.putIfAbsent(update.id(), update);

@@ -11,11 +11,15 @@ import dev.steppe.client.TaskEvent;
 import dev.steppe.client.TaskState;
 import dev.steppe.client.link.ServerRequests;
 import dev.steppe.command.Command;
+import dev.steppe.gateway.AssignedSpec;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
+import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Resources;
+import dev.steppe.model.job.Task;
+import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.Health;
@@ -88,7 +92,7 @@ final class ClientSessionTest implements ServerRequests {
             throws Exception {
         try (ClientRuntime client = opened()) {
             register(client);
-            respond(GatewayMessage.Watch.class, assigned(5, OTHER));
+            respond(GatewayMessage.WatchWithSpecs.class, assigned(5, OTHER));
             respond(GatewayMessage.ReadAllocationStates.class, state(status, statesHash));
 
             var sent = (Command.ReportWithMessages)
@@ -105,7 +109,7 @@ final class ClientSessionTest implements ServerRequests {
     void startsWhatHasNotBegunOnceTheServersConfirmThat(Allocation.ClientStatus status) throws Exception {
         try (ClientRuntime client = opened()) {
             register(client);
-            respond(GatewayMessage.Watch.class, assigned(5, OTHER));
+            respond(GatewayMessage.WatchWithSpecs.class, assigned(5, OTHER));
             assertEquals(0, specRequestCount());
 
             respond(GatewayMessage.ReadAllocationStates.class, state(status, 0));
@@ -113,11 +117,41 @@ final class ClientSessionTest implements ServerRequests {
         }
     }
 
+    /** Its lease lasts a second; a later response may name an allocation that the servers have replaced since. */
+    @ParameterizedTest
+    @CsvSource({"1000, false, 0", "1000, true, 0", "1001, false, 1", "1001, true, 1"})
+    void startsOnTheSpecOfAnAssignmentOnlyIfItsLeaseHasLasted(long waitMs, boolean isRenewed, int requestCount)
+            throws Exception {
+        try (ClientRuntime client = opened()) {
+            register(client);
+            Answer renewed = new GatewayMessage.Renewed(0, 1_000, List.of());
+            respond(GatewayMessage.Renew.class, renewed);
+            respond(GatewayMessage.WatchWithSpecs.class, assigned(5));
+            session.doWork();
+            nowNs += TimeUnit.MILLISECONDS.toNanos(waitMs);
+            if (isRenewed) {
+                respond(GatewayMessage.Renew.class, renewed);
+            }
+            var assignments = ((GatewayMessage.Assigned) assigned(6, OTHER)).assignments();
+            Job job = Job.of("shop", TaskGroup.of("web", 1, Task.of("t", "absent", 1, 10)));
+            respond(
+                    GatewayMessage.WatchWithSpecs.class,
+                    new GatewayMessage.ChangesWithSpecs(
+                            new GatewayMessage.AssignmentChanges(0, 6, 5, assignments, List.of()),
+                            List.of(new AssignedSpec(OTHER, 0, false, 9, job))));
+
+            assertEquals(requestCount, specRequestCount());
+            assertEquals(
+                    requestCount == 0,
+                    client.allocations().toCompletableFuture().get().contains(OTHER));
+        }
+    }
+
     @Test
     void startsWithoutAComparisonIfTheServersAreTooOldForIt() throws Exception {
         try (ClientRuntime client = opened()) {
             register(client);
-            respond(GatewayMessage.Watch.class, assigned(5, OTHER));
+            respond(GatewayMessage.WatchWithSpecs.class, assigned(5, OTHER));
             respond(GatewayMessage.ReadAllocationStates.class, new GatewayMessage.Refused(0, "an older build"));
             assertEquals(1, specRequestCount());
         }
@@ -280,8 +314,8 @@ final class ClientSessionTest implements ServerRequests {
         try (ClientRuntime client = ClientRuntime.open(ClientConfig.in(directory), node, session)) {
             session.start(client);
             respond(GatewayMessage.Propose.class, new GatewayMessage.Accepted(0, 1, 0));
-            respond(GatewayMessage.Watch.class, assigned(5, WITHHELD, OTHER));
-            respond(GatewayMessage.Watch.class, assigned(6, OTHER));
+            respond(GatewayMessage.WatchWithSpecs.class, assigned(5, WITHHELD, OTHER));
+            respond(GatewayMessage.WatchWithSpecs.class, assigned(6, OTHER));
             respond(GatewayMessage.ReadAllocationStates.class, comparison);
             client.allocations().toCompletableFuture().get(); // The runtime has handled all earlier calls.
             session.doWork();
