@@ -36,6 +36,7 @@ import dev.steppe.command.sbe.StopJobEncoder;
 import dev.steppe.command.sbe.SubmitJobEncoder;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.rollout.RolloutMembership;
+import java.util.ArrayList;
 import java.util.List;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -153,16 +154,17 @@ final class CommandWriter {
         ReportAllocationsEncoder message = new ReportAllocationsEncoder().wrapAndApplyHeader(buffer, offset, header);
         ReportsEncoder rows =
                 message.reportsCount(WireCursor.rowCount(command.reports().size()));
+        boolean isUnheard = true;
+        List<History.Tasks> tasks = new ArrayList<>(command.reports().size());
         for (Report report : command.reports()) {
+            tasks.add(report.tasks());
+            isUnheard &= report.tasks().equals(History.Tasks.UNHEARD);
             rows.next()
                     .term(report.id().term())
                     .sequence(report.id().sequence())
                     .client(EnumCodec.CLIENT_STATUS.code(report.client()))
                     .health(EnumCodec.HEALTH.code(report.health()));
         }
-        List<History.Tasks> tasks =
-                command.reports().stream().map(Report::tasks).toList();
-        boolean isUnheard = tasks.stream().allMatch(History.Tasks.UNHEARD::equals);
         message.nodeId(command.nodeId()).putTasks(nested, 0, isUnheard ? 0 : nest(HistoryCodecs.REPORTED, tasks));
         return message.limit();
     }

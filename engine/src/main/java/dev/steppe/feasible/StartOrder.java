@@ -64,7 +64,9 @@ public final class StartOrder {
      * @param lacking the new allocations that do not fit beside them
      */
     private record NodeShutdowns(
-            int ordinal, List<Allocation> rows, List<AllocationId> awaitedIds, Set<AllocationId> lacking) {}
+            int ordinal, List<Allocation> rows, List<AllocationId> awaitedIds, Set<AllocationId> lacking) {
+        static final NodeShutdowns NONE = new NodeShutdowns(-1, List.of(), List.of(), Set.of());
+    }
 
     private record SharedDevice(String group, List<String> instances) {
         /** Thousandths. */
@@ -205,6 +207,9 @@ public final class StartOrder {
         NodeShutdowns shutdowns = lastNode;
         if (shutdowns == null || shutdowns.ordinal() != ordinal) {
             List<Allocation> rows = view.shuttingDownOn(ordinal);
+            if (rows.isEmpty()) {
+                return NodeShutdowns.NONE;
+            }
             List<Allocation> awaited = rows.stream().filter(this::isAwaited).toList();
             shutdowns = new NodeShutdowns(
                     ordinal, rows, awaited.stream().map(Allocation::id).toList(), lacking(ordinal, awaited));

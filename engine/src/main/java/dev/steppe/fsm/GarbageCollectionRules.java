@@ -25,6 +25,7 @@ import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.volume.Volume;
 import dev.steppe.reconcile.Losses;
 import dev.steppe.state.AllocationCursor;
+import dev.steppe.state.EvaluationView;
 import dev.steppe.state.StateReads;
 import java.util.HashMap;
 import java.util.List;
@@ -71,6 +72,13 @@ public final class GarbageCollectionRules {
     public boolean mayBeDue(AllocationCursor row) {
         return row.isShuttingDown()
                 || (row.isTerminal() && row.modifyIndex() <= Math.max(cutoffs.batchIndex(), cutoffs.evaluationIndex()));
+    }
+
+    /**
+     * False if the evaluation is not {@linkplain #isCollectable(Evaluation) collectable}, as most of a pass are not.
+     */
+    public boolean mayBeDue(EvaluationView row) {
+        return row.modifyIndex() <= Math.max(cutoffs.batchIndex(), cutoffs.evaluationIndex());
     }
 
     /** Whether an allocation may be collected. The first call for a job may read all of its rows. */
@@ -297,6 +305,7 @@ public final class GarbageCollectionRules {
         boolean endsByItself = current.spec().type().runsToCompletion() && !isParent;
         return current.indexes().jobModifyIndex() <= cutoffs.jobIndex()
                 && (current.stopped() || endsByItself)
+                && !state.isUnderWay(key) // Spares most passes the summary.
                 && state.staged(key) == null
                 && !isAwaited(current)
                 && state.jobVersions(key).stream().allMatch(row -> row.tag().isEmpty())

@@ -12,15 +12,23 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
-/** Facts about all rows of one job, read once. Stays valid while rows are only collected. */
+/** Facts about all rows of one job, read once. Stays valid while rows are only collected, after they were judged. */
 final class JobSummary {
-    private final Map<Name, AllocationId> lastHolders = new HashMap<>(); // look-up only, never iterated
-    private final Map<String, AllocationId> lastOfVersion = new HashMap<>(); // by group; look-up only, never iterated
+    private final StateReads state;
+    private final JobKey key;
+    private final @Nullable JobVersion current;
     private final Set<Long> usedDeployments = new HashSet<>(); // look-up only, never iterated
     private final boolean isOnEveryNode;
     private boolean isOver = true;
     private long lastIndex;
+
+    /** Null until needed: most jobs are collected before their allocations. */
+    private @Nullable Youngest youngest;
+
+    /** The youngest allocation of each name, and of the current version in each group. Look-up only. */
+    private record Youngest(Map<Name, AllocationId> byName, Map<String, AllocationId> ofVersion) {}
 
     /**
      * The name of an allocation, plus its node for jobs that run on every node. A canary has the same name as an
@@ -30,17 +38,14 @@ final class JobSummary {
 
     /** Reads every row of the job. */
     JobSummary(StateReads state, JobKey key) {
-        JobVersion current = state.job(key);
+        this.state = state;
+        this.key = key;
+        current = state.job(key);
         isOnEveryNode = current != null && current.spec().type().isOnEveryNode();
         for (AllocationCursor row = state.cursorOfJob(key); row.next(); ) {
-            AllocationId id = row.id();
-            lastHolders.put(nameOf(row.group(), row.ordinal(), row.nodeId(), row.origin()), id);
             isOver &= row.isTerminal()
                     && !GarbageCollectionRules.isStillRun(state, row.status(), row.isShuttingDown(), row.nodeId());
             lastIndex = Math.max(lastIndex, row.modifyIndex());
-            if (current != null && !row.isServerTerminal() && row.origin().isOf(current)) {
-                lastOfVersion.put(row.group(), id);
-            }
             if (!row.isTerminal()) {
                 usedDeployments.add(row.origin().deploymentId());
             }
@@ -68,7 +73,7 @@ final class JobSummary {
     /** Whether no younger allocation has the same name. */
     boolean isLastHolder(Allocation row) {
         Name name = nameOf(row.slot().group(), row.slot().ordinal(), row.nodeId(), row.origin());
-        return row.id().equals(lastHolders.get(name));
+        return row.id().equals(youngest().byName().get(name));
     }
 
     /**
@@ -76,12 +81,27 @@ final class JobSummary {
      * allocations do not show it.
      */
     boolean isLastOfVersion(Allocation row) {
-        return row.id().equals(lastOfVersion.get(row.slot().group()));
+        return row.id().equals(youngest().ofVersion().get(row.slot().group()));
     }
 
     /** Whether a live allocation belongs to the deployment. */
     boolean isUsed(Deployment row) {
         return usedDeployments.contains(row.id());
+    }
+
+    private Youngest youngest() {
+        if (youngest == null) {
+            Youngest found = new Youngest(new HashMap<>(), new HashMap<>());
+            for (AllocationCursor row = state.cursorOfJob(key); row.next(); ) {
+                AllocationId id = row.id();
+                found.byName().put(nameOf(row.group(), row.ordinal(), row.nodeId(), row.origin()), id);
+                if (current != null && !row.isServerTerminal() && row.origin().isOf(current)) {
+                    found.ofVersion().put(row.group(), id);
+                }
+            }
+            youngest = found;
+        }
+        return youngest;
     }
 
     private Name nameOf(String group, int ordinal, String nodeId, Allocation.Origin origin) {

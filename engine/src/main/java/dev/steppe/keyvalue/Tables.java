@@ -6,6 +6,9 @@ import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.TaskStateKeys;
 import dev.steppe.state.StateReads;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 
 /**
  * All tables. A table whose values are a record is defined in that record. The keys and their values:
@@ -193,15 +196,18 @@ public final class Tables {
             AclTables.BOOTSTRAP,
             AclTables.ENABLED);
 
+    private static final NavigableMap<String, KeyValueTable<?, ?>> BY_PREFIX = new TreeMap<>();
+
+    static {
+        ALL.forEach(table -> BY_PREFIX.put(table.prefix(), table));
+    }
+
     private Tables() {}
 
     /** Whether the row is of a table, and its owner is gone. */
     public static boolean isOrphan(StateReads state, KeyValue row) {
-        for (KeyValueTable<?, ?> table : ALL) {
-            if (table.isOrphan(state, row)) {
-                return true;
-            }
-        }
-        return false;
+        // No prefix begins with another, so only the nearest one below the key can match.
+        Map.Entry<String, KeyValueTable<?, ?>> nearest = BY_PREFIX.floorEntry(row.key());
+        return nearest != null && nearest.getValue().isOrphan(state, row);
     }
 }

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * force would double the entries of a busy leader.
  *
  * <p>Nothing is held back that somebody waits for: any report of an embedder or worker, whose call blocks; a failure,
- * which needs a replacement; and an end while a job is in the queue, or if a dependent or successor awaits it. One
- * such report takes all others along, so their order is kept.
+ * which needs a replacement; and an end while a job is in the queue, or if a dependent or successor awaits it. One such
+ * report takes all others along, so their order is kept.
  */
 final class ReportCadence {
     /** As long as a client pauses between two reports, so that the wait here does not delay its next one. */
@@ -69,9 +69,8 @@ final class ReportCadence {
         isHolding = true;
         Principal.Kind sender = request.principal().kind();
         boolean isOfClient = sender == Principal.Kind.NODE || sender == Principal.Kind.CLIENT;
-        Command command = isOfClient && request.message() instanceof GatewayMessage.Propose propose
-                ? propose.command()
-                : null;
+        Command command =
+                isOfClient && request.message() instanceof GatewayMessage.Propose propose ? propose.command() : null;
         if (command instanceof Command.ReportAllocations report) {
             note(report.reports());
         } else if (command instanceof Command.ReportWithStates report) {

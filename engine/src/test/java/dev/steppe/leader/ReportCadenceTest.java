@@ -161,12 +161,14 @@ final class ReportCadenceTest {
         log.write(new Command.StopJob(JobKey.of("service")));
         assertEquals(1, waitingAfter(service, ClientStatus.COMPLETE));
         submit(Job.of("service", group(100)));
-        assertEquals(ClientStatus.RUNNING, log.view().allocation(service).status().client());
+        assertEquals(
+                ClientStatus.RUNNING, log.view().allocation(service).status().client());
 
         server.post(new GatewayMessage.Watch(7, "n1", 0));
         server.settle();
 
-        assertEquals(ClientStatus.COMPLETE, log.view().allocation(service).status().client());
+        assertEquals(
+                ClientStatus.COMPLETE, log.view().allocation(service).status().client());
     }
 
     @Test
@@ -189,7 +191,9 @@ final class ReportCadenceTest {
 
     private static Propose report(int count, AllocationId id, ClientStatus status) {
         return new Propose(
-                7, new Command.ReportAllocations("n1", Collections.nCopies(count, new Report(id, status, Health.UNKNOWN))));
+                7,
+                new Command.ReportAllocations(
+                        "n1", Collections.nCopies(count, new Report(id, status, Health.UNKNOWN))));
     }
 
     private static GatewayMessage.Submit submission(Job job) {

@@ -17,12 +17,12 @@ import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
-import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.retention.Cutoffs;
 import dev.steppe.model.retention.Past;
 import dev.steppe.model.retention.Retention;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.state.AllocationCursor;
+import dev.steppe.state.EvaluationView;
 import dev.steppe.state.StateContent;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
@@ -393,8 +393,10 @@ public final class GarbageCollector {
                 }
             }
             case EVALUATIONS -> {
-                Evaluation row = rows.evaluationAt(ordinal);
-                if (rules.isCollectable(row) && !isSpared(row.job(), row.modifyIndex(), current)) {
+                EvaluationView row = rows.evaluationViewAt(ordinal);
+                if (rules.mayBeDue(row)
+                        && rules.isCollectable(row.record())
+                        && !isSpared(row.job(), row.modifyIndex(), current)) {
                     batch.evaluations.add(row.id());
                 }
             }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The first 64 bits of the SHA-256 of fields in a fixed order, each prefixed with its length: equal fields have equal
- * hashes on every server, JDK and release. Used once.
+ * hashes on every server, JDK and release. Used by one thread.
  */
 public final class CanonicalHash {
     private final MessageDigest digest;
@@ -19,12 +19,17 @@ public final class CanonicalHash {
 
     /** @param kind type of the hashed object: equal fields of different kinds have different hashes */
     public CanonicalHash(String kind) {
+        this();
+        text(kind);
+    }
+
+    /** For one object after the other, which spares each a digest. The first text of each is its kind. */
+    public CanonicalHash() {
         try {
             digest = MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
             throw Invariant.broken("every JDK has SHA-256", e.toString());
         }
-        text(kind);
     }
 
     /** Adds a text; null and the empty text differ. */
@@ -59,7 +64,7 @@ public final class CanonicalHash {
         return this;
     }
 
-    /** The hash of all fields added. */
+    /** The hash of all fields that were added since the last call. */
     public long value() {
         return ByteBuffer.wrap(digest.digest()).getLong();
     }

@@ -72,8 +72,13 @@ public final class KeyValueRows {
 
     /** The table with {@code row}, written by entry {@code index}, in place of the row with its key. */
     public KeyValueRows with(KeyValue row, long index) {
+        return with(row, index, new CanonicalHash());
+    }
+
+    /** The same with the caller's {@code hasher}, which has no fields before and after. */
+    public KeyValueRows with(KeyValue row, long index, CanonicalHash hasher) {
         KeyValue old = rows.get(row.key());
-        long hashSum = rowHashSum + hashOf(row) - (old == null ? 0 : hashOf(old));
+        long hashSum = rowHashSum + hashOf(row, hasher) - (old == null ? 0 : hashOf(old, hasher));
         return new KeyValueRows(rows.with(row), rowCount + (old == null ? 1 : 0), hashSum, index);
     }
 
@@ -83,7 +88,8 @@ public final class KeyValueRows {
         if (old == null) {
             throw Invariant.broken("no value to delete", key);
         }
-        return new KeyValueRows(rows.without(key), rowCount - 1, rowHashSum - hashOf(old), index);
+        long hashSum = rowHashSum - hashOf(old, new CanonicalHash());
+        return new KeyValueRows(rows.without(key), rowCount - 1, hashSum, index);
     }
 
     /** The same rows, last changed by entry {@code index}. */
@@ -97,8 +103,8 @@ public final class KeyValueRows {
                 : new CanonicalHash("key values").number(lastIndex).value();
     }
 
-    private static long hashOf(KeyValue row) {
-        return new CanonicalHash("key value")
+    private static long hashOf(KeyValue row, CanonicalHash hasher) {
+        return hasher.text("key value")
                 .text(row.key())
                 .bytes(row.value().bytes())
                 .number(row.createIndex())
