@@ -239,7 +239,7 @@ final class EventRecorderTest {
                     assertFalse(Arrays.stream(entry.references)
                             .anyMatch(kept -> kept instanceof Change || kept instanceof Allocation));
                 }
-                assertTrue(bytes / jobCount < 60_000, "allocated bytes for a job: " + bytes / jobCount);
+                assertTrue(bytes / jobCount < 30_000, "allocated bytes for a job: " + bytes / jobCount);
                 assertTrue(keptBytes / jobCount < 2_000, "packed bytes for a job: " + keptBytes / jobCount);
             }
         }
