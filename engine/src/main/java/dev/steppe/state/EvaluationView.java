@@ -11,9 +11,13 @@ public interface EvaluationView {
 
     Evaluation.Status status();
 
-    long createIndex();
+    default long createIndex() {
+        return record().createIndex();
+    }
 
-    long modifyIndex();
+    default long modifyIndex() {
+        return record().modifyIndex();
+    }
 
     Evaluation record();
 }
