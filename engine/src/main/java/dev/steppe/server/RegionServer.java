@@ -386,6 +386,12 @@ public final class RegionServer implements AutoCloseable {
         return post(request.requestId(), onResponse, open -> new LeaderMessage.Request(request, false, open));
     }
 
+    /** Like {@link #ask}, as if a client without a certificate had sent the request: its reports have a cadence. */
+    @Internal
+    public boolean askAsClient(Ask request, Consumer<Answer> onResponse) {
+        return post(request.requestId(), onResponse, open -> new LeaderMessage.Request(request, true, open));
+    }
+
     /**
      * Sends a request to the leader of the region, wherever it is: the same requests as {@link #ask}, and those about
      * the region's servers ({@link GatewayMessage.OfServer}). A follower forwards it over the lane of

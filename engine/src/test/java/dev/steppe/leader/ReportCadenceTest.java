@@ -124,7 +124,8 @@ final class ReportCadenceTest {
     void delaysTaskStatesOfEveryFormUnlessTheyMayEndWhatIsAwaited() {
         Opaque json = Opaque.of("{}");
         var states = List.of(new Command.ReportWithStates.States(task, PackedTaskStates.ofJson(json)));
-        var end = (Command.ReportAllocations) report(1, task, ClientStatus.COMPLETE).command();
+        var end = (Command.ReportAllocations)
+                report(1, task, ClientStatus.COMPLETE).command();
         List<Command> forms = List.of(
                 new Command.WriteKeyValues(List.of(Write.put(TaskStateKeys.of(task), json, Command.ANY_INDEX))),
                 Command.ReportWithStates.of(new Command.ReportAllocations("n1", List.of()), states),

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
@@ -23,9 +24,8 @@ public final class LocalFleet {
     /** That of the nodes of a load test. */
     private static final SimulatedFleet.Pace PACE = new SimulatedFleet.Pace(500, 5_000);
 
-    private final RegionServer server;
     private final List<Command> settings;
-    private final Requests requests = new Requests();
+    private final Requests ofOperator;
     private final Queue<Runnable> inbox = new ConcurrentLinkedQueue<>();
     private final SimulatedFleet nodes;
     private long lastRequestId;
@@ -33,10 +33,10 @@ public final class LocalFleet {
 
     /** Sends nothing yet. {@code world} must have the clock of the server. */
     public LocalFleet(RegionServer server, String region, Workload workload, int nodeCount, ServerWorld world) {
-        this.server = server;
         settings = workload.settings(nodeCount);
+        ofOperator = new Requests(server::ask);
         nodes = new SimulatedFleet(
-                        requests,
+                        new Requests(server::askAsClient),
                         region,
                         workload.nodes(nodeCount),
                         PACE,
@@ -72,7 +72,7 @@ public final class LocalFleet {
     }
 
     private void send(LongFunction<Ask> request, Runnable onAccepted) {
-        requests.request(request, response -> {
+        ofOperator.request(request, response -> {
             if (response instanceof GatewayMessage.Accepted) {
                 onAccepted.run();
             } else if (response instanceof GatewayMessage.Refused refused) {
@@ -95,6 +95,12 @@ public final class LocalFleet {
     }
 
     private final class Requests implements ServerRequests {
+        private final BiPredicate<Ask, Consumer<Answer>> server;
+
+        Requests(BiPredicate<Ask, Consumer<Answer>> server) {
+            this.server = server;
+        }
+
         @Override
         public String roleName() {
             return "local";
@@ -109,7 +115,7 @@ public final class LocalFleet {
         public void request(LongFunction<Ask> request, Consumer<Answer> onResponse) {
             long requestId = ++lastRequestId;
             Consumer<Answer> later = response -> inbox.add(() -> onResponse.accept(response));
-            if (!server.ask(request.apply(requestId), later)) {
+            if (!server.test(request.apply(requestId), later)) {
                 later.accept(new GatewayMessage.Busy(requestId));
             }
         }
