@@ -16,6 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("system")
 final class WarmUpTest {
     private static final long LARGE_HEAP_BYTES = 1L << 30;
 
