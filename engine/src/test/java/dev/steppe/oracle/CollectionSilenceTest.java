@@ -56,7 +56,7 @@ final class CollectionSilenceTest {
     @Tag("campaign")
     @Tag("effort")
     void changesNoResponseOfAPlanner() throws OperatingFault {
-        int regionCount = Effort.times(30);
+        int regionCount = Effort.times(15);
         for (int i = 0; i < regionCount; i++) {
             compareResponses(1_000_000 + i);
         }

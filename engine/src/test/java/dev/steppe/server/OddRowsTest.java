@@ -135,9 +135,15 @@ final class OddRowsTest {
 
     @Test
     @Tag("campaign")
+    void noThirdRowStopsAServer() {
+        writeOddRows(new ExtremeRecords(new Random(1), 1), 3);
+    }
+
+    @Test
+    @Tag("extended")
     @Tag("effort")
     void noRowStopsAServer() {
-        writeOddRows(new ExtremeRecords(new Random(1), Effort.times(1)));
+        writeOddRows(new ExtremeRecords(new Random(1), Effort.times(1)), 1);
     }
 
     @Test
@@ -155,15 +161,19 @@ final class OddRowsTest {
         }
     }
 
-    private void writeOddRows(ExtremeRecords extremes) {
+    /** Writes one of every {@code stride} rows. */
+    private void writeOddRows(ExtremeRecords extremes, int stride) {
+        int rowCount = 0;
         write(new Command.RaiseLevel(ApplyRule.NEWEST_LEVEL));
         Set<Class<?>> written = new HashSet<>(OF_LEADERS);
         for (Command sample : samples()) {
             written.add(sample.getClass());
             List<Change<Command>> rows = new ArrayList<>();
             for (Change<? extends Record> change : extremes.of((Record) sample)) {
-                rows.add(new Change<>(
-                        sample.getClass().getSimpleName() + " " + change.member(), (Command) change.value()));
+                if (rowCount++ % stride == 0) {
+                    rows.add(new Change<>(
+                            sample.getClass().getSimpleName() + " " + change.member(), (Command) change.value()));
+                }
             }
             // Jobs and nodes are added under new names; other rows change existing ones.
             boolean isOfMany = sample instanceof Command.SubmitJob || sample instanceof Command.RegisterNodes;

@@ -48,7 +48,7 @@ final class RegionMeasurementTest {
     }
 
     @Test
-    @Tag("system")
+    @Tag("extended")
     void threeProcessesYieldEachFigure() throws Exception {
         JsonNode document = yieldsEachFigure(forks(directory).get(0));
 

@@ -82,7 +82,7 @@ final class SuiteTest {
     }
 
     @Test
-    @Tag("system")
+    @Tag("extended")
     void chartsTheDecisionsThatJmhMeasures() throws Exception {
         Suite suite = new Suite(
                 new Suite.Options(Set.of(Part.DECISIONS), true, 1, 3, "", null, 900, null),

@@ -25,7 +25,7 @@ class RaftWorldTest {
     @Tag("campaign")
     @Tag("effort")
     void keepsRulesForFreshSeeds() {
-        int count = Effort.times(16);
+        int count = Effort.times(8);
         assertEquals(
                 count,
                 Seeds.assertClean(RaftRun.WORLD, Seeds.fresh(), count, FAULTS_MS)

@@ -71,7 +71,7 @@ final class GateRunTest {
     }
 
     @Test
-    @Tag("campaign")
+    @Tag("extended")
     void findsLessThroughput() throws Exception {
         Map<Verdict, Integer> slower = verdicts(forks -> {
             forks.unit = "ops/s";
@@ -103,7 +103,7 @@ final class GateRunTest {
     }
 
     @Test
-    @Tag("campaign")
+    @Tag("extended")
     void theNoiseOfABusyMachineIsNoRegression() throws Exception {
         Map<Verdict, Integer> counts = verdicts(forks -> {
             forks.noise = 0.5;
@@ -228,7 +228,7 @@ final class GateRunTest {
     }
 
     @Test
-    @Tag("campaign")
+    @Tag("extended")
     void noisyCountsAreRarelyTakenForAChangeOrForNone() throws Exception {
         GateConfig counts = GateConfig.DEFAULT.measuring(GateConfig.Measures.COUNTS);
         for (double noise : new double[] {0.003, 0.01, 0.05}) {

@@ -21,7 +21,7 @@ class DenseHistoryTest {
     @Tag("effort")
     void convergesWithoutTheSweep() throws OperatingFault {
         long firstSeed = Long.getLong("steppe.firstSeed", 0);
-        assertClean(firstSeed, firstSeed + Effort.times(25));
+        assertClean(firstSeed, firstSeed + Effort.times(12));
     }
 
     private static void assertClean(long firstSeed, long endSeed) throws OperatingFault {

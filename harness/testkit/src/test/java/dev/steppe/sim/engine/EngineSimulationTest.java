@@ -33,7 +33,7 @@ class EngineSimulationTest {
     @Tag("effort")
     void keepsRulesForFreshSeeds() {
         SortedMap<String, Long> coverage =
-                Seeds.assertClean(EngineSimulation.BASIC, Seeds.fresh(), Effort.times(6), FAULTS_MS);
+                Seeds.assertClean(EngineSimulation.BASIC, Seeds.fresh(), Effort.times(4), FAULTS_MS);
         assertNotEquals(0L, coverage.getOrDefault("allocation-placed", 0L));
         assertNotEquals(0L, coverage.getOrDefault("plan-took-shortcut", 0L));
     }

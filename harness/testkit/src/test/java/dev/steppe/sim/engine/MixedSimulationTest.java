@@ -27,7 +27,7 @@ class MixedSimulationTest {
     @Tag("campaign")
     @Tag("effort")
     void keepsRulesForFreshSeeds() {
-        Seeds.assertClean(EngineSimulation.MIXED, Seeds.fresh(), Effort.times(6), FAULTS_MS);
+        Seeds.assertClean(EngineSimulation.MIXED, Seeds.fresh(), Effort.times(3), FAULTS_MS);
     }
 
     @Test

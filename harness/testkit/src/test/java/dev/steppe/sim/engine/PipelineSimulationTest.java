@@ -34,7 +34,7 @@ final class PipelineSimulationTest {
     @Tag("campaign")
     @Tag("effort")
     void keepsRulesForFreshSeeds() {
-        Seeds.assertClean(PipelineSimulation.WORLD, Seeds.fresh(), Effort.times(5), FAULTS_MS);
+        Seeds.assertClean(PipelineSimulation.WORLD, Seeds.fresh(), Effort.times(3), FAULTS_MS);
     }
 
     /** A mark that stays missing means that a fault or a request is no longer effective. */

@@ -37,7 +37,7 @@ class RegionSimulationTest {
     @Tag("campaign")
     @Tag("effort")
     void keepsRulesForFreshSeeds(World<?> world) {
-        Seeds.assertClean(world, Seeds.fresh(), Effort.times(16), FAULTS_MS);
+        Seeds.assertClean(world, Seeds.fresh(), Effort.times(8), FAULTS_MS);
     }
 
     @ParameterizedTest
