@@ -16,7 +16,7 @@ import org.agrona.DirectBuffer;
  * Writes one snapshot, one piece a call: header, chunks with the content of the image, trailer, force, publication
  * under its name. After a crash at any point there is either the whole file or none. Owned by the snapshot agent.
  *
- * <p>Data is forced every few megabytes, so that no single force of a large file delays the log's own.
+ * <p>Data is forced in small pieces, so that no single force of a large file delays the log's own.
  */
 public final class SnapshotWriter implements AutoCloseable {
     private final SnapshotHeader header;

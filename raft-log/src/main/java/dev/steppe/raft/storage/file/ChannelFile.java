@@ -26,6 +26,7 @@ final class ChannelFile implements SequentialFile {
     private boolean isPersistent;
 
     private boolean isPublished;
+    private Runnable onClose = () -> {};
     private long lengthBytes;
     private long forcedBytes;
 
@@ -168,6 +169,11 @@ final class ChannelFile implements SequentialFile {
         }
     }
 
+    /** Runs {@code action} when this open file is closed. */
+    void onClose(Runnable action) {
+        onClose = action;
+    }
+
     @Override
     public void close() {
         if (channel == null) {
@@ -175,6 +181,7 @@ final class ChannelFile implements SequentialFile {
         }
         channel.close();
         channel = null;
+        onClose.run();
         if (!isPublished && !isPersistent) {
             removeUnfinished();
         }

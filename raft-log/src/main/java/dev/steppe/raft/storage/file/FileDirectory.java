@@ -47,6 +47,7 @@ public final class FileDirectory implements StorageDirectory {
     private final DirectoryLock lock;
     private final Fence fence;
     private final Medium medium;
+    private final SnapshotFiles snapshots = new SnapshotFiles();
     private int createdCount;
 
     private FileDirectory(Path root, DirectoryLock lock, Fence fence, Medium medium) {
@@ -217,19 +218,22 @@ public final class FileDirectory implements StorageDirectory {
 
     @Override
     public SequentialFile openSequential(String name) throws OperatingFault {
-        return ChannelFile.open(name, root.resolve(name), fence);
+        return snapshots.open(name, root.resolve(name), fence);
     }
 
     @Override
     public void delete(String name) throws OperatingFault {
         Path target = root.resolve(name);
         fence.checkFile();
-        try {
+        try (UninterruptibleChannel retained = snapshots.retain(name, target)) {
             Files.deleteIfExists(target);
+            syncParent(target);
+            if (retained != null) {
+                SnapshotFiles.free(retained);
+            }
         } catch (IOException fault) {
             throw new OperatingFault("cannot remove " + target + "; check the disk, then restart this server", fault);
         }
-        syncParent(target);
     }
 
     @Override
