@@ -485,19 +485,20 @@ public final class LeaderAgent implements WakeableAgent {
         workCount += budget.doWork(seen, clockMs, ownRequests);
         disk.onCycle(seen.sizeBytes(), seen.index(), clockMs);
         if (leading) {
-            workCount += levelUpgrade.doWork(raft.entryTimeMs());
-            workCount += epochs == null ? 0 : epochs.doWork(levelUpgrade.level(), raft.entryTimeMs());
-            workCount += namespaces == null ? 0 : namespaces.doWork(seen, levelUpgrade.level(), raft.entryTimeMs());
+            long nowMs = raft.entryTimeMs();
+            workCount += levelUpgrade.doWork(nowMs);
+            workCount += epochs == null ? 0 : epochs.doWork(levelUpgrade.level(), nowMs);
+            workCount += namespaces == null ? 0 : namespaces.doWork(seen, levelUpgrade.level(), nowMs);
             workCount += newRegion.doWork(seen, levelUpgrade.level());
-            workCount += autopilot.doWork(seen, raft.entryTimeMs());
+            workCount += autopilot.doWork(seen, nowMs);
             if (isStillElected()) {
-                workCount += leaderTasks.doWork(raft.entryTimeMs());
+                workCount += leaderTasks.doWork(nowMs);
                 leaderTasks.expireNodes(handledUntilMs);
             }
             workCount += federation.doWork() + replication.doWork(published.get()) + group.doWork();
             nodeWatches.onForcedCollection(leaderTasks.forcedCollectionIndex());
-            workCount += nodeWatches.doWork(seen, raft.entryTimeMs());
-            workCount += variables.watches().doWork(seen, raft.entryTimeMs());
+            workCount += nodeWatches.doWork(seen, nowMs);
+            workCount += variables.watches().doWork(seen, nowMs);
         }
         return workCount
                 + handler.proposeJobs()

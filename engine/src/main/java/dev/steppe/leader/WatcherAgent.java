@@ -135,7 +135,7 @@ final class WatcherAgent implements WakeableAgent {
         try {
             int workCount = inbox.drain(delivery, DRAIN_MAX);
             deadlineMs = started && !isFailed ? watcher.nextDeadlineMs() : Long.MAX_VALUE;
-            if (raft.entryTimeMs() >= deadlineMs) {
+            if (deadlineMs != Long.MAX_VALUE && raft.entryTimeMs() >= deadlineMs) {
                 watcher.onTime(raft.entryTimeMs(), intents::test);
                 workCount++;
             }

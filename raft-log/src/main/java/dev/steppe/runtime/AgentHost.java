@@ -295,10 +295,16 @@ public final class AgentHost implements AutoCloseable {
             for (WakeupSignal signal : signals) {
                 signal.onRaised(() -> LockSupport.unpark(current));
             }
+            boolean spinsOnSignals = maySleep
+                    && agents.stream()
+                            .allMatch(agent -> agent instanceof WakeableAgent && !(agent instanceof BlockingAgent));
             int idleCount = 0;
             while (isRunning()) {
-                int workCount = round(agents);
-                if (workCount == 0) {
+                boolean isRaised = isAnyRaised(signals);
+                // A round of idle agents costs far more than a look at their signals.
+                boolean isSpinning = spinsOnSignals && idleCount > 1 && idleCount < SLEEP_AFTER_ROUNDS;
+                int workCount = isSpinning && !isRaised ? 0 : round(agents);
+                if (workCount == 0 && isRaised) {
                     // Signals from here on wake the agents again; what arrived before is found in this duty cycle.
                     clear(signals);
                     workCount = round(agents);
@@ -357,6 +363,15 @@ public final class AgentHost implements AutoCloseable {
                 .filter(WakeableAgent.class::isInstance)
                 .map(agent -> ((WakeableAgent) agent).wakeupSignal())
                 .toArray(WakeupSignal[]::new);
+    }
+
+    private static boolean isAnyRaised(WakeupSignal[] signals) {
+        for (WakeupSignal signal : signals) {
+            if (signal.isRaised()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static void clear(WakeupSignal[] signals) {

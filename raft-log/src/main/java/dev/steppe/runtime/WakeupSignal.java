@@ -37,6 +37,11 @@ public final class WakeupSignal {
         onRaised = newAction;
     }
 
+    /** If false, the next signal runs the wake-up action. Draining thread only. */
+    boolean isRaised() {
+        return isRaised.get();
+    }
+
     /** Resets the signal before the mailboxes are polled. Draining thread only. */
     void clear() {
         isRaised.set(false);

@@ -55,6 +55,20 @@ class AgentHostTest {
         assertEquals(List.of(), liveThreads("steppe-sleep"));
     }
 
+    @Test
+    void spinsOnTheSignalsOfIdleAgentsAndNotOnTheirDutyCycles() throws Exception {
+        Sleeper sleeper = new Sleeper();
+        try (AgentHost host =
+                AgentHost.start("spin", ThreadLayout.SHARED, IdleChoice.BACK_OFF, halts, List.of(sleeper))) {
+            sleeper.asked.acquire();
+            assertTrue(host.isRunning());
+        }
+
+        // Two as the spinning begins, one at its end, and one after each sleep.
+        long sleepCount = 1 + sleeper.asked.availablePermits();
+        assertTrue(100 - sleeper.cycles.getCount() <= 3 + sleepCount, sleeper.cycles + " and " + sleepCount);
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"YIELD", "SPIN"})
     void letsNoThreadSleepThatWasToldToStayAwake(IdleChoice idle) throws Exception {

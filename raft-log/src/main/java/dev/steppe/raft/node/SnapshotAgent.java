@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * verified. About once a second it checks that the data directory still exists. The first fault of the disk stops it.
  */
 public final class SnapshotAgent implements BlockingAgent, WakeableAgent {
-    private static final long FORCE_EVERY_BYTES = 4L << 20;
+    private static final long FORCE_EVERY_BYTES = 1L << 20;
     private static final int REQUEST_COUNT = 16;
     private static final long SPACE_RETRY_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long PRESENCE_NS = TimeUnit.SECONDS.toNanos(1);
@@ -184,6 +184,12 @@ public final class SnapshotAgent implements BlockingAgent, WakeableAgent {
     @Override
     public WakeupSignal wakeupSignal() {
         return mailboxes.snapshotSignal;
+    }
+
+    /** Its timers count in seconds. */
+    @Override
+    public boolean isDormant() {
+        return pendingEvents.isEmpty();
     }
 
     @Override
