@@ -43,6 +43,8 @@ public final class StartOrder {
     public static final long UNHEARD_WAIT_MS = 600_000;
 
     private static final int WHOLE_DEVICE = 1_000;
+    /** So many rows of a job are skipped in the time that it takes to find and index one that is shutting down. */
+    private static final int ROWS_PER_SHUTDOWN = 8;
 
     private final StateView view;
     private final int shuttingDownCount;
@@ -60,7 +62,7 @@ public final class StartOrder {
     /**
      * The allocations that are shutting down on one node.
      *
-     * @param awaitedIds the allocations whose memory and device shares count, ordered by id
+     * @param awaitedIds what the lacking allocations wait for, ordered by id
      * @param lacking the new allocations that do not fit beside them
      */
     private record NodeShutdowns(
@@ -82,7 +84,7 @@ public final class StartOrder {
     public StartOrder(StateView view) {
         this.view = view;
         shuttingDownCount = view.shuttingDownCount();
-        jobRowBudget = shuttingDownCount;
+        jobRowBudget = (int) Math.min(Integer.MAX_VALUE, (long) ROWS_PER_SHUTDOWN * shuttingDownCount);
     }
 
     /** Log time since the tasks of a stopped allocation should have been killed; negative until then. */
@@ -210,12 +212,28 @@ public final class StartOrder {
             if (rows.isEmpty()) {
                 return NodeShutdowns.NONE;
             }
-            List<Allocation> awaited = rows.stream().filter(this::isAwaited).toList();
-            shutdowns = new NodeShutdowns(
-                    ordinal, rows, awaited.stream().map(Allocation::id).toList(), lacking(ordinal, awaited));
+            if (fitsBeside(ordinal, rows)) {
+                shutdowns = new NodeShutdowns(ordinal, rows, List.of(), Set.of());
+            } else {
+                List<Allocation> awaited = rows.stream().filter(this::isAwaited).toList();
+                shutdowns = new NodeShutdowns(
+                        ordinal, rows, awaited.stream().map(Allocation::id).toList(), lacking(ordinal, awaited));
+            }
             lastNode = shutdowns;
         }
         return shutdowns;
+    }
+
+    /** True in the common case: of what counts, {@code rows} hold only memory, and the node has as much free. */
+    private boolean fitsBeside(int ordinal, List<Allocation> rows) {
+        long spareMb = view.freeMemoryMb(ordinal);
+        for (Allocation row : rows) {
+            if (!row.held().devices().isEmpty() || !row.held().amounts().equals(NamedAmounts.NONE)) {
+                return false;
+            }
+            spareMb -= row.resources().memoryMb();
+        }
+        return spareMb >= 0 && view.freeAmounts(ordinal).covers(NamedAmounts.NONE);
     }
 
     /** The new allocations whose memory, named amounts or share of a device do not fit beside {@code awaited}. */

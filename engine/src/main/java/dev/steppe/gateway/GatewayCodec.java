@@ -138,6 +138,7 @@ public final class GatewayCodec {
 
     private final CommandCodec commands = new CommandCodec();
     private final JobCodec jobs = new JobCodec();
+    private final EncodedJobs sentJobs = new EncodedJobs(jobs);
     private final WireWriter writer = new WireWriter(new ExpandableArrayBuffer(8));
     private final WireReader reader = new WireReader(new ExpandableArrayBuffer(8));
     /** Whether the message being decoded is relayed. Nesting without a limit would overflow the stack. */
@@ -505,7 +506,7 @@ public final class GatewayCodec {
             writer.var(spec.deploymentId()).flag(spec.isCanary());
             writer.i64(spec.specHash()).flag(job != null);
             if (job != null) {
-                writer.nested(jobs.encode(job, buffer, writer.offset() + Integer.BYTES));
+                writer.nested(sentJobs.put(job, spec.specHash(), buffer, writer.offset() + Integer.BYTES));
             }
         }
     }

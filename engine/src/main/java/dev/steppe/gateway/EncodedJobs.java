@@ -1,0 +1,47 @@
+package dev.steppe.gateway;
+
+import dev.steppe.codec.JobCodec;
+import dev.steppe.model.job.Job;
+import org.agrona.MutableDirectBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** The bytes of the small jobs that were sent last, since a new job goes to all of its nodes. Owned by one thread. */
+final class EncodedJobs {
+    private static final int SLOT_COUNT = 64;
+    private static final int JOB_MAX_BYTES = 8 << 10;
+
+    private final JobCodec codec;
+    private final @Nullable Entry[] slots = new Entry[SLOT_COUNT];
+
+    private static final class Entry {
+        private final Job job;
+        private final byte[] bytes;
+
+        private Entry(Job job, byte[] bytes) {
+            this.job = job;
+            this.bytes = bytes;
+        }
+    }
+
+    EncodedJobs(JobCodec codec) {
+        this.codec = codec;
+    }
+
+    /** Does what {@link JobCodec#encode} does; {@code specHash} only chooses the slot. */
+    @SuppressWarnings("ReferenceEquality") // An equal job only costs its encoding.
+    int put(Job job, long specHash, MutableDirectBuffer buffer, int offset) {
+        int slot = (int) specHash & (SLOT_COUNT - 1);
+        Entry known = slots[slot];
+        if (known != null && known.job == job) {
+            buffer.putBytes(offset, known.bytes);
+            return known.bytes.length;
+        }
+        int lengthBytes = codec.encode(job, buffer, offset);
+        if (lengthBytes <= JOB_MAX_BYTES) {
+            byte[] bytes = new byte[lengthBytes];
+            buffer.getBytes(offset, bytes);
+            slots[slot] = new Entry(job, bytes);
+        }
+        return lengthBytes;
+    }
+}
