@@ -472,6 +472,9 @@ public final class CommandFormats {
     public static final CommandFormat<DeregisterJob> DEREGISTER_JOB =
             rare(32, DeregisterJob.class, DEREGISTRATION::put, DEREGISTRATION::take);
 
+    public static final CommandFormat<Command.StopJobs> STOP_JOBS =
+            rare(92, Command.StopJobs.class, WorkCodecs.STOPS::put, WorkCodecs.STOPS::take);
+
     public static final CommandFormat<Command.StopGlobally> STOP_GLOBALLY = rare(
             50,
             Command.StopGlobally.class,

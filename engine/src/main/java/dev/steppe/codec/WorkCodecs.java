@@ -28,6 +28,9 @@ final class WorkCodecs {
             },
             in -> new Command.ResumePipeline(BasicCodecs.JOB_KEY.take(in), in.var()));
 
+    static final ValueCodec<Command.StopJobs> STOPS =
+            ValueCodec.of((command, out) -> KEYS.put(command.jobs(), out), in -> new Command.StopJobs(KEYS.take(in)));
+
     static final ValueCodec<Command.ForgetOutcomes> FORGET = ValueCodec.of(
             (command, out) -> {
                 KEYS.put(command.jobs(), out);

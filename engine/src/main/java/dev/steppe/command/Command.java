@@ -108,6 +108,14 @@ public sealed interface Command {
         }
     }
 
+    /** {@link StopJob} for several jobs, in this order. The leader collects them, so that they cost one entry. */
+    record StopJobs(List<JobKey> jobs) implements Command {
+        /** Takes an ordered copy. */
+        public StopJobs {
+            jobs = Required.list("StopJobs.jobs", jobs);
+        }
+    }
+
     /**
      * {@link StopJob} or {@link PurgeJob} with options.
      *

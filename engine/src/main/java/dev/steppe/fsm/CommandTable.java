@@ -38,6 +38,9 @@ public final class CommandTable {
                             Capability.DEREGISTER_JOB, command -> command.job().namespace())
                     .validatedBy(CommandRules::stop)
                     .appliedBy((entry, command) -> JobCommands.stop(entry, command.job())),
+            row(CommandFormats.STOP_JOBS, Role.LEADER)
+                    .since(ApplyRule.STOPS_SHARE_ENTRIES, JobCommands.STOPS_ACTION)
+                    .appliedBy(JobCommands::stopAll),
             row(CommandFormats.PURGE_JOB, Role.JOB_OWNER)
                     .grantedBy(Capability.PURGE_JOB, command -> command.job().namespace())
                     .appliedBy(JobCommands::purge),

@@ -2,6 +2,7 @@ package dev.steppe.fsm;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.command.EntryEffect;
 import dev.steppe.fsm.EntryTx.EvaluationRequest;
 import dev.steppe.keyvalue.BatchRun;
 import dev.steppe.keyvalue.RunOutcomes;
@@ -33,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Commands that submit, stop and purge jobs of one region. */
 final class JobCommands {
+    /** What a region below level 4 cannot do. */
+    static final String STOPS_ACTION = "stop several jobs at once";
+
     private static final Transition NO_SHUTDOWN_DELAY = new Transition(false, false, false, false, true);
 
     private final ToLongFunction<Job> specHash;
@@ -188,6 +192,19 @@ final class JobCommands {
     /** Stops the job. */
     static CommandOutcome stop(EntryTx entry, JobKey key) {
         return stop(entry, key, 0);
+    }
+
+    /** Stops several jobs. Each outcome names only the evaluation of its own job. */
+    static CommandOutcome stopAll(EntryTx entry, Command.StopJobs command) {
+        if (!entry.state().follows(ApplyRule.STOPS_SHARE_ENTRIES)) {
+            return entry.refused(RefusalCode.LEVEL_TOO_LOW, STOPS_ACTION);
+        }
+        return each(entry, command.jobs(), key -> {
+            CommandOutcome outcome = stop(entry, key);
+            return outcome instanceof CommandOutcome.Done
+                    ? new CommandOutcome.Done(entry.index(), EntryEffect.NONE)
+                    : outcome;
+        });
     }
 
     /** Stops or purges the job, and marks its allocations if their shutdown delays are to be skipped. */

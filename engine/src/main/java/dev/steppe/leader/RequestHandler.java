@@ -21,6 +21,8 @@ import dev.steppe.leader.node.PendingRegistrations;
 import dev.steppe.leader.retention.Growth;
 import dev.steppe.model.acl.Rights;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.Dependency;
+import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
@@ -312,9 +314,20 @@ final class RequestHandler {
         }
         Consumer<Answer> admitted =
                 tasks.admission().admit(Growth.of(command, view), view, propose.requestId(), onResponse);
-        if (admitted != null) {
+        if (admitted == null) {
+            return;
+        }
+        if (command instanceof Command.StopJob stop && mayShareEntry(stop, view, level)) {
+            submissions.stop(propose.requestId(), stop, validator.checkedBytes(), admitted);
+        } else {
             enqueue(propose.requestId(), translated(command, view, level), level, admitted);
         }
+    }
+
+    /** The stop of another job may cancel a job with dependencies, but only after the command of its entry. */
+    private static boolean mayShareEntry(Command.StopJob stop, StateView view, int level) {
+        JobVersion job = ApplyRule.STOPS_SHARE_ENTRIES.holdsAt(level) ? view.job(stop.job()) : null;
+        return job != null && Dependency.allOf(job.spec()).isEmpty();
     }
 
     /** Task states that a client has written as JSON become a report with compact states; other commands stay. */
@@ -415,7 +428,7 @@ final class RequestHandler {
         return null;
     }
 
-    /** Proposes a command, after the jobs that came before it. */
+    /** Proposes a command, after the jobs and stops that came before it. */
     private void propose(long requestId, Command command, Consumer<Answer> onResponse) {
         submissions.flush();
         tasks.beforeCommand(command);

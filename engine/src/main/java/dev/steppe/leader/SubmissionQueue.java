@@ -8,6 +8,7 @@ import dev.steppe.command.Command.SubmitWithSource;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.command.CommandOutcome.JobsRegistered;
 import dev.steppe.gateway.GatewayMessage.Answer;
+import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Opaque;
 import java.util.ArrayList;
@@ -22,6 +23,10 @@ import java.util.function.Consumer;
  * entries, and a single one waits for nobody. Owned by the leader agent.
  *
  * <p>An unnamed dispatch needs its own entry, after which its child is named; the HTTP API therefore generates a name.
+ *
+ * <p>Stops of jobs share entries of their own, one at a time, and do not split those of submissions. A stop never
+ * overtakes an earlier request. A submission overtakes waiting stops unless it may depend on their effect: it is for
+ * one of their jobs, has dependencies, or is a dispatch.
  */
 final class SubmissionQueue {
     /** Jobs of one entry. */
@@ -38,6 +43,11 @@ final class SubmissionQueue {
     private List<Waiting> waiting = new ArrayList<>();
     private long waitingBytes;
     private int openCount;
+
+    private final Set<JobKey> stopKeys = new HashSet<>(); // look-up only, never iterated
+    private List<Waiting> stops = new ArrayList<>();
+    private long stopsBytes;
+    private int openStopsCount;
 
     private record Waiting(long requestId, Command command, Consumer<Answer> onResponse) {
         boolean isDispatch() {
@@ -60,20 +70,41 @@ final class SubmissionQueue {
     /** Queues a job that was validated, and whose command takes {@code lengthBytes} without the source. */
     void submit(long requestId, SubmitJob job, Opaque source, int lengthBytes, Consumer<Answer> onResponse) {
         Command command = source.lengthBytes() == 0 ? job : new SubmitWithSource(job, source);
+        if (!stops.isEmpty()) {
+            if (stopKeys.contains(job.job().key())
+                    || !Dependency.allOf(job.job()).isEmpty()) {
+                flush();
+            } else {
+                proposeDueStops();
+            }
+        }
         add(new Waiting(requestId, command, onResponse), job.job().key(), lengthBytes + source.lengthBytes());
     }
 
     /** Queues a dispatch that was validated, and that names its child. */
     void dispatch(long requestId, DispatchWithPriority dispatch, int lengthBytes, Consumer<Answer> onResponse) {
         JobKey child = new Command.DispatchNamed(dispatch.dispatch(), dispatch.name()).child();
+        if (!stops.isEmpty()) {
+            flush();
+        }
         add(new Waiting(requestId, dispatch, onResponse), child, lengthBytes);
+    }
+
+    /** Queues a stop that was validated. */
+    void stop(long requestId, Command.StopJob stop, int lengthBytes, Consumer<Answer> onResponse) {
+        if (stops.size() == JOBS_MAX || stopsBytes + lengthBytes > bytesMax || stopKeys.contains(stop.job())) {
+            flush();
+        }
+        stopKeys.add(stop.job());
+        stops.add(new Waiting(requestId, stop, onResponse));
+        stopsBytes += lengthBytes;
     }
 
     private void add(Waiting next, JobKey key, int lengthBytes) {
         boolean fits = waiting.size() < JOBS_MAX && waitingBytes + lengthBytes <= bytesMax;
         boolean isOfSameKind = waiting.isEmpty() || waiting.get(0).isDispatch() == next.isDispatch();
         if (!fits || !isOfSameKind || !keys.add(key)) {
-            flush();
+            flushJobs();
             keys.add(key);
         }
         waiting.add(next);
@@ -84,13 +115,43 @@ final class SubmissionQueue {
     int doWork() {
         int count = openCount >= ENTRIES_MAX ? 0 : waiting.size();
         if (count > 0) {
-            flush();
+            flushJobs();
+        }
+        return count + proposeDueStops();
+    }
+
+    private int proposeDueStops() {
+        int count = openStopsCount == 0 && waiting.isEmpty() ? stops.size() : 0;
+        if (count > 0) {
+            flushStops();
         }
         return count;
     }
 
     /** Proposes what waits now, so that the next command comes after it. */
     void flush() {
+        flushJobs();
+        flushStops();
+    }
+
+    private void flushStops() {
+        if (stops.isEmpty()) {
+            return;
+        }
+        List<Waiting> batch = stops;
+        stops = new ArrayList<>();
+        stopsBytes = 0;
+        stopKeys.clear();
+        openStopsCount++;
+        List<JobKey> jobs = new ArrayList<>(batch.size());
+        for (Waiting next : batch) {
+            jobs.add(((Command.StopJob) next.command()).job());
+        }
+        proposals.propose(
+                jobs.size() == 1 ? batch.get(0).command() : new Command.StopJobs(jobs), new BatchHandler(batch));
+    }
+
+    private void flushJobs() {
         if (waiting.isEmpty()) {
             return;
         }
@@ -128,9 +189,17 @@ final class SubmissionQueue {
             this.batch = batch;
         }
 
+        private void onClosed() {
+            if (batch.get(0).command() instanceof Command.StopJob) {
+                openStopsCount--;
+            } else {
+                openCount--;
+            }
+        }
+
         @Override
         public void applied(CommandOutcome outcome) {
-            openCount--;
+            onClosed();
             for (int i = 0; i < batch.size(); i++) {
                 Waiting waiter = batch.get(i);
                 CommandOutcome own =
@@ -141,7 +210,7 @@ final class SubmissionQueue {
 
         @Override
         public void lost(Proposals.Loss loss, String reason) {
-            openCount--;
+            onClosed();
             batch.forEach(waiter -> waiter.onResponse().accept(Responses.lost(waiter.requestId(), loss, reason)));
         }
     }

@@ -217,6 +217,7 @@ final class CommandGoldenTest {
                         List.of("render")),
                 new Command.ResumePipeline(SHOP, 7),
                 new Command.ForgetOutcomes(List.of(SHOP), 12),
+                new Command.StopJobs(List.of(SHOP)),
                 new Command.TimeOutAllocations(List.of(id)),
                 new Command.SettleDependencies(List.of(SHOP)),
                 new Command.AdoptJobs(

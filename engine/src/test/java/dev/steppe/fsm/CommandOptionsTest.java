@@ -1,5 +1,6 @@
 package dev.steppe.fsm;
 
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,6 +10,7 @@ import dev.steppe.codec.MalformedBytes;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.node.DrainSpec;
 import dev.steppe.model.node.Drains;
@@ -39,6 +41,30 @@ final class CommandOptionsTest {
     private static Command cancellation(String message) {
         return new Command.CancelDrain(
                 new Command.SetEligibility(NODE, Eligibility.ELIGIBLE), new TreeMap<>(Map.of("message", message)));
+    }
+
+    @Test
+    void eachStopOfAnEntryHasItsOwnOutcomeFromLevel4On() {
+        Job other = WEB.toBuilder().key(JobKey.of("other")).build();
+        FsmWorld raised = FsmWorld.atLevel(3);
+        raised.submit(WEB);
+        raised.submit(other);
+        Command stops = new Command.StopJobs(List.of(WEB.key(), JobKey.of("unknown"), other.key()));
+        raised.refuses(stops, RefusalCode.LEVEL_TOO_LOW);
+        raised.apply(new Command.RaiseLevel(4));
+
+        List<CommandOutcome> outcomes =
+                raised.apply(stops, CommandOutcome.JobsRegistered.class).jobs();
+
+        assertEquals(
+                RefusalCode.JOB_NOT_FOUND,
+                ((CommandOutcome.Refused) outcomes.get(1)).refusal().code());
+        for (int i : List.of(0, 2)) {
+            JobKey key = i == 0 ? WEB.key() : other.key();
+            long evalId = ((CommandOutcome.JobRegistered) outcomes.get(i)).evalId();
+            assertEquals(key, requireNonNull(raised.view().evaluation(evalId)).job());
+            assertTrue(requireNonNull(raised.view().job(key)).stopped());
+        }
     }
 
     @Test

@@ -369,6 +369,86 @@ final class RequestHandlerTest {
         assertEquals(entries, entries());
     }
 
+    private void submitJobs(String... ids) {
+        for (String id : ids) {
+            log.submit(ServerFixture.job(JobKey.of(id), 1));
+        }
+        server.settle();
+    }
+
+    private void postStops(String... ids) {
+        for (String id : ids) {
+            server.post(new Propose(7, new Command.StopJob(JobKey.of(id))));
+        }
+    }
+
+    private void postJob(Job job) {
+        server.post(new GatewayMessage.Submit(8, job, Command.ANY_INDEX, 0, Opaque.NONE));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, StopJob StopJob", "4, StopJobs"})
+    void putsStopsTogetherAsFarAsTheLevelAllows(int level, String entries) {
+        open(level);
+        submitJobs("a", "b");
+        postStops("a", "b");
+
+        assertEquals(entries, entries());
+        server.settle();
+        assertEquals(
+                List.of(0L, 0L),
+                server.responses.stream()
+                        .map(response -> ((Accepted) response).version())
+                        .toList());
+    }
+
+    @Test
+    void keepsSubmissionsTogetherAcrossTheStopsOfOtherJobs() {
+        submitJobs("a", "b");
+        postJob(ServerFixture.job(JobKey.of("c"), 1));
+        postStops("a");
+        postJob(JOB);
+        postStops("b", "unknown");
+
+        assertEquals("SubmitJobs StopJobs StopJob", entries());
+    }
+
+    @Test
+    void letsStopsWaitForTheEntryOfEarlierStopsAlsoIfThatIsLost() {
+        submitJobs("a", "b", "c");
+        postStops("a");
+        server.work();
+        postStops("b", "c");
+        assertEquals("StopJob", entries());
+
+        log.loseTrack();
+        assertEquals("StopJobs", entries());
+    }
+
+    @Test
+    void keepsTheOrderOfAStopAndWhatMayDependOnIt() {
+        submitJobs("web", "a");
+        postJob(JOB);
+        postStops("web");
+        postJob(JOB);
+        postStops("web", "web");
+        server.post(new Propose(7, new Command.DispatchNamed(dispatch(), "child")));
+        postStops("a");
+        postJob(Job.batch("later", JOB.groups().get(0)).afterSuccessOf("a"));
+
+        assertEquals("SubmitJob StopJob SubmitJob StopJob StopJob DispatchJobs StopJob SubmitJob", entries());
+    }
+
+    @Test
+    void givesTheStopOfAJobWithDependenciesItsOwnEntry() {
+        log.submit(Job.batch("first", JOB.groups().get(0)));
+        log.submit(Job.batch("second", JOB.groups().get(0)).afterSuccessOf("first"));
+        server.settle();
+        postStops("first", "second");
+
+        assertEquals("StopJob StopJob", entries());
+    }
+
     @Test
     void givesAnUnnamedDispatchItsOwnEntry() {
         List.of("a", "b", "")

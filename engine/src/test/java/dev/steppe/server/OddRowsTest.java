@@ -86,6 +86,7 @@ final class OddRowsTest {
             Command.SubmitJobs.class,
             Command.SubmitJobsWithSources.class,
             Command.DispatchJobs.class,
+            Command.StopJobs.class,
             Command.RefreshStall.class);
 
     private static final int BATCH_ROWS = 64;

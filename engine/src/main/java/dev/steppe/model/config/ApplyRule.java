@@ -394,7 +394,10 @@ public enum ApplyRule {
      */
     TASK_STATES_ARE_A_COLUMN(4),
     /** Each claim of a volume enters the state's hash by itself. Before, a volume is hashed with all its claims. */
-    HASHES_CLAIMS(4);
+    HASHES_CLAIMS(4),
+
+    /** The stops of several jobs may share an entry. Before, each has its own. */
+    STOPS_SHARE_ENTRIES(4);
 
     /** The newest level that this build supports; its leader raises the region to it. */
     public static final int NEWEST_LEVEL = 4;
