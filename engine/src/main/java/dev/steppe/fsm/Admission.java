@@ -106,7 +106,7 @@ public final class Admission {
         return name.isEmpty()
                 || name.equals(Job.ALL_POOL)
                 || name.equals(Job.DEFAULT_POOL)
-                || state.pools().stream().anyMatch(pool -> pool.name().equals(name))
+                || state.isPoolStored(name)
                 || state.hasNodeIn(name)
                 || state.nodeCount() == 0;
     }

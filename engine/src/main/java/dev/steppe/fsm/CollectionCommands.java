@@ -93,9 +93,14 @@ final class CollectionCommands {
     }
 
     /** Checks all rows before any is removed. */
-    private static <I, T> List<T> chosen(List<I> ids, Function<I, @Nullable T> rowOf, Predicate<T> isCollectable) {
+    private static <I extends Comparable<I>, T> List<T> chosen(
+            List<I> ids, Function<I, @Nullable T> rowOf, Predicate<T> isCollectable) {
+        boolean isAscending = true; // Then no id is repeated.
+        for (int i = 1; isAscending && i < ids.size(); i++) {
+            isAscending = ids.get(i - 1).compareTo(ids.get(i)) < 0;
+        }
         List<T> rows = new ArrayList<>();
-        for (I id : new LinkedHashSet<>(ids)) {
+        for (I id : isAscending ? ids : new LinkedHashSet<>(ids)) {
             T row = rowOf.apply(id);
             if (row != null && isCollectable.test(row)) {
                 rows.add(row);

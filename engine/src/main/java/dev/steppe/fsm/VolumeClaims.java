@@ -92,9 +92,15 @@ final class VolumeClaims {
 
     /** Releases all claims of collected allocations. */
     static void forget(EntryTx entry, List<Allocation> rows) {
+        List<Volume> volumes = entry.state().volumes();
+        if (volumes.stream()
+                .noneMatch(volume ->
+                        volume.kind() == Volume.Kind.HOST && !volume.claims().isEmpty())) {
+            return;
+        }
         Set<AllocationId> gone = new HashSet<>(); // look-up only, never iterated
         rows.forEach(row -> gone.add(row.id()));
-        drop(entry, entry.state().volumes(), Volume.Kind.HOST, claim -> gone.contains(claim.allocation()));
+        drop(entry, volumes, Volume.Kind.HOST, claim -> gone.contains(claim.allocation()));
     }
 
     /** Whether the allocation of the claim is not terminal. */

@@ -22,7 +22,7 @@ public record Namespace(String description, AllowList drivers, AllowList network
     public static final KeyValueTable<String, Namespace> TABLE = new KeyValueTable<>(
             "namespace/",
             KeyCodec.NAME,
-            RowCodec.json(1, Namespace::fields, Namespace::of),
+            RowCodec.json(1, Namespace::fields, Namespace::of).remembering(),
             KeyValueTable.Owner.none());
 
     /** Takes an ordered copy. */

@@ -55,7 +55,7 @@ public final class RowCodec<V> {
         return new RowCodec<>(encoder, decoder);
     }
 
-    /** The same for immutable values that plans read: equal bytes are mostly decoded only once. */
+    /** The same for immutable values that plans or submissions read: equal bytes are mostly decoded only once. */
     RowCodec<V> remembering() {
         return new RowCodec<>(encoder, new RecentValues<>(decoder));
     }

@@ -106,6 +106,12 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
         return List.copyOf(settings().pools().values());
     }
 
+    /** Whether {@link #pools} has a pool with this name. */
+    @Internal
+    public final boolean isPoolStored(String name) {
+        return settings().pools().containsKey(name);
+    }
+
     @Override
     public final NodePool pool(String name) {
         NodePool pool = settings().pools().get(name);

@@ -180,6 +180,12 @@ public interface VerifyView {
         return true;
     }
 
+    /** False only if no allocation that is live or shutting down on the node holds this port. */
+    @Internal
+    default boolean mayHoldPort(String nodeId, int number) {
+        return true;
+    }
+
     /** The named amounts of the node that no live allocation has. */
     @Internal
     default NamedAmounts freeAmounts(int nodeOrdinal) {

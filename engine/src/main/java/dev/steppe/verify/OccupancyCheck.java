@@ -116,8 +116,11 @@ final class OccupancyCheck {
         for (int i = 0; areUnused && i < ports.size(); i += 2) {
             int number = ports.get(i).number();
             int other = ports.get(Math.min(i + 1, ports.size() - 1)).number();
-            areUnused = !holdsAny(context.view().liveCursorOn(node.ordinal()), number, other)
-                    && !holdsAny(context.view().shuttingDownCursorOn(node.ordinal()), number, other);
+            String nodeId = node.node().id();
+            if (context.view().mayHoldPort(nodeId, number) || context.view().mayHoldPort(nodeId, other)) {
+                areUnused = !holdsAny(context.view().liveCursorOn(node.ordinal()), number, other)
+                        && !holdsAny(context.view().shuttingDownCursorOn(node.ordinal()), number, other);
+            }
         }
         return areUnused;
     }

@@ -80,6 +80,18 @@ final class CollectionTest {
         world.nodes(StateSamples.node("n1", 1_000));
     }
 
+    @Test
+    void anAllocationThatIsNamedTwiceIsCollectedOnce() {
+        world.runAll(WEB, "n1");
+        world.report(allocation(), ClientStatus.COMPLETE, Health.UNKNOWN);
+        world.apply(new Command.StopJob(WEB.key()));
+        var twice = Collections.nCopies(2, allocation().id());
+
+        world.apply(new Command.Collect(ALL, List.of(), twice, List.of(), List.of(), List.of()));
+
+        assertEquals(1, archive.rows.size());
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void anArchiveGetsTheDetailsThatItKeeps(boolean keepsDetails) {

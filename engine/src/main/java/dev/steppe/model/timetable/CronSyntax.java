@@ -62,7 +62,46 @@ final class CronSyntax {
             .and()
             .instance();
 
+    /** The ranges of five fields, from the minute to the day of the week. */
+    private static final int[] LOWEST = {0, 0, 1, 1, 0};
+
+    private static final int[] HIGHEST = {59, 23, 31, 12, 7};
+
     private CronSyntax() {}
+
+    /**
+     * Whether the expression has five fields, each a star, a star with a step, or one number, and is valid. Most
+     * expressions have this form, and every server checks them without the library. False proves nothing.
+     */
+    static boolean isPlain(String text) {
+        int from = 0;
+        for (int field = 0; field < FIELDS_MIN; field++) {
+            int to = field == FIELDS_MIN - 1 ? text.length() : text.indexOf(' ', from);
+            if (to < 0) {
+                return false;
+            }
+            boolean isStar = to == from + 1 && text.charAt(from) == '*';
+            boolean hasStep = text.startsWith("*/", from);
+            int number = numberIn(text, hasStep ? from + 2 : from, to);
+            int lowest = hasStep ? 1 : LOWEST[field];
+            int highest = hasStep ? HIGHEST[field] - 1 : HIGHEST[field];
+            if (!isStar && (number < lowest || number > highest)) {
+                return false;
+            }
+            from = to + 1;
+        }
+        return true;
+    }
+
+    /** The value of one or two digits; -1 for any other text. */
+    private static int numberIn(String text, int from, int to) {
+        int number = to - from == 1 || to - from == 2 ? 0 : -1;
+        for (int i = from; number >= 0 && i < to; i++) {
+            char digit = text.charAt(i);
+            number = digit < '0' || digit > '9' ? -1 : number * 10 + digit - '0';
+        }
+        return number;
+    }
 
     /** The times of an expression; throws {@code IllegalArgumentException} with the problem if it is invalid. */
     static CronSchedule parse(String text) {

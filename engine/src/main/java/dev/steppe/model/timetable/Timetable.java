@@ -72,6 +72,9 @@ public final class Timetable {
 
     /** What is wrong with a cron expression; empty if it is valid. */
     public static String violation(String cron) {
+        if (CronSyntax.isPlain(cron)) {
+            return "";
+        }
         try {
             CronSyntax.parse(cron);
             return "";

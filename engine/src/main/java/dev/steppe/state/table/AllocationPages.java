@@ -24,6 +24,7 @@ public final class AllocationPages {
     private final RowTable<AllocationShape> table = new RowTable<>();
     private final AllocationRow reader = new AllocationRow(table.rows());
     private final Cells scratch = new Cells();
+    private final HeldPorts ports = new HeldPorts();
     private boolean hashesShapes;
     private long hashSum;
     private long shapesBytes;
@@ -45,6 +46,11 @@ public final class AllocationPages {
     /** What the rows that have not ended on their clients hold of the region's limits. */
     public NamedAmounts limitUsage() {
         return limitUsage;
+    }
+
+    /** False only if no row on the node holds this port, apart from rows that have ended on their clients. */
+    public boolean mayHoldPort(String nodeId, int number) {
+        return ports.mayHave(nodeId, number);
     }
 
     /** Sum of the hashes of all rows, modulo 2^64. */
@@ -107,12 +113,15 @@ public final class AllocationPages {
         int ordinal = table.append(row.term, row.sequence, shape, row.cells, !row.isTerminal());
         hashSum += hashOfWritten(ordinal, row, shape);
         retain(shape);
+        if (holdsPorts(shape)) {
+            ports.count(at(ordinal), 1);
+        }
         lastTerm = row.term;
         lastSequence = row.sequence;
         return ordinal;
     }
 
-    /** Replaces the row at {@code ordinal}, which has the same id. */
+    /** Replaces the row at {@code ordinal}, which has the same id, node and ports. */
     public void replace(int ordinal, AllocationDraft row) {
         hashSum -= hashAt(ordinal);
         AllocationShape shape = shapeOf(row, ordinal);
@@ -120,6 +129,9 @@ public final class AllocationPages {
         originChangeCount += before.origin.equals(shape.origin) ? 0 : 1;
         retain(shape);
         release(before);
+        if (holdsPorts(before) != holdsPorts(shape)) {
+            ports.count(at(ordinal), holdsPorts(shape) ? 1 : -1);
+        }
         table.replace(ordinal, shape, row.cells, !row.isTerminal());
         hashSum += hashOfWritten(ordinal, row, shape);
     }
@@ -127,8 +139,16 @@ public final class AllocationPages {
     /** Removes the row at {@code ordinal}, which must exist. */
     public void remove(int ordinal) {
         hashSum -= hashAt(ordinal);
-        release(table.rows().at(ordinal));
+        AllocationShape shape = table.rows().at(ordinal);
+        release(shape);
+        if (holdsPorts(shape)) {
+            ports.count(at(ordinal), -1);
+        }
         table.remove(ordinal);
+    }
+
+    private static boolean holdsPorts(AllocationShape shape) {
+        return !shape.held.ports().isEmpty() && !shape.status.client().isTerminal();
     }
 
     private static boolean holdsLimits(AllocationShape shape) {

@@ -178,6 +178,17 @@ public class AllocationRow extends RowCursor<AllocationShape> {
         return left != 0;
     }
 
+    final int portCount() {
+        return object().held.ports().size();
+    }
+
+    /** The number of the port at {@code position} of {@link #held}. Allocates nothing. */
+    final int portAt(int position) {
+        return object().has(AllocationShape.HAS_PORT_COLUMNS)
+                ? portNumber(position)
+                : object().held.ports().get(position).number();
+    }
+
     private int portNumber(int position) {
         return (int) (number(PORTS) >>> (position * PORT_BITS)) & PORT_MASK;
     }

@@ -21,6 +21,9 @@ import dev.steppe.model.placement.TaskStatesRow;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.StagedSpec;
 import dev.steppe.state.page.Cells;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Objects;
 import java.util.stream.LongStream;
 
@@ -44,6 +47,8 @@ public final class RowHash implements ValueWriter {
     private static final long[] FACTORS = LongStream.range(0, FIRST_CELL_FACTOR + 2 * Cells.NUMBERS_MAX)
             .map(position -> mix(0, position) | 1)
             .toArray();
+
+    private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     private long hash;
 
@@ -155,11 +160,13 @@ public final class RowHash implements ValueWriter {
         long hash = fold(fold(mix(8, bytes.length), id.term()), id.sequence());
         hash = fold(fold(hash, row.createIndex()), row.modifyIndex());
         long word = 0;
-        for (int i = 0; i < bytes.length; i++) {
-            word = word << Byte.SIZE | (bytes[i] & 0xff);
-            if (i % Long.BYTES == Long.BYTES - 1) {
-                hash = fold(hash, word);
-            }
+        int offset = 0;
+        for (; offset + Long.BYTES <= bytes.length; offset += Long.BYTES) {
+            word = (long) WORDS.get(bytes, offset);
+            hash = fold(hash, word);
+        }
+        for (; offset < bytes.length; offset++) {
+            word = word << Byte.SIZE | (bytes[offset] & 0xff);
         }
         return mix(hash, word);
     }

@@ -20,6 +20,29 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares timetables with the meaning of expressions in cron, and covers invalid expressions and time zones. */
 final class TimetableTest {
+    @Test
+    void acceptsWithoutTheLibraryOnlyWhatTheLibraryAccepts() {
+        List<String> texts = new ArrayList<>(List.of("", "*", "**", "*/", "*/*", "/1", "1 ", "-1", "1a", "100", "?"));
+        for (int number = 0; number <= 61; number++) {
+            texts.addAll(List.of("" + number, "0" + number, "*/" + number, "*/0" + number));
+        }
+        int plainCount = 0;
+        for (String others : List.of("* * * * *", "59 23 31 2 7")) {
+            for (int field = 0; field < 5; field++) {
+                for (String text : texts) {
+                    String[] fields = others.split(" ", -1);
+                    fields[field] = text;
+                    String cron = String.join(" ", fields);
+                    if (CronSyntax.isPlain(cron)) {
+                        assertEquals("", Timetable.read(List.of(cron), "UTC").problem());
+                        plainCount++;
+                    }
+                }
+            }
+        }
+        assertEquals(2 * (138 + 66 + 80 + 42 + 29), plainCount);
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = ';',

@@ -71,6 +71,46 @@ final class AllocationPagesTest {
         return records;
     }
 
+    @Test
+    void knowsWhichPortsAreHeldUntilTheClientHasEndedTheRow() {
+        Allocation inColumns = withPorts(placed(0), port(80, 80, "a"), port(81, 0, "a"));
+        Allocation inShape = withPorts(placed(1), port(82, 0, "a"), port(83, 0, "b"));
+        pages.append(draft.copy(inColumns));
+        pages.append(draft.copy(inShape));
+        assertEquals(List.of(List.of(80, 81), List.of(82, 83)), List.of(heldOn("node-0"), heldOn("node-1")));
+
+        pages.replace(0, draft.copy(inColumns).status(stopped(Allocation.ClientStatus.RUNNING)));
+        assertEquals(List.of(80, 81), heldOn("node-0"));
+
+        pages.replace(0, draft.copy(inColumns).status(stopped(Allocation.ClientStatus.COMPLETE)));
+        pages.remove(0);
+        pages.remove(1);
+        assertEquals(List.of(List.of(), List.of()), List.of(heldOn("node-0"), heldOn("node-1")));
+    }
+
+    @Test
+    void stillKnowsAPortThatMoreRowsHaveHeldThanItCanCount() {
+        Allocation row = withPorts(placed(0), port(80, 80, "a"));
+        for (int count = 0; count < 256; count++) {
+            pages.append(draft.copy(row.under(AllocationId.of(2, 3, count))));
+        }
+        for (int ordinal = 0; ordinal < 256; ordinal++) {
+            assertTrue(pages.mayHoldPort("node-0", 80));
+            pages.remove(ordinal);
+        }
+    }
+
+    private static Allocation.Status stopped(Allocation.ClientStatus client) {
+        return Allocation.Status.of(Allocation.DesiredStatus.STOP, client, Allocation.Health.UNKNOWN, "");
+    }
+
+    private List<Integer> heldOn(String nodeId) {
+        return IntStream.range(70, 90)
+                .filter(number -> pages.mayHoldPort(nodeId, number))
+                .boxed()
+                .toList();
+    }
+
     private void storesAndReturns(Allocation record) {
         Allocation row = record.under(AllocationId.of(2, 3, pages.rows().ordinalCount()));
         AllocationRow stored = pages.at(pages.append(draft.copy(row)));
