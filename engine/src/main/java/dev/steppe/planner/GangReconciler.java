@@ -131,6 +131,10 @@ final class GangReconciler {
         return row.status().client() == ClientStatus.FAILED && !row.isServerTerminal();
     }
 
+    private static boolean hangs(Allocation row) {
+        return row.status().overdue() && row.status().cause() == StopCause.HUNG;
+    }
+
     private static Allocation asLost(Allocation row) {
         Allocation.Status lost = Allocation.Status.of(
                 DesiredStatus.STOP, ClientStatus.LOST, row.status().health(), StopCause.NODE_LOST);
@@ -206,8 +210,7 @@ final class GangReconciler {
         /** Whether it hangs or has been lost too often, or will be by these changes. */
         private boolean isGivenUp(Allocation row) {
             if (row.isTerminal()) {
-                boolean hangs = row.status().overdue() && row.status().cause() == StopCause.HUNG;
-                return Losses.isGivenUp(job, row) || (hangs && row.origin().isOf(job));
+                return Losses.isGivenUp(job, row) || (hangs(row) && row.origin().isOf(job));
             }
             Plan.Stop stop = stops.get(row.id());
             return stop != null
@@ -225,7 +228,7 @@ final class GangReconciler {
                         : (delayed.contains(row.id()) || hasOpenFollowUp(row))
                                 && (isLeftFailed(row)
                                         || (row.status().client() == ClientStatus.LOST && isUnreplaced(row)));
-                if (isAwaited || (row.status().overdue() && row.origin().isOf(job))) {
+                if (isAwaited || (row.status().overdue() && !hangs(row) && row.origin().isOf(job))) {
                     return true;
                 }
             }

@@ -258,6 +258,27 @@ final class OutcomesTest {
     }
 
     @Test
+    void aGangReplacesAFailedMemberOnceAnOverdueOneHangs() {
+        TaskGroup hanging = limited(1, LIMIT_MS, ONCE).groups().get(0);
+        TaskGroup other =
+                limited(1, 0, ONCE).groups().get(0).toBuilder().name("other").build();
+        run(Job.batch("work", hanging).toBuilder()
+                .groups(List.of(hanging, other))
+                .allAtOnce(true)
+                .build());
+        manual.pass(DUE_MS);
+        manual.report(manual.live("work"), id -> AllocationReport.failed(id, "exit 1"));
+        manual.pass(2 * ONCE.delayMs());
+        assertEquals(List.of(), manual.live("work"), "the overdue member may still be replaced together with it");
+
+        manual.pass(2 * TimeLimits.GRACE_MS);
+
+        assertEquals(1, manual.live("work").size());
+        manual.complete("work");
+        assertEquals(Progress.Outcome.FAILED, outcomeOfJob());
+    }
+
+    @Test
     void workOnADisconnectedNodeIsTimedOutOnlyAfterItsReturn() throws OperatingFault {
         TaskGroup group = limited(1, LIMIT_MS, Reschedule.NEVER).groups().get(0);
         Disconnect patient = new Disconnect(10 * DUE_MS, 0, false, Disconnect.Keep.BEST_SCORE);

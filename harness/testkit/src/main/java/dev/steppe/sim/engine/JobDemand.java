@@ -133,6 +133,15 @@ final class JobDemand {
         return "";
     }
 
+    /** Whether a member of a gang was stopped at its time limit. Its end, or its hanging, must cause an evaluation. */
+    private boolean awaitsMember(JobVersion current) {
+        return current.spec().allAtOnce()
+                && allocations.stream()
+                        .anyMatch(row -> row.status().overdue()
+                                && row.status().cause() != StopCause.HUNG
+                                && row.origin().isOf(current));
+    }
+
     /** Whether the job restarts as a whole, and a member of its current version has failed for good. */
     private boolean staysDown(JobVersion current) {
         return MemberLoss.of(current.spec()) == MemberLoss.RESTART
@@ -160,7 +169,9 @@ final class JobDemand {
             return group.name() + " has " + names.size() + " allocations of " + group.count();
         }
         int missingCount = missingCount(group);
-        return missingCount > 0 ? group.name() + " lacks " + missingCount + " of " + group.count() : "";
+        return missingCount > 0 && !awaitsMember(current)
+                ? group.name() + " lacks " + missingCount + " of " + group.count()
+                : "";
     }
 
     /** How many allocations of a service or batch group are neither live nor over for good. */
@@ -228,8 +239,7 @@ final class JobDemand {
                 || JobGate.of(view, job.key()).isClosed()) {
             return null;
         }
-        boolean awaitsMember = allocations.stream().anyMatch(row -> row.status().overdue());
-        if (job.spec().allAtOnce() && (awaitsMember || staysDown(job) || !fitsAtOnce(job, outlook))) {
+        if (job.spec().allAtOnce() && (awaitsMember(job) || staysDown(job) || !fitsAtOnce(job, outlook))) {
             return null;
         }
         for (TaskGroup group : job.spec().groups()) {
