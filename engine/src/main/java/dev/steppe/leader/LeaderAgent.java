@@ -63,6 +63,7 @@ public final class LeaderAgent implements WakeableAgent {
     private final NewRegionSettings newRegion;
     private final LeaderTasks leaderTasks;
     private final RequestHandler handler;
+    private final SubmissionChecks submissionChecks;
     private final SettledJobs settled = new SettledJobs();
     private final DeferredResponses deferredResponses = new DeferredResponses();
     private final NodeWatches nodeWatches = new NodeWatches();
@@ -88,7 +89,7 @@ public final class LeaderAgent implements WakeableAgent {
     private boolean isNonVoting;
 
     private NonVoterRegistration registration;
-    private boolean leading;
+    private volatile boolean leading;
     private volatile boolean hasLed;
     private boolean ended;
     private int leaderId = -1;
@@ -134,6 +135,7 @@ public final class LeaderAgent implements WakeableAgent {
         disk = new DiskReclaimer(raft::snapshotNow, leaderTasks::proposeEmptyEntry);
         replayLimiter = new ReplayLimiter(raft::snapshotNow);
         handler = parts.handler();
+        submissionChecks = new SubmissionChecks(validator().maxEntryBytes());
         group = new GroupRequests(raft, inbox, published);
         leadership = new LeadershipCheck(this::holdsLease, group::read, this::serveIfLeading);
         // The other requests of this server have ids from 1.
@@ -234,9 +236,10 @@ public final class LeaderAgent implements WakeableAgent {
         return "leader";
     }
 
-    /** Queues a message from outside the server; false is back-pressure. Any thread. */
+    /** Queues a message from outside the server; false is back-pressure. Any thread, which may validate a job here. */
     public boolean post(LeaderMessage.External message) {
-        return requests.offer(message);
+        boolean isServedHere = leading && requests.waitingCount() < REQUESTS_MAX;
+        return requests.offer(isServedHere ? submissionChecks.validated(message) : message);
     }
 
     /** Queues a message of an agent of this server; false if the mailbox is full. Any thread. */
@@ -247,6 +250,10 @@ public final class LeaderAgent implements WakeableAgent {
     /** The messages from outside that wait for this agent. Any thread. */
     int requestCount() {
         return requests.waitingCount();
+    }
+
+    RequestValidator validator() {
+        return handler.validator();
     }
 
     FederationTasks federation() {
@@ -542,7 +549,9 @@ public final class LeaderAgent implements WakeableAgent {
         if (aheadCount == 0) {
             handledUntilMs = markMs;
         }
-        return drainedCount + toLeader.doWork();
+        int workCount = drainedCount + toLeader.doWork();
+        validator().forgetValidated();
+        return workCount;
     }
 
     private int onViews() {

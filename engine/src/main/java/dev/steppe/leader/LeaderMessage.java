@@ -2,6 +2,7 @@ package dev.steppe.leader;
 
 import dev.steppe.access.Principal;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
+import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.gateway.LinkEvent;
@@ -43,7 +44,7 @@ public sealed interface LeaderMessage {
      * so that a flood of them cannot displace internal ones.
      */
     sealed interface External extends LeaderMessage
-            permits Request, ToLeader, AwaitSettled, FromRegion, DirectoryTask, LinkUp, LinkDown, Intent {}
+            permits Request, ToLeader, Validated, AwaitSettled, FromRegion, DirectoryTask, LinkUp, LinkDown, Intent {}
 
     // From the apply agent.
 
@@ -179,6 +180,30 @@ public sealed interface LeaderMessage {
         @Override
         public void deliver(LeaderAgent leader) {
             leader.onToLeader(this);
+        }
+    }
+
+    /** A message with a job that {@link SubmissionChecks} has validated and encoded; no other class creates one. */
+    final class Validated implements External {
+        final GatewayMessage.Submit submit;
+        /** See {@code CommandCodec.bodyOf}. */
+        final byte[] body;
+        /** Of the whole command. */
+        final int lengthBytes;
+
+        private final External message;
+
+        Validated(External message, GatewayMessage.Submit submit, byte[] body, int lengthBytes) {
+            this.message = message;
+            this.submit = submit;
+            this.body = body;
+            this.lengthBytes = lengthBytes;
+        }
+
+        @Override
+        public void deliver(LeaderAgent leader) {
+            leader.validator().remember(this);
+            message.deliver(leader);
         }
     }
 

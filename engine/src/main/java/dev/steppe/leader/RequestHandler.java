@@ -83,6 +83,10 @@ final class RequestHandler {
         taskStates = new TaskStateQueue(proposals::propose, rules.maxEntryBytes() / 2);
     }
 
+    RequestValidator validator() {
+        return validator;
+    }
+
     /**
      * Handles a request; its {@code onResponse} is called once, on the owner.
      *
@@ -238,7 +242,7 @@ final class RequestHandler {
 
     private void submit(GatewayMessage.Submit submit, StateView view, int level, Consumer<Answer> onResponse) {
         Command.SubmitJob command = new Command.SubmitJob(submit.job(), submit.checkIndex(), submit.submitTimeMs());
-        Refusal refusal = validator.refusal(command, view, pendingRegistrations);
+        Refusal refusal = validator.refusal(submit, command, view, pendingRegistrations);
         refusal = refusal == null ? CommandRules.levelOf(command, view, level) : refusal;
         if (refusal != null) {
             onResponse.accept(new Refused(submit.requestId(), refusal));

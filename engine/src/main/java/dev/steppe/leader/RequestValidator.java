@@ -4,8 +4,10 @@ import dev.steppe.codec.CommandCodec;
 import dev.steppe.codec.MalformedBytes;
 import dev.steppe.codec.WireWriter;
 import dev.steppe.command.Command;
+import dev.steppe.feasible.SubmissionRules;
 import dev.steppe.fsm.CommandTable;
 import dev.steppe.fsm.ValidationContext;
+import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.leader.node.PendingRegistrations;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.TemplateCache;
@@ -13,13 +15,14 @@ import dev.steppe.model.job.ValidJobs;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.state.StateView;
+import java.util.IdentityHashMap;
 import org.agrona.ExpandableArrayBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a client's command may be proposed. A command that breaks a rule is refused when it is applied, but a
- * command that cannot be decoded would stop every replica; so each command is encoded and decoded here first. Owned by
- * the leader agent.
+ * command that cannot be decoded would stop every replica; so each command is encoded and decoded here first. Used by
+ * one thread at a time: the leader agent has one, and {@link SubmissionChecks} has others.
  */
 final class RequestValidator {
     private final CommandCodec codec;
@@ -30,6 +33,10 @@ final class RequestValidator {
     private final TemplateCache<Decoded> decoded = new TemplateCache<>();
 
     private final WireWriter names = new WireWriter(scratch);
+
+    /** The submissions of this duty cycle that other threads have validated. */
+    private final IdentityHashMap<GatewayMessage.Submit, LeaderMessage.Validated> validated =
+            new IdentityHashMap<>(); // look-up only
 
     private final int maxEntryBytes;
     private int checkedBytes;
@@ -75,7 +82,45 @@ final class RequestValidator {
         }
     }
 
-    /** The same without encoding the command: enough for one that has been decoded, and is small. */
+    /** The same for the {@code command} of {@code submit}, which may have been validated already. */
+    @Nullable
+    Refusal refusal(GatewayMessage.Submit submit, Command command, StateView view, PendingRegistrations registrations) {
+        LeaderMessage.Validated known = validated.isEmpty() ? null : validated.remove(submit);
+        if (known == null) {
+            return refusal(command, view, registrations);
+        }
+        checkedBody = known.body;
+        checkedBytes = known.lengthBytes;
+        return null;
+    }
+
+    /** That very submission needs no validation until {@link #forgetValidated}. */
+    void remember(LeaderMessage.Validated submission) {
+        validated.put(submission.submit, submission);
+    }
+
+    /** Releases the submissions that were refused for another reason, forwarded or put off. */
+    void forgetValidated() {
+        if (!validated.isEmpty()) {
+            validated.clear();
+        }
+    }
+
+    /**
+     * The encoded job if no state can make {@link #refusal} refuse the command; otherwise null. A stored job only ever
+     * excuses a violation.
+     */
+    byte @Nullable [] bodyIfValid(Command.SubmitJob command) {
+        try {
+            boolean isValid =
+                    SubmissionRules.refusal(command.job(), null, valid).isEmpty() && encodingRefusal(command) == null;
+            return isValid ? checkedBody : null;
+        } catch (RuntimeException | StackOverflowError e) {
+            return null; // The leader agent meets the same exception, and words the refusal.
+        }
+    }
+
+    /** Like {@link #refusal} without encoding the command: enough for one that has been decoded, and is small. */
     @Nullable
     Refusal violation(Command command, StateView view, PendingRegistrations registrations) {
         return CommandTable.of(command).validate(command, new LeaderContext(view, registrations, valid));

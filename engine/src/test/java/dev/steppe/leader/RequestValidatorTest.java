@@ -1,13 +1,19 @@
 package dev.steppe.leader;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.management.ThreadMXBean;
 import dev.steppe.codec.CommandCodec;
 import dev.steppe.codec.MalformedBytes;
 import dev.steppe.command.Command;
 import dev.steppe.fsm.EngineFsm;
+import dev.steppe.gateway.GatewayMessage;
+import dev.steppe.gateway.GatewayMessage.Submit;
 import dev.steppe.leader.node.PendingRegistrations;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.job.Job;
@@ -22,6 +28,7 @@ import dev.steppe.model.refusal.Refusal;
 import dev.steppe.raft.api.machine.EntryPosition;
 import dev.steppe.server.ServerFixture;
 import dev.steppe.state.StateStore;
+import java.lang.management.ManagementFactory;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -81,6 +88,69 @@ final class RequestValidatorTest {
         ExpandableArrayBuffer entry = new ExpandableArrayBuffer();
         Command all = new Command.SubmitJobs(jobs);
         assertEquals(all, new CommandCodec().decode(entry, 0, codec.encode(all, entry, 0)));
+    }
+
+    @Test
+    void takesTheBytesOfAJobThatAnotherThreadHasValidatedAndOfNoOther() throws MalformedBytes {
+        CommandCodec codec = new CommandCodec();
+        RequestValidator refusingAll = new RequestValidator(codec, 1);
+        Job job = ServerFixture.job(JobKey.of("web"), 1);
+        Submit submit = new Submit(7, job, Command.ANY_INDEX, 0);
+        Command command = new Command.SubmitJob(job, Command.ANY_INDEX, 0);
+        var validated = (LeaderMessage.Validated) new SubmissionChecks(1 << 20)
+                .validated(new LeaderMessage.ToLeader(new GatewayMessage.WithEffect(submit), response -> {}));
+        refusingAll.remember(validated);
+        Submit other = new Submit(8, job, Command.ANY_INDEX, 0);
+        assertNotNull(refusingAll.refusal(other, command, store.view(), new PendingRegistrations()));
+        assertNotNull(refusingAll.refusal(new Command.StopJob(job.key()), store.view(), new PendingRegistrations()));
+        assertNull(refusingAll.refusal(submit, command, store.view(), new PendingRegistrations()));
+        refusingAll.keepBytes(job);
+        ExpandableArrayBuffer entry = new ExpandableArrayBuffer();
+        assertEquals(codec.encode(command, entry, 0), refusingAll.checkedBytes());
+        assertEquals(command, new CommandCodec().decode(entry, 0, refusingAll.checkedBytes()));
+
+        refusingAll.remember(validated);
+        refusingAll.forgetValidated();
+        assertNotNull(refusingAll.refusal(submit, command, store.view(), new PendingRegistrations()));
+    }
+
+    @Test
+    void leavesAJobThatIsInvalidOrTooLongToTheLeaderAgent() {
+        Job job = ServerFixture.job(JobKey.of("web"), 1);
+        Job unreadable = job.instance(job.key(), "web", new TreeMap<>(Map.of("\ud800", "a", "\ud801", "b")));
+        for (Job invalid : List.of(ServerFixture.job(JobKey.of("a"), -1), periodic("Europe/Amsterdan"), unreadable)) {
+            var request = new LeaderMessage.Request(new Submit(7, invalid, Command.ANY_INDEX, 0), false, unused -> {});
+            assertSame(request, new SubmissionChecks(1 << 20).validated(request));
+        }
+        var request = new LeaderMessage.Request(new Submit(7, job, Command.ANY_INDEX, 0), false, unused -> {});
+        assertSame(request, new SubmissionChecks(10).validated(request));
+    }
+
+    @Test
+    void theLeaderAgentDoesNotDecodeAJobThatWasPosted() {
+        ManualServer server = new ManualServer(ManualLog.withNode()).lead();
+        leaderBytes(server, "loads-the-classes", false);
+        long postedBytes = leaderBytes(server, "posted", true);
+        long directBytes = leaderBytes(server, "direct", false);
+        assertTrue(postedBytes + 20_000 < directBytes, postedBytes + " and " + directBytes + " bytes");
+    }
+
+    /** What the leader agent allocates for a job with much meta. */
+    private static long leaderBytes(ManualServer server, String id, boolean isPosted) {
+        TreeMap<String, String> meta = new TreeMap<>();
+        IntStream.range(0, 200).forEach(key -> meta.put(id + key, "value"));
+        Job job = ServerFixture.job(JobKey.of(id), 1).instance(JobKey.of(id), id, meta);
+        var request = new LeaderMessage.Request(new Submit(7, job, Command.ANY_INDEX, 0), false, server.responses::add);
+        assertTrue(!isPosted || server.leader.post(request));
+        ThreadMXBean thread = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long bytes = -thread.getCurrentThreadAllocatedBytes();
+        if (!isPosted) {
+            server.leader.onRequest(request);
+        }
+        server.leader.doWork();
+        bytes += thread.getCurrentThreadAllocatedBytes();
+        assertInstanceOf(GatewayMessage.Accepted.class, server.response());
+        return bytes;
     }
 
     private static Command reports(String nodeId, int count) {
