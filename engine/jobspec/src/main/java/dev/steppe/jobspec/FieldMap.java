@@ -16,6 +16,8 @@ final class FieldMap extends AbstractMap<String, Json> {
     private final int count;
     /** The {@link #markOf marks} of the names whose value is not null. */
     private final long valueMarks;
+    /** Those of all names: most names that are absent need no search. */
+    private final long nameMarks;
 
     FieldMap(JsonIndex index, int entry) {
         this.index = index;
@@ -23,10 +25,14 @@ final class FieldMap extends AbstractMap<String, Json> {
         endEntry = index.next(entry);
         int fieldCount = 0;
         long marks = 0;
+        long allMarks = 0;
         for (int field = JsonIndex.firstChild(entry); field < endEntry; field = index.next(field)) {
             fieldCount++;
-            marks |= index.isNull(field) ? 0 : index.nameMark(field);
+            long mark = index.nameMark(field);
+            allMarks |= mark;
+            marks |= index.isNull(field) ? 0 : mark;
         }
+        nameMarks = allMarks;
         count = fieldCount;
         valueMarks = marks;
     }
@@ -77,7 +83,7 @@ final class FieldMap extends AbstractMap<String, Json> {
     /** The first name that equals {@code name} in any letter case; {@code name} itself if none does. */
     String spellingOf(String name) {
         long mark = markOf(name);
-        for (int field = JsonIndex.firstChild(entry); field < endEntry; field = index.next(field)) {
+        for (int field = firstFor(mark); field < endEntry; field = index.next(field)) {
             if (index.nameMark(field) == mark && index.name(field).equalsIgnoreCase(name)) {
                 return index.name(field);
             }
@@ -113,8 +119,13 @@ final class FieldMap extends AbstractMap<String, Json> {
         return Collections.unmodifiableMap(decoded).entrySet();
     }
 
+    /** Where the search for a name with this mark begins. */
+    private int firstFor(long mark) {
+        return (nameMarks & mark) == 0 ? endEntry : JsonIndex.firstChild(entry);
+    }
+
     private int find(String name) {
-        int field = JsonIndex.firstChild(entry);
+        int field = firstFor(markOf(name));
         while (field < endEntry && !index.hasName(field, name)) {
             field = index.next(field);
         }

@@ -28,9 +28,12 @@ public sealed interface Json {
          * nothing else.
          */
         String written(String name) {
-            if (fields.containsKey(name)) {
-                return name;
-            } else if (fields instanceof FieldMap parsed) {
+            return fields.containsKey(name) ? name : otherSpelling(name);
+        }
+
+        /** The same if no field has exactly that name. */
+        String otherSpelling(String name) {
+            if (fields instanceof FieldMap parsed) {
                 return parsed.spellingOf(name);
             }
             for (String other : fields.keySet()) {
@@ -44,7 +47,11 @@ public sealed interface Json {
         /** The field {@code name}, in any letter case; null if absent. */
         public @Nullable Json field(String name) {
             Json exact = fields.get(name);
-            return exact != null ? exact : fields.get(written(name));
+            if (exact != null) {
+                return exact;
+            }
+            String other = otherSpelling(name);
+            return other.equals(name) ? null : fields.get(other);
         }
 
         /** The object as compact text. */

@@ -73,7 +73,7 @@ public final class ObjectReader {
 
     /** Whether {@code name} is present and not null, false, 0 or empty. */
     boolean says(String name) {
-        Json value = object.field(name);
+        Json value = (marks & FieldMap.markOf(name)) == 0 ? null : object.field(name);
         return value != null && !value.isEmpty();
     }
 
@@ -85,11 +85,15 @@ public final class ObjectReader {
 
     /** A boolean, possibly quoted. */
     public boolean flag(String name, boolean whenAbsent) {
-        if (take(name) instanceof Json.Text text && isFlag(text.value())) {
+        Json value = take(name);
+        if (value instanceof Json.Bool flag) {
+            return flag.value();
+        } else if (value instanceof Json.Text text && isFlag(text.value())) {
             return Boolean.parseBoolean(text.value());
+        } else if (value != null) {
+            wrongKind(pathOf(name), value, "true or false");
         }
-        Json.Bool flag = as(name, Json.Bool.class, "true or false");
-        return flag == null ? whenAbsent : flag.value();
+        return whenAbsent;
     }
 
     private static boolean isFlag(String text) {
@@ -113,7 +117,7 @@ public final class ObjectReader {
 
     /** A decimal number, returned in millionths. */
     public int millionths(String name, int whenAbsent) {
-        Json.Num number = numeral(name, "a number");
+        Json.Num number = numeral(name, take(name), "a number");
         if (number == null) {
             return whenAbsent;
         }
@@ -164,14 +168,15 @@ public final class ObjectReader {
     /** A duration, given in nanoseconds or as a string such as {@code 1h30m}; returned in milliseconds. */
     public long timeMs(String name, long whenAbsentMs) {
         long nanos;
-        if (take(name) instanceof Json.Text text) {
+        Json value = take(name);
+        if (value instanceof Json.Text text) {
             nanos = DurationText.nanosOf(text.value());
             if (nanos < 0 || nanos > JobRules.TIME_MAX_MS * Times.NANOS_PER_MILLI) {
                 problem(name, "is " + JsonText.printable(text.value()) + "; write a time such as 30s or 1h30m");
                 return whenAbsentMs;
             }
         } else {
-            nanos = number(name, -1, 0, JobRules.TIME_MAX_MS * Times.NANOS_PER_MILLI);
+            nanos = number(name, value, -1, 0, JobRules.TIME_MAX_MS * Times.NANOS_PER_MILLI);
         }
         if (nanos < 0) {
             return whenAbsentMs;
@@ -379,7 +384,7 @@ public final class ObjectReader {
             return null;
         }
         Json value = object.fields().get(name);
-        String written = value == null ? object.written(name) : name;
+        String written = value == null ? object.otherSpelling(name) : name;
         value = written.equals(name) ? value : object.fields().get(written);
         if (value != null && !taken.contains(name)) {
             taken = taken.isEmpty() ? new ArrayList<>() : taken;
@@ -392,9 +397,17 @@ public final class ObjectReader {
     }
 
     private long number(String name, long whenAbsent, long least, long most) {
-        Json.Num number = numeral(name, "a whole number");
+        return number(name, take(name), whenAbsent, least, most);
+    }
+
+    private long number(String name, @Nullable Json written, long whenAbsent, long least, long most) {
+        Json.Num number = numeral(name, written, "a whole number");
         if (number == null) {
             return whenAbsent;
+        }
+        long plain = plainValue(number.digits());
+        if (plain >= Math.max(0, least) && plain <= most) {
+            return plain;
         }
         BigDecimal value = valueOf(number);
         String violation = null;
@@ -414,9 +427,18 @@ public final class ObjectReader {
         return whenAbsent;
     }
 
+    /** -1 unless the number has only digits, and too few to overflow. */
+    private static long plainValue(String digits) {
+        long value = digits.isEmpty() || digits.length() >= LONG_DIGITS ? -1 : 0;
+        for (int i = 0; value >= 0 && i < digits.length(); i++) {
+            int digit = digits.charAt(i) - '0';
+            value = digit < 0 || digit > 9 ? -1 : 10 * value + digit;
+        }
+        return value;
+    }
+
     /** A number; a quoted one is accepted. */
-    private Json.@Nullable Num numeral(String name, String wanted) {
-        Json value = take(name);
+    private Json.@Nullable Num numeral(String name, @Nullable Json value, String wanted) {
         if (value == null || value instanceof Json.Num) {
             return (Json.Num) value;
         }
