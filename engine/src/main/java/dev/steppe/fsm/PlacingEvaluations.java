@@ -24,7 +24,11 @@ public final class PlacingEvaluations {
 
     /** The evaluation that placed the allocation; 0 if it was collected. */
     public long of(Allocation allocation) {
-        long placedIndex = allocation.createIndex();
+        return at(allocation.createIndex());
+    }
+
+    /** The same for the allocations that entry {@code placedIndex} has placed. */
+    public long at(long placedIndex) {
         int low = 0;
         for (int high = byEnd.size(); low < high; ) {
             int middle = (low + high) >>> 1;

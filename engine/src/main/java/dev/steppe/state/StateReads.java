@@ -173,6 +173,15 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
                 : new TaskStatesRow(PackedTaskStates.verbatim(json.value()), json.createIndex(), json.modifyIndex());
     }
 
+    /** The same for the current allocation of a cursor of any view; needs no search if that view is close to this one. */
+    public final @Nullable TaskStatesRow taskStatesOf(AllocationCursor row) {
+        if (taskStateKeyCount() > 0 || !(row instanceof StoredCursor stored)) {
+            return taskStates(row.id());
+        }
+        int ordinal = taskStateCount() == 0 ? Rows.ABSENT : stored.ordinalIn(allocations());
+        return ordinal == Rows.ABSENT ? null : taskStateColumn().at(ordinal);
+    }
+
     /** False only if no allocation has {@link #taskStates}. O(1). */
     public final boolean hasTaskStates() {
         return taskStateCount() > 0 || taskStateKeyCount() > 0;

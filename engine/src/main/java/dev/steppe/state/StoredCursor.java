@@ -1,6 +1,8 @@
 package dev.steppe.state;
 
+import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.state.page.Cells;
 import dev.steppe.state.page.OrdinalRun;
 import dev.steppe.state.page.Rows;
 import dev.steppe.state.table.AllocationRow;
@@ -15,6 +17,23 @@ class StoredCursor extends AllocationRow implements AllocationCursor {
     StoredCursor(Rows<AllocationShape> rows, OrdinalRun ordinals) {
         super(rows);
         this.ordinals = ordinals;
+    }
+
+    /** The ordinal of the current row in {@code others}, or {@link Rows#ABSENT}; quick if they are of a close view. */
+    final int ordinalIn(Rows<AllocationShape> others) {
+        return others.find(high(), low(), position < 0 ? Rows.ABSENT : ordinals.at(position));
+    }
+
+    /** Copies the columns of the current row, and returns its shape. */
+    final AllocationShape copyTo(Cells cells) {
+        read(cells);
+        return object();
+    }
+
+    /** The record of a row that was {@linkplain #copyTo(Cells) copied}. Moves to that row. */
+    final Allocation recordOf(AllocationShape shape, long term, long sequence, Cells cells) {
+        seekCopy(shape, term, sequence, cells);
+        return record();
     }
 
     @Override

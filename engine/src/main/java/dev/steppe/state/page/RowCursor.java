@@ -42,6 +42,16 @@ public abstract class RowCursor<T> {
         low = page.low[slot];
     }
 
+    /** Moves to a copy of a row that need not be in any table. */
+    protected final void seekCopy(T copiedObject, long idHigh, long idLow, Cells cells) {
+        object = copiedObject;
+        columns = new ColumnChunk(ColumnChunk.EMPTY, cells);
+        placeInChunk = 0;
+        columns.write(placeInChunk, cells);
+        high = idHigh;
+        low = idLow;
+    }
+
     /** Moves to the row that has the id of {@code other}'s row; false if there is none. */
     public final boolean seekIdOf(RowCursor<T> other) {
         int ordinal = rows.find(other.high, other.low);

@@ -166,6 +166,14 @@ public final class Rows<T> {
         return place == ABSENT ? ABSENT : (pageIndex << Page.SHIFT) + place;
     }
 
+    /** The same without a search if the id is at {@code likelyOrdinal}, which may be any number. */
+    public int find(long high, long low, int likelyOrdinal) {
+        RowPage<T> page = pageWith(likelyOrdinal);
+        int slot = page == null ? -1 : page.slotOf(Page.placeOf(likelyOrdinal));
+        boolean isThere = page != null && slot >= 0 && page.low[slot] == low && page.high[slot] == high;
+        return isThere ? likelyOrdinal : find(high, low);
+    }
+
     /** The first ordinal from {@code from} on with a row, or {@link #ABSENT}. */
     public int next(int from) {
         int ordinal = from;

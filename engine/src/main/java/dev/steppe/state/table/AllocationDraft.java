@@ -198,6 +198,16 @@ public final class AllocationDraft {
         return this;
     }
 
+    /** A new shape with the fields of this draft. */
+    public AllocationShape toShape() {
+        return new AllocationShape(this);
+    }
+
+    /** Its columns; not a copy. */
+    public Cells cells() {
+        return cells;
+    }
+
     /** See {@link Held#amounts()}. */
     public NamedAmounts amounts() {
         return held.amounts();

@@ -1,5 +1,6 @@
 package dev.steppe.state.table;
 
+import dev.steppe.model.job.HeapSize;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.placement.Allocation;
@@ -24,6 +25,10 @@ public final class AllocationShape {
 
     /** In a port whose number is in a column: the port inside the allocation has the same number. */
     static final int TO_SAME_NUMBER = -1;
+
+    private static final int RECORD_BYTES = 32;
+    /** With its origin and resources. */
+    private static final int OWN_BYTES = 72 + 2 * RECORD_BYTES;
 
     final JobKey job;
     final String group;
@@ -57,6 +62,26 @@ public final class AllocationShape {
         held = row.held;
         history = row.history;
         hash = RowHash.of(this);
+    }
+
+    /** An estimate of the heap that it retains beside its job, as if it shared nothing with other shapes. */
+    @SuppressWarnings("ReferenceEquality") // A shape has no other empty history.
+    public long heapBytes() {
+        long bytes = OWN_BYTES + (status.description().isEmpty() ? 0 : 3 * RECORD_BYTES);
+        if (!held.isNone()) {
+            bytes += RECORD_BYTES
+                    + HeapSize.of(held.ports(), port -> HeapSize.of(port.label()))
+                    + HeapSize.of(held.cores(), core -> 0)
+                    + HeapSize.of(held.devices(), device -> RECORD_BYTES + HeapSize.of(device.instances(), HeapSize::of))
+                    + HeapSize.of(held.amounts())
+                    + HeapSize.of(held.limits());
+        }
+        if (history != History.NONE) {
+            bytes += 4 * RECORD_BYTES
+                    + HeapSize.of(history.tracker().attempts(), attempt -> 3 * RECORD_BYTES)
+                    + HeapSize.of(history.states(), state -> 0);
+        }
+        return bytes;
     }
 
     boolean has(int flag) {

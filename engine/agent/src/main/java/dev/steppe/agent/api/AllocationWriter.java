@@ -24,6 +24,7 @@ import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.StopCause;
 import dev.steppe.model.placement.TaskStatesRow;
+import dev.steppe.state.AllocationCursor;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -43,9 +44,20 @@ public final class AllocationWriter {
     private final Map<JobKey, EvaluationLinks> links = new HashMap<>(); // look-up only, never iterated
     private final Map<VersionKey, ObjectNode> jobs = new HashMap<>(); // look-up only, never iterated
     /** Its neighbours mostly have its version and its evaluation. */
-    private @Nullable Joined lastJoined;
+    private @Nullable Plan lastPlan;
 
     private record VersionKey(JobKey job, long createIndex, long version) {}
+
+    /** What the allocations share that entry {@code index} has placed for a job. */
+    private record Plan(JobKey job, Allocation.Origin origin, long index, @Nullable Job spec, long evalId) {}
+
+    /** The other rows of an allocation; see {@link Joined}. */
+    public record Related(@Nullable Job job, @Nullable Node node, @Nullable TaskStatesRow tasks, long evalId) {
+        /** Together with that allocation. */
+        public Joined with(Allocation row) {
+            return new Joined(row, job, node, node == null ? "" : node.name(), tasks, evalId);
+        }
+    }
 
     /**
      * An allocation with the values of other rows that the API shows in it.
@@ -74,8 +86,11 @@ public final class AllocationWriter {
 
     /** The evaluation that placed the allocation; 0 if it was collected. */
     public long evaluationOf(Allocation row) {
-        return links.computeIfAbsent(row.slot().job(), key -> new EvaluationLinks(rows.view(), key))
-                .of(row);
+        return linksOf(row.slot().job()).of(row);
+    }
+
+    private EvaluationLinks linksOf(JobKey job) {
+        return links.computeIfAbsent(job, key -> new EvaluationLinks(rows.view(), key));
     }
 
     /** The last entry that changed the allocation or its tasks. */
@@ -85,27 +100,31 @@ public final class AllocationWriter {
 
     /** Looks up the other rows. */
     public Joined join(Allocation row) {
-        Joined sibling = lastJoined != null && areOfSamePlan(lastJoined.row(), row) ? lastJoined : null;
-        NodeRow node = rows.view().node(row.nodeId());
-        lastJoined = new Joined(
-                row,
-                sibling == null ? specOf(row) : sibling.job(),
-                node == null ? null : node.node(),
-                node == null ? "" : node.node().name(),
-                ReportedTasks.stored(rows.view(), row.id()),
-                sibling == null ? evaluationOf(row) : sibling.evalId());
-        return lastJoined;
+        Plan plan = planOf(row.slot().job(), row.origin(), row.createIndex());
+        return related(plan, row.nodeId(), ReportedTasks.stored(rows.view(), row.id()))
+                .with(row);
     }
 
-    private static boolean areOfSamePlan(Allocation left, Allocation right) {
-        return left.createIndex() == right.createIndex()
-                && left.origin().equals(right.origin())
-                && left.slot().job().equals(right.slot().job());
+    /** The same for the current allocation of a cursor, without its record. */
+    public Related relatedTo(AllocationCursor row) {
+        Plan plan = planOf(row.job(), row.origin(), row.createIndex());
+        return related(plan, row.nodeId(), rows.view().taskStatesOf(row));
     }
 
-    private @Nullable Job specOf(Allocation row) {
-        JobVersion version = version(row);
-        return version == null ? null : version.spec();
+    private Related related(Plan plan, String nodeId, @Nullable TaskStatesRow tasks) {
+        NodeRow node = rows.view().node(nodeId);
+        return new Related(plan.spec(), node == null ? null : node.node(), tasks, plan.evalId());
+    }
+
+    private Plan planOf(JobKey job, Allocation.Origin origin, long index) {
+        Plan plan = lastPlan;
+        if (plan == null || plan.index() != index || !plan.origin().equals(origin) || !plan.job().equals(job)) {
+            JobVersion version = rows.view().jobVersion(job, origin.jobCreateIndex(), origin.jobVersion());
+            long evalId = linksOf(job).placing(index);
+            plan = new Plan(job, origin, index, version == null ? null : version.spec(), evalId);
+            lastPlan = plan;
+        }
+        return plan;
     }
 
     /** Takes the other rows from the archive; only the version of the job may still be in the view. */

@@ -44,10 +44,15 @@ public final class EvaluationLinks {
 
     /** The evaluation that placed the allocation; 0 if it was collected. */
     public long of(Allocation allocation) {
-        if (allocation.createIndex() != lastPlacedIndex) {
-            lastPlacedIndex = allocation.createIndex();
+        return placing(allocation.createIndex());
+    }
+
+    /** The same for the allocations that entry {@code placedIndex} has placed. */
+    long placing(long placedIndex) {
+        if (placedIndex != lastPlacedIndex) {
+            lastPlacedIndex = placedIndex;
             long concluded = concludedAt(lastPlacedIndex);
-            lastEvalId = concluded == 0 ? firstToEndAfter(allocation) : concluded;
+            lastEvalId = concluded == 0 ? firstToEndAfter(placedIndex) : concluded;
         }
         return lastEvalId;
     }
@@ -78,21 +83,29 @@ public final class EvaluationLinks {
         return low;
     }
 
-    private long firstToEndAfter(Allocation allocation) {
+    private long firstToEndAfter(long placedIndex) {
+        if (evaluations.count() == 1) { // Most jobs; this needs no records.
+            EvaluationView only = evaluations.at(0);
+            boolean isOpen = only.status() == Status.PENDING || only.modifyIndex() >= placedIndex;
+            return isOpen && only.status() != Status.CANCELED && only.createIndex() < placedIndex ? only.id() : 0;
+        }
         if (placing == null) {
             placing = new PlacingEvaluations(view.evaluationsOnDemand(job));
         }
-        return placing.of(allocation);
+        return placing.at(placedIndex);
     }
 
     /** The deployment that the evaluation moves on; 0 if there is none, or the evaluation is not planned yet. */
     long deploymentOf(Evaluation evaluation) {
+        if (evaluation.deploymentId() == 0 && evaluation.status() == Status.PENDING) {
+            return 0;
+        }
         JobVersion version = versionAt(evaluation.createIndex());
-        Deployment named = view.deployment(evaluation.deploymentId());
+        Deployment named = evaluation.deploymentId() == 0 ? null : view.deployment(evaluation.deploymentId());
         boolean hasReverted = named != null
                 && version != null
                 && version.version() > named.version().jobVersion();
-        if (!hasReverted && (evaluation.deploymentId() != 0 || evaluation.status() == Status.PENDING)) {
+        if (!hasReverted && evaluation.deploymentId() != 0) {
             return evaluation.deploymentId();
         }
         long found = 0;

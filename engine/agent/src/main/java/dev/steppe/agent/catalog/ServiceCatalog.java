@@ -78,7 +78,7 @@ public final class ServiceCatalog {
         }
         for (AllocationCursor row = journal.taskStatesCursor(); row.next(); ) {
             AllocationId id = row.id();
-            if (byAllocation.containsKey(id) || ServiceInstances.hasRegistrations(view.taskStates(id))) {
+            if (byAllocation.containsKey(id) || ServiceInstances.hasRegistrations(view.taskStatesOf(row))) {
                 refresh(id, view);
             }
         }

@@ -12,9 +12,9 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Blockage;
 import dev.steppe.model.placement.Evaluation;
-import dev.steppe.model.placement.Held;
-import dev.steppe.model.placement.History;
 import dev.steppe.model.rollout.Deployment;
+import dev.steppe.state.AllocationCursor;
+import dev.steppe.state.PackedAllocations;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -36,9 +36,6 @@ final class ChangeCodec {
     private static final int DEPLOYMENT = 4;
     private static final int REMOVAL = 5;
 
-    /** The state creates the records of so many ports on demand, and shares longer lists. */
-    private static final int PACKED_PORTS_MAX = 4;
-
     private static final int SMALL_RECORD_BYTES = 32;
     private static final int RECORD_BYTES = 96;
     /** The id of a canary in a deployment. */
@@ -46,13 +43,11 @@ final class ChangeCodec {
 
     private ChangeCodec() {}
 
-    /** Appends a change of entry {@code index}. */
+    /** Appends a change of entry {@code index} that is no {@link Change.OfAllocation}. */
     static void write(Change change, long index, ChangeWriter out) {
         JobKey job = change.job();
         boolean isNewJob = out.beginRow(change.topic(), job);
-        if (change instanceof Change.OfAllocation allocation) {
-            writeAllocation(allocation, index, out);
-        } else if (change instanceof Change.OfEvaluation evaluation) {
+        if (change instanceof Change.OfEvaluation evaluation) {
             writeEvaluation(evaluation.joined(), index, out);
         } else if (change instanceof Removal removal) {
             out.charge(isNewJob && job != null ? SMALL_RECORD_BYTES + HeapSize.of(job.id()) : 0);
@@ -69,13 +64,28 @@ final class ChangeCodec {
         out.endRow();
     }
 
+    /** Appends a {@link Change.OfAllocation}. */
+    static void write(AllocationCursor row, AllocationWriter.Related related, boolean isNew, ChangeWriter out) {
+        out.beginRow(Topic.ALLOCATION, row.job());
+        out.number(ALLOCATION);
+        out.allocation(row);
+        out.reference(related.job());
+        out.reference(related.node());
+        if (out.reference(related.tasks())) {
+            out.charge(ReportedTasks.heapBytes(related.tasks()));
+        }
+        out.number(related.evalId());
+        out.flag(isNew);
+        out.endRow();
+    }
+
     /** Reads the fields behind {@code job}. */
     static Change read(@Nullable JobKey job, ChangeCursor in) {
         long index = in.entry().index;
         return switch ((int) in.number()) {
             case JOB -> readJob(index, in);
             case EVALUATION -> readEvaluation(Objects.requireNonNull(job), index, in);
-            case ALLOCATION -> readAllocation(Objects.requireNonNull(job), index, in);
+            case ALLOCATION -> readAllocation(in);
             case DEPLOYMENT ->
                 new Change.OfDeployment(new DeploymentWriter.Joined(in.required(), in.number(), (int) in.number()));
             case REMOVAL -> readRemoval(job, index, in);
@@ -184,55 +194,10 @@ final class ChangeCodec {
                 new EvaluationWriter.Joined(row, jobModifyIndex, in.optional(), in.number(), in.number(), in.number()));
     }
 
-    private static void writeAllocation(Change.OfAllocation change, long index, ChangeWriter out) {
-        AllocationWriter.Joined joined = change.joined();
-        Allocation row = joined.row();
-        out.number(ALLOCATION);
-        writeId(row.id(), out);
-        out.reference(row.slot().group());
-        out.number(row.slot().ordinal());
-        out.reference(row.nodeId());
-        out.charge(out.reference(row.origin()) ? SMALL_RECORD_BYTES : 0);
-        out.charge(out.reference(row.resources()) ? SMALL_RECORD_BYTES : 0);
-        writeOptionalId(row.previous(), out);
-        out.number(row.score());
-        out.charge(out.reference(row.status()) && !row.status().description().isEmpty() ? RECORD_BYTES : 0);
-        out.number(index - row.createIndex());
-        out.number(index - row.modifyIndex());
-        writeHeld(row.held(), out);
-        writeHistory(row.history(), out);
-        out.reference(joined.job());
-        out.reference(joined.node());
-        out.reference(joined.nodeName());
-        if (out.reference(joined.tasks())) {
-            out.charge(ReportedTasks.heapBytes(joined.tasks()));
-        }
-        out.number(joined.evalId());
-        out.flag(change.isNew());
-    }
-
-    private static Change readAllocation(JobKey job, long index, ChangeCursor in) {
-        Allocation row = readAllocationRow(job, index, in);
-        return new Change.OfAllocation(
-                new AllocationWriter.Joined(
-                        row, in.optional(), in.optional(), in.required(), in.optional(), in.number()),
-                in.flag());
-    }
-
-    private static Allocation readAllocationRow(JobKey job, long index, ChangeCursor in) {
-        return new Allocation(
-                readId(in),
-                new Allocation.Slot(job, in.required(), (int) in.number()),
-                in.required(),
-                in.required(),
-                in.required(),
-                readOptionalId(in),
-                (int) in.number(),
-                in.required(),
-                index - in.number(),
-                index - in.number(),
-                readHeld(in),
-                readHistory(in));
+    private static Change readAllocation(ChangeCursor in) {
+        Allocation row = PackedAllocations.read(in);
+        var related = new AllocationWriter.Related(in.optional(), in.optional(), in.optional(), in.number());
+        return new Change.OfAllocation(related.with(row), in.flag());
     }
 
     private static void writeId(AllocationId id, ChangeWriter out) {
@@ -242,81 +207,6 @@ final class ChangeCodec {
 
     private static AllocationId readId(ChangeCursor in) {
         return new AllocationId(in.number(), in.number());
-    }
-
-    private static void writeOptionalId(@Nullable AllocationId id, ChangeWriter out) {
-        out.flag(id != null);
-        if (id != null) {
-            writeId(id, out);
-        }
-    }
-
-    private static @Nullable AllocationId readOptionalId(ChangeCursor in) {
-        return in.flag() ? readId(in) : null;
-    }
-
-    private static void writeHeld(Held held, ChangeWriter out) {
-        List<Held.Port> ports = held.ports();
-        int packedCount = ports.size() <= PACKED_PORTS_MAX ? ports.size() : 0;
-        out.number(packedCount);
-        if (packedCount == 0) {
-            out.charge(out.reference(held) && !held.isNone() ? RecordSize.of(held) : 0);
-            return;
-        }
-        for (int i = 0; i < packedCount; i++) {
-            Held.Port port = ports.get(i);
-            out.charge(out.reference(port.label()) ? HeapSize.of(port.label()) : 0);
-            out.number(port.number());
-            out.number(port.to());
-            out.reference(port.address());
-            out.flag(port.shared());
-        }
-        out.charge(out.reference(held.cores()) ? RecordSize.of(held.cores()) : 0);
-        out.charge(out.reference(held.devices()) ? RecordSize.of(held.devices()) : 0);
-        out.number(held.memoryMaxMb());
-        out.charge(out.reference(held.amounts()) ? HeapSize.of(held.amounts()) : 0);
-        out.charge(out.reference(held.limits()) ? HeapSize.of(held.limits()) : 0);
-    }
-
-    private static Held readHeld(ChangeCursor in) {
-        Held.Port[] ports = new Held.Port[(int) in.number()];
-        if (ports.length == 0) {
-            return in.required();
-        }
-        for (int i = 0; i < ports.length; i++) {
-            ports[i] = new Held.Port(in.required(), (int) in.number(), (int) in.number(), in.required(), in.flag());
-        }
-        return new Held(List.of(ports), in.required(), in.required(), (int) in.number(), in.required(), in.required());
-    }
-
-    private static void writeHistory(History history, ChangeWriter out) {
-        writeOptionalId(history.next(), out);
-        writeOptionalId(history.preemptedBy(), out);
-        out.reference(history.transition());
-        out.charge(
-                out.reference(history.tracker())
-                        ? RecordSize.of(history.tracker().attempts())
-                        : 0);
-        out.number(history.followUpEvalId());
-        out.charge(out.reference(history.states()) ? RecordSize.of(history.states()) : 0);
-        out.number(history.tasks().finishedAtMs());
-        out.flag(history.tasks().hasSucceeded());
-        out.number(history.tasks().runningSinceMs());
-        out.number(history.createTimeMs());
-        out.number(history.modifyTimeMs());
-    }
-
-    private static History readHistory(ChangeCursor in) {
-        return new History(
-                readOptionalId(in),
-                readOptionalId(in),
-                in.required(),
-                in.required(),
-                in.number(),
-                in.required(),
-                new History.Tasks(in.number(), in.flag(), in.number()),
-                in.number(),
-                in.number());
     }
 
     private static void writeDeployment(DeploymentWriter.Joined joined, ChangeWriter out) {

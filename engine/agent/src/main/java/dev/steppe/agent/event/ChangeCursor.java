@@ -1,6 +1,7 @@
 package dev.steppe.agent.event;
 
 import dev.steppe.model.job.JobKey;
+import dev.steppe.state.PackedAllocations;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -8,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * Reads the rows that a {@link ChangeWriter} has packed. Topic and job of a row cost no object, so a reader skips the
  * rows that it does not want. Used by one thread.
  */
-final class ChangeCursor {
+final class ChangeCursor implements PackedAllocations.Source {
     private final EventBuffer.Entry entry;
     private final byte[] bytes;
     private int rowOffset;
@@ -63,7 +64,8 @@ final class ChangeCursor {
     }
 
     /** The next field of the row. */
-    long number() {
+    @Override
+    public long number() {
         long value = 0;
         byte next;
         int shift = 0;
@@ -80,11 +82,16 @@ final class ChangeCursor {
         return number() != 0;
     }
 
+    @Override
+    public @Nullable Object reference() {
+        int position = (int) number();
+        return position == 0 ? null : entry.references[position - 1];
+    }
+
     /** The next field of the row, which is a reference of that type, or null. */
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // The codec reads the types that it wrote.
     <T> @Nullable T optional() {
-        int position = (int) number();
-        return position == 0 ? null : (T) entry.references[position - 1];
+        return (T) reference();
     }
 
     /** The same for a reference that is never null. */

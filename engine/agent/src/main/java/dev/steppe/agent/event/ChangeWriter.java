@@ -2,6 +2,8 @@ package dev.steppe.agent.event;
 
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.time.Timeline;
+import dev.steppe.state.AllocationCursor;
+import dev.steppe.state.PackedAllocations;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * the position that it had last.
  */
 @SuppressWarnings("ReferenceEquality") // Memory is shared by identity.
-final class ChangeWriter {
+final class ChangeWriter implements PackedAllocations.Sink {
     private static final int REFERENCE_BYTES = 4;
     private static final int NUMBER_MAX_BYTES = 10;
     private static final int ROW_REFERENCES_MAX = 32;
@@ -25,6 +27,8 @@ final class ChangeWriter {
 
     /** For each reference of a row, the position that it had last. */
     private final int[] lastPositions = new int[ROW_REFERENCES_MAX];
+
+    private final PackedAllocations allocations = new PackedAllocations();
 
     private byte[] bytes = new byte[FIRST_LENGTH];
     private @Nullable Object[] references = new Object[FIRST_LENGTH];
@@ -52,7 +56,8 @@ final class ChangeWriter {
         bytes[rowOffset + 1] = (byte) (rowBytes >>> Byte.SIZE);
     }
 
-    void number(long value) {
+    @Override
+    public void number(long value) {
         reserve();
         long left = (value << 1) ^ (value >> (Long.SIZE - 1));
         int offset = lengthBytes;
@@ -63,12 +68,18 @@ final class ChangeWriter {
         lengthBytes = offset;
     }
 
+    /** The current allocation of {@code row}, as several fields. */
+    void allocation(AllocationCursor row) {
+        allocations.write(row, this);
+    }
+
     void flag(boolean value) {
         number(value ? 1 : 0);
     }
 
     /** Returns false for null, and if the entry is known to refer to {@code value} already. */
-    boolean reference(@Nullable Object value) {
+    @Override
+    public boolean reference(@Nullable Object value) {
         int field = rowReferenceCount++;
         int last = lastPositions[field];
         boolean isNew = value != null && (last == 0 || references[last - 1] != value);
@@ -84,7 +95,8 @@ final class ChangeWriter {
     }
 
     /** The entry may keep so many bytes on the heap that the state no longer needs. */
-    void charge(long heapBytes) {
+    @Override
+    public void charge(long heapBytes) {
         retainedBytes += heapBytes;
     }
 

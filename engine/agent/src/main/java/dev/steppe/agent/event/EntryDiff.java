@@ -9,7 +9,6 @@ import dev.steppe.agent.catalog.ServiceInstances;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.node.NodeRow;
-import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.rollout.Deployment;
@@ -19,7 +18,6 @@ import dev.steppe.state.StateView;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 
 /** Finds the changes of one entry in its journal and the views before and after it. Their order is deterministic. */
 final class EntryDiff {
@@ -27,11 +25,19 @@ final class EntryDiff {
     private final StateView view;
     private final RegionRows rows;
     private final Journal journal;
-    private final Consumer<Change> changes;
+    private final Sink changes;
     /** The allocations whose services may have changed. */
     private final Set<AllocationId> registrants = new TreeSet<>();
 
-    private EntryDiff(StateView before, RegionRows rows, Consumer<Change> changes) {
+    /** Receives the changes in the order of their events. */
+    interface Sink {
+        void accept(Change change);
+
+        /** A {@link Change.OfAllocation} without its records; must not move the cursor. */
+        void accept(AllocationCursor row, AllocationWriter.Related related, boolean isNew);
+    }
+
+    private EntryDiff(StateView before, RegionRows rows, Sink changes) {
         this.changes = changes;
         this.before = before;
         this.rows = rows;
@@ -40,7 +46,7 @@ final class EntryDiff {
     }
 
     /** Passes the changes to {@code changes}. The journal of {@code rows} must begin at {@code before}. */
-    static void between(StateView before, RegionRows rows, ServiceInstances services, Consumer<Change> changes) {
+    static void between(StateView before, RegionRows rows, ServiceInstances services, Sink changes) {
         EntryDiff diff = new EntryDiff(before, rows, changes);
         diff.addJobs();
         diff.addEvaluations();
@@ -115,21 +121,20 @@ final class EntryDiff {
     private void addAllocations() {
         AllocationWriter writer = new AllocationWriter(rows);
         Set<AllocationId> overwritten = new HashSet<>(); // look-up only
-        for (Allocation row : journal.displaced().overwrittenAllocations()) {
-            addAllocation(writer.join(row), overwritten.add(row.id()));
+        for (var row = AllocationCursor.of(journal.displaced().overwrittenAllocations()); row.next(); ) {
+            addAllocation(row, writer, overwritten.add(row.id()));
         }
-        for (AllocationCursor cursor = journal.allocationCursor(); cursor.next(); ) {
-            if (cursor.modifyIndex() > before.index()) {
-                Allocation row = cursor.record();
-                addAllocation(writer.join(row), !overwritten.contains(row.id()));
+        for (AllocationCursor row = journal.allocationCursor(); row.next(); ) {
+            if (row.modifyIndex() > before.index()) {
+                addAllocation(row, writer, overwritten.isEmpty() || !overwritten.contains(row.id()));
             }
         }
-        for (AllocationCursor cursor = journal.taskStatesCursor(); cursor.next(); ) {
-            if (cursor.modifyIndex() <= before.index()) {
-                addAllocation(writer.join(cursor.record()), false);
+        for (AllocationCursor row = journal.taskStatesCursor(); row.next(); ) {
+            if (row.modifyIndex() <= before.index()) {
+                addAllocation(row, writer, false);
             }
-            if (ServiceInstances.hasRegistrations(before.taskStates(cursor.id()))) {
-                registrants.add(cursor.id());
+            if (ServiceInstances.hasRegistrations(before.taskStatesOf(row))) {
+                registrants.add(row.id());
             }
         }
         for (AllocationId id : journal.displaced().removedAllocations()) {
@@ -144,10 +149,10 @@ final class EntryDiff {
         }
     }
 
-    private void addAllocation(AllocationWriter.Joined joined, boolean isFirstChange) {
-        Allocation row = joined.row();
-        changes.accept(new Change.OfAllocation(joined, isFirstChange && row.createIndex() > before.index()));
-        if (ServiceInstances.hasRegistrations(joined.tasks())) {
+    private void addAllocation(AllocationCursor row, AllocationWriter writer, boolean isFirstChange) {
+        AllocationWriter.Related related = writer.relatedTo(row);
+        changes.accept(row, related, isFirstChange && row.createIndex() > before.index());
+        if (ServiceInstances.hasRegistrations(related.tasks())) {
             registrants.add(row.id());
         }
     }

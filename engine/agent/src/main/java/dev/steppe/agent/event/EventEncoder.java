@@ -12,6 +12,7 @@ final class EventEncoder {
 
     private final EventRecorder recorder;
     private final Function<Object, byte[]> json;
+    private final EventJson events;
     private final StateStore noRows = new StateStore();
     private final TreeMap<Position, byte[]> encoded = new TreeMap<>();
     private RegionRows rows;
@@ -27,6 +28,7 @@ final class EventEncoder {
     EventEncoder(EventRecorder recorder, Function<Object, byte[]> json) {
         this.recorder = recorder;
         this.json = json;
+        events = new EventJson(json);
         rows = recorder.rowsOf(noRows.view());
     }
 
@@ -44,7 +46,7 @@ final class EventEncoder {
         Position position = new Position(entry.index, row.endOffset());
         byte[] event = encoded.get(position);
         if (event == null) {
-            event = json.apply(row.change().event(rowsOf(entry), entry.index));
+            event = events.of(row.change().event(rowsOf(entry), entry.index));
             encoded.put(position, event);
             bytes += OVERHEAD_BYTES + event.length;
             while (bytes > recorder.encodedMaxBytes()) {

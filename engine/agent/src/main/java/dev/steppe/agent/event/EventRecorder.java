@@ -1,9 +1,11 @@
 package dev.steppe.agent.event;
 
+import dev.steppe.agent.api.AllocationWriter;
 import dev.steppe.agent.api.EntryTimes;
 import dev.steppe.agent.api.RegionRows;
 import dev.steppe.agent.catalog.ServiceInstances;
 import dev.steppe.jobspec.PublicIds;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.Journal;
 import dev.steppe.state.StateView;
 import dev.steppe.state.TableIndexes;
@@ -223,9 +225,18 @@ public final class EventRecorder {
     }
 
     private boolean addChanges(StateView before, StateView view) {
-        EntryDiff.between(before, rowsOf(view), services, change -> {
-            ChangeCodec.write(change, view.index(), writer);
-            writer.charge(specs.charge(before, view, change));
+        EntryDiff.between(before, rowsOf(view), services, new EntryDiff.Sink() {
+            @Override
+            public void accept(Change change) {
+                ChangeCodec.write(change, view.index(), writer);
+                writer.charge(specs.charge(before, view, change));
+            }
+
+            @Override
+            public void accept(AllocationCursor row, AllocationWriter.Related related, boolean isNew) {
+                ChangeCodec.write(row, related, isNew, writer);
+                specs.note(row.job(), view.index());
+            }
         });
         writer.charge(specs.charge(before, view));
         EventBuffer.Entry entry = writer.entry(view.index(), view.timeline());

@@ -44,9 +44,14 @@ final class SharedSpecs {
         }
         JobKey job = change.job();
         if (job != null && !(change instanceof Removal)) {
-            lastIndexes[slotOf(job)] = view.index();
+            note(job, view.index());
         }
         return 0;
+    }
+
+    /** Notes a change of entry {@code index} that refers to a specification of {@code job}. */
+    void note(JobKey job, long index) {
+        lastIndexes[slotOf(job)] = index;
     }
 
     /** The further bytes to charge to the entry of {@code view}, once all its changes are noted. */

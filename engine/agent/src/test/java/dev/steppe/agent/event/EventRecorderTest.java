@@ -1,5 +1,6 @@
 package dev.steppe.agent.event;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,16 +9,20 @@ import com.sun.management.ThreadMXBean;
 import dev.steppe.agent.api.AllocationWriter;
 import dev.steppe.agent.api.RegionRows;
 import dev.steppe.agent.catalog.ServiceInstances;
+import dev.steppe.agent.object.ApiEvaluation;
 import dev.steppe.agent.object.ApiEvent;
 import dev.steppe.agent.routing.Responses;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.fsm.PlacingEvaluations;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.time.Timeline;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateStore;
 import dev.steppe.state.StateView;
 import java.lang.management.ManagementFactory;
@@ -30,6 +35,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -61,14 +67,33 @@ final class EventRecorderTest {
         StateView before = StateStore.ofEmptyLog().view();
         for (StateView view : views) {
             RegionRows rows = empty.rowsOf(view);
-            EntryDiff.between(before, rows, services, change -> {
+            EntryDiff.between(before, rows, services, recordsOf(view, rows, change -> {
                 ApiEvent event = change.event(rows, view.index());
                 String json = new String(Responses.jsonBytes(event, false), StandardCharsets.UTF_8);
                 WRITTEN.computeIfAbsent(view.index(), unused -> new ArrayList<>())
                         .add(new Written(change, event, json));
-            });
+            }));
             before = view;
         }
+    }
+
+    /** Looks up the other rows of each allocation anew, by the plain methods of the view. */
+    private static EntryDiff.Sink recordsOf(StateView view, RegionRows rows, Consumer<Change> changes) {
+        return new EntryDiff.Sink() {
+            @Override
+            public void accept(Change change) {
+                changes.accept(change);
+            }
+
+            @Override
+            public void accept(AllocationCursor row, AllocationWriter.Related related, boolean isNew) {
+                changes.accept(new Change.OfAllocation(new AllocationWriter(rows).join(row.record()), isNew));
+                List<Evaluation> evaluations = view.evaluationsOfJob(row.job());
+                if (evaluations.size() == 1) {
+                    assertEquals(new PlacingEvaluations(evaluations).of(row.record()), related.evalId());
+                }
+            }
+        };
     }
 
     private static EventRecorder recorded(List<StateView> history, long maxBytes) {
@@ -192,6 +217,7 @@ final class EventRecorderTest {
                 11,
                 12);
         List<Change> changes = new ArrayList<>();
+        ChangeWriter writer = new ChangeWriter();
         for (int portCount = 0; portCount < 200; portCount++) {
             List<Held.Port> ports = IntStream.range(0, portCount % 7)
                     .mapToObj(port -> new Held.Port("p" + port, 65_535 - port, -1, "::" + port, port == 1))
@@ -210,11 +236,32 @@ final class EventRecorderTest {
                     new Held(ports, List.of(21), List.of(new Held.Device("t", "gpu", List.of("a"), 22)), 23),
                     history);
             changes.add(new Change.OfAllocation(new AllocationWriter.Joined(row, null, null, "", null, 24), true));
+            AllocationCursor cursor = AllocationCursor.of(List.of(row));
+            cursor.next();
+            ChangeCodec.write(cursor, new AllocationWriter.Related(null, null, null, 24), true, writer);
         }
-        ChangeWriter writer = new ChangeWriter();
-        changes.forEach(change -> ChangeCodec.write(change, 25, writer));
 
         assertEquals(changes, unpacked(writer.entry(25, Timeline.NONE)));
+    }
+
+    @Test
+    void evaluationsAndRemovalsAreWrittenAsByTheMapperWhateverTheirNames() {
+        List<Object> mapped = new ArrayList<>();
+        EventJson json = new EventJson(value -> {
+            mapped.add(value);
+            return Responses.jsonBytes(value, false);
+        });
+        RegionRows rows = recorded(List.of(), LARGE_BUFFER_BYTES).rowsOf(views.get(0));
+        for (String name : List.of("a\"b", "a\\b", "a\nb", "gr\u00fc\u00dfe", "\ud83d\ude00", "plain")) {
+            var stub = new ApiEvaluation.Stub(name, "b", 1, "c", "d", "e", "f", "g", "h", "i", "j", "k", "l", "m", 2, 3, 4, 5);
+            var evaluation = new ApiEvaluation(stub, null, 6, null, null, Map.of(name, 7), null, true, null);
+            Removal removal = new Removal(Topic.EVALUATION, JobKey.of(name), 8L, 9, 10);
+            mapped.clear();
+            for (ApiEvent event : List.of(ApiEvent.of(evaluation, 11), removal.event(rows, 12))) {
+                assertArrayEquals(Responses.jsonBytes(event, false), json.of(event), name);
+            }
+            assertEquals(name.equals("plain"), mapped.isEmpty(), name);
+        }
     }
 
     @Test
@@ -239,8 +286,8 @@ final class EventRecorderTest {
                     assertFalse(Arrays.stream(entry.references)
                             .anyMatch(kept -> kept instanceof Change || kept instanceof Allocation));
                 }
-                assertTrue(bytes / jobCount < 30_000, "allocated bytes for a job: " + bytes / jobCount);
-                assertTrue(keptBytes / jobCount < 2_000, "packed bytes for a job: " + keptBytes / jobCount);
+                assertTrue(bytes / jobCount < 26_000, "allocated bytes for a job: " + bytes / jobCount);
+                assertTrue(keptBytes / jobCount < 1_200, "packed bytes for a job: " + keptBytes / jobCount);
             }
         }
     }
