@@ -173,7 +173,9 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
                 : new TaskStatesRow(PackedTaskStates.verbatim(json.value()), json.createIndex(), json.modifyIndex());
     }
 
-    /** The same for the current allocation of a cursor of any view; needs no search if that view is close to this one. */
+    /**
+     * The same for the current allocation of a cursor of any view; needs no search if that view is close to this one.
+     */
     public final @Nullable TaskStatesRow taskStatesOf(AllocationCursor row) {
         if (taskStateKeyCount() > 0 || !(row instanceof StoredCursor stored)) {
             return taskStates(row.id());

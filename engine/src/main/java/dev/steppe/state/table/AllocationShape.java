@@ -26,9 +26,9 @@ public final class AllocationShape {
     /** In a port whose number is in a column: the port inside the allocation has the same number. */
     static final int TO_SAME_NUMBER = -1;
 
-    private static final int RECORD_BYTES = 32;
+    private static final long RECORD_BYTES = 32;
     /** With its origin and resources. */
-    private static final int OWN_BYTES = 72 + 2 * RECORD_BYTES;
+    private static final long OWN_BYTES = 72 + 2 * RECORD_BYTES;
 
     final JobKey job;
     final String group;
@@ -72,7 +72,8 @@ public final class AllocationShape {
             bytes += RECORD_BYTES
                     + HeapSize.of(held.ports(), port -> HeapSize.of(port.label()))
                     + HeapSize.of(held.cores(), core -> 0)
-                    + HeapSize.of(held.devices(), device -> RECORD_BYTES + HeapSize.of(device.instances(), HeapSize::of))
+                    + HeapSize.of(
+                            held.devices(), device -> RECORD_BYTES + HeapSize.of(device.instances(), HeapSize::of))
                     + HeapSize.of(held.amounts())
                     + HeapSize.of(held.limits());
         }

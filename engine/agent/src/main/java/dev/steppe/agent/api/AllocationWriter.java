@@ -49,10 +49,19 @@ public final class AllocationWriter {
     private record VersionKey(JobKey job, long createIndex, long version) {}
 
     /** What the allocations share that entry {@code index} has placed for a job. */
-    private record Plan(JobKey job, Allocation.Origin origin, long index, @Nullable Job spec, long evalId) {}
+    private record Plan(
+            JobKey job,
+            Allocation.Origin origin,
+            long index,
+            @Nullable Job spec,
+            long evalId) {}
 
     /** The other rows of an allocation; see {@link Joined}. */
-    public record Related(@Nullable Job job, @Nullable Node node, @Nullable TaskStatesRow tasks, long evalId) {
+    public record Related(
+            @Nullable Job job,
+            @Nullable Node node,
+            @Nullable TaskStatesRow tasks,
+            long evalId) {
         /** Together with that allocation. */
         public Joined with(Allocation row) {
             return new Joined(row, job, node, node == null ? "" : node.name(), tasks, evalId);
@@ -118,7 +127,10 @@ public final class AllocationWriter {
 
     private Plan planOf(JobKey job, Allocation.Origin origin, long index) {
         Plan plan = lastPlan;
-        if (plan == null || plan.index() != index || !plan.origin().equals(origin) || !plan.job().equals(job)) {
+        if (plan == null
+                || plan.index() != index
+                || !plan.origin().equals(origin)
+                || !plan.job().equals(job)) {
             JobVersion version = rows.view().jobVersion(job, origin.jobCreateIndex(), origin.jobVersion());
             long evalId = linksOf(job).placing(index);
             plan = new Plan(job, origin, index, version == null ? null : version.spec(), evalId);

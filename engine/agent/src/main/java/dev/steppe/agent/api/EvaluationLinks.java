@@ -48,7 +48,7 @@ public final class EvaluationLinks {
     }
 
     /** The same for the allocations that entry {@code placedIndex} has placed. */
-    long placing(long placedIndex) {
+    public long placing(long placedIndex) {
         if (placedIndex != lastPlacedIndex) {
             lastPlacedIndex = placedIndex;
             long concluded = concludedAt(lastPlacedIndex);

@@ -9,9 +9,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes events byte for byte as the API's mapper does. Evaluations and removals are small and frequent, so the mapper's
- * reflection would be most of their cost; their fields are written here. The mapper gets every other event, and each
- * value that is not plain. Used by one thread.
+ * Writes events byte for byte as the API's mapper does. Evaluations and removals are small and frequent, so the
+ * mapper's reflection would be most of their cost; their fields are written here. The mapper gets every other event,
+ * and each value that is not plain. Used by one thread.
  */
 final class EventJson {
     private final Function<Object, byte[]> mapper;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
 import dev.steppe.agent.api.AllocationWriter;
+import dev.steppe.agent.api.EvaluationLinks;
 import dev.steppe.agent.api.RegionRows;
 import dev.steppe.agent.catalog.ServiceInstances;
 import dev.steppe.agent.object.ApiEvaluation;
@@ -35,6 +36,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -67,7 +69,7 @@ final class EventRecorderTest {
         StateView before = StateStore.ofEmptyLog().view();
         for (StateView view : views) {
             RegionRows rows = empty.rowsOf(view);
-            EntryDiff.between(before, rows, services, recordsOf(view, rows, change -> {
+            EntryDiff.between(before, rows, services, recordsOf(rows, change -> {
                 ApiEvent event = change.event(rows, view.index());
                 String json = new String(Responses.jsonBytes(event, false), StandardCharsets.UTF_8);
                 WRITTEN.computeIfAbsent(view.index(), unused -> new ArrayList<>())
@@ -78,7 +80,7 @@ final class EventRecorderTest {
     }
 
     /** Looks up the other rows of each allocation anew, by the plain methods of the view. */
-    private static EntryDiff.Sink recordsOf(StateView view, RegionRows rows, Consumer<Change> changes) {
+    private static EntryDiff.Sink recordsOf(RegionRows rows, Consumer<Change> changes) {
         return new EntryDiff.Sink() {
             @Override
             public void accept(Change change) {
@@ -88,10 +90,6 @@ final class EventRecorderTest {
             @Override
             public void accept(AllocationCursor row, AllocationWriter.Related related, boolean isNew) {
                 changes.accept(new Change.OfAllocation(new AllocationWriter(rows).join(row.record()), isNew));
-                List<Evaluation> evaluations = view.evaluationsOfJob(row.job());
-                if (evaluations.size() == 1) {
-                    assertEquals(new PlacingEvaluations(evaluations).of(row.record()), related.evalId());
-                }
             }
         };
     }
@@ -164,6 +162,24 @@ final class EventRecorderTest {
     }
 
     @Test
+    void theOnlyEvaluationOfAJobHasPlacedWhatWasCreatedWhileItWasOpen() {
+        Set<Boolean> outcomes = new TreeSet<>();
+        for (StateView view : views) {
+            for (long id : view.journal().evaluations()) {
+                Evaluation row = view.evaluation(id);
+                List<Evaluation> all = row == null ? List.of() : view.evaluationsOfJob(row.job());
+                for (int step = 0; all.size() == 1 && step < 6; step++) {
+                    long index = (step < 3 ? row.createIndex() : row.modifyIndex()) + step % 3 - 1;
+                    long expected = new PlacingEvaluations(all).at(index);
+                    assertEquals(expected, new EvaluationLinks(view, row.job()).placing(index));
+                    outcomes.add(expected == 0);
+                }
+            }
+        }
+        assertEquals(Set.of(false, true), outcomes);
+    }
+
+    @Test
     void aKeySelectsTheEventsThatNameIt() {
         EventRecorder recorder = recorded(views, LARGE_BUFFER_BYTES);
         String deploymentId = WRITTEN.values().stream()
@@ -215,7 +231,7 @@ final class EventRecorderTest {
                 List.of(new History.ServerState(Allocation.ClientStatus.UNKNOWN, 8)),
                 new History.Tasks(9, true, -10),
                 11,
-                12);
+                11 + (1L << 32));
         List<Change> changes = new ArrayList<>();
         ChangeWriter writer = new ChangeWriter();
         for (int portCount = 0; portCount < 200; portCount++) {
@@ -253,7 +269,8 @@ final class EventRecorderTest {
         });
         RegionRows rows = recorded(List.of(), LARGE_BUFFER_BYTES).rowsOf(views.get(0));
         for (String name : List.of("a\"b", "a\\b", "a\nb", "gr\u00fc\u00dfe", "\ud83d\ude00", "plain")) {
-            var stub = new ApiEvaluation.Stub(name, "b", 1, "c", "d", "e", "f", "g", "h", "i", "j", "k", "l", "m", 2, 3, 4, 5);
+            var stub = new ApiEvaluation.Stub(
+                    name, "b", 1, "c", "d", "e", "f", "g", "h", "i", "j", "k", "l", "m", 2, 3, 4, 5);
             var evaluation = new ApiEvaluation(stub, null, 6, null, null, Map.of(name, 7), null, true, null);
             Removal removal = new Removal(Topic.EVALUATION, JobKey.of(name), 8L, 9, 10);
             mapped.clear();
