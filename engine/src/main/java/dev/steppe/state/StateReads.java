@@ -176,6 +176,7 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
     /**
      * The same for the current allocation of a cursor of any view; needs no search if that view is close to this one.
      */
+    @Internal
     public final @Nullable TaskStatesRow taskStatesOf(AllocationCursor row) {
         if (taskStateKeyCount() > 0 || !(row instanceof StoredCursor stored)) {
             return taskStates(row.id());
