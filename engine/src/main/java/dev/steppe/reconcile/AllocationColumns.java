@@ -134,7 +134,9 @@ public final class AllocationColumns {
     /** The records of these allocations, ordered by id. The caller owns the list. */
     List<Allocation> records(BitSet positions) {
         List<Allocation> all = new ArrayList<>(positions.cardinality());
-        positions.stream().forEach(position -> all.add(record(position)));
+        for (int position = positions.nextSetBit(0); position >= 0; position = positions.nextSetBit(position + 1)) {
+            all.add(record(position));
+        }
         return all;
     }
 
@@ -149,10 +151,16 @@ public final class AllocationColumns {
 
     /** These positions in the order of {@link GroupAllocations#BY_ORDINAL}. */
     int[] byOrdinal(BitSet positions) {
-        return positions.stream()
-                .mapToLong(position -> (long) ordinals[position] << Integer.SIZE | position)
-                .sorted()
-                .mapToInt(key -> (int) key)
-                .toArray();
+        long[] keys = new long[positions.cardinality()];
+        for (int i = 0, position = -1; i < keys.length; i++) {
+            position = positions.nextSetBit(position + 1);
+            keys[i] = (long) ordinals[position] << Integer.SIZE | position;
+        }
+        Arrays.sort(keys);
+        int[] sorted = new int[keys.length];
+        for (int i = 0; i < keys.length; i++) {
+            sorted[i] = (int) keys[i];
+        }
+        return sorted;
     }
 }

@@ -73,6 +73,11 @@ final class AllocationSlots {
         return furtherHolders.get(ordinal) > 0;
     }
 
+    /** Whether any ordinal {@link #isShared}. */
+    boolean hasShared() {
+        return !furtherHolders.isEmpty();
+    }
+
     /** The number of free ordinals below the count. */
     int freeCount() {
         BitSet taken = held.get(0, count);

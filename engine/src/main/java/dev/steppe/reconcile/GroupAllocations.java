@@ -88,9 +88,10 @@ final class GroupAllocations extends GroupStep {
         rescheduledLater = split.rescheduledLater;
         Deployment.GroupState state = context.groupState(group.name());
         isCanarying = state != null && state.canaries().isWaiting();
-        endedNames = allocations.ended.of(group.name()).names;
-        count(Change.IGNORE, allocations.ended.of(group.name()).allocationCount);
-        count(Change.LOST_TOO_OFTEN, allocations.ended.of(group.name()).givenUpCount);
+        EndedAllocations.Group ended = allocations.ended.of(group.name());
+        endedNames = ended.names;
+        count(Change.IGNORE, ended.allocationCount);
+        count(Change.LOST_TOO_OFTEN, ended.givenUpCount);
         slots = new AllocationSlots(group.count(), endedNames);
         this.members = members;
     }
@@ -98,8 +99,12 @@ final class GroupAllocations extends GroupStep {
     /** Classifies all allocations of the group. */
     void classify() {
         BitSet relevant = new BitSet();
-        members.stream().forEach(position -> sortOut(position, relevant));
-        context.others().forEach(other -> sortCanaries(other, true, relevant));
+        for (int position = members.nextSetBit(0); position >= 0; position = members.nextSetBit(position + 1)) {
+            sortOut(position, relevant);
+        }
+        for (Deployment other : context.others()) {
+            sortCanaries(other, true, relevant);
+        }
         Deployment current = context.current();
         if (current != null) {
             sortCanaries(current, context.isFailed(), relevant);
@@ -266,16 +271,20 @@ final class GroupAllocations extends GroupStep {
         count(Change.RESCHEDULE_LATER, rescheduledLater.size());
     }
 
-    /** The untainted allocations and those of {@code others}. The caller owns the set. */
-    BitSet untaintedAnd(List<Map<AllocationId, Allocation>> others) {
-        BitSet union = (BitSet) untainted.clone();
-        others.forEach(other -> other.keySet().forEach(id -> union.set(allocations.positionOf(id))));
+    /** The allocations that are untainted, migrate, or are rescheduled now. The caller owns the set. */
+    BitSet holders() {
+        BitSet union = new BitSet(untainted.length());
+        union.or(untainted);
+        if (!migrating.isEmpty() || !rescheduledNow.isEmpty()) {
+            migrating.keySet().forEach(id -> union.set(allocations.positionOf(id)));
+            rescheduledNow.keySet().forEach(id -> union.set(allocations.positionOf(id)));
+        }
         return union;
     }
 
     /** Registers the names that are in use. */
     private void takeNames() {
-        BitSet holders = untaintedAnd(List.of(migrating, rescheduledNow));
+        BitSet holders = holders();
         for (Allocation allocation : lost.values()) {
             // An allocation that was replaced while its node was disconnected passes its name on to nobody.
             if (allocation.history().next() == null) {
@@ -299,6 +308,9 @@ final class GroupAllocations extends GroupStep {
                 untainted.set(allocations.positionOf(last.id()));
                 count(Change.LOST_TOO_OFTEN, 1);
             }
+        }
+        if (!slots.hasShared()) {
+            return;
         }
         // Finished work is no surplus beside its drained replacement: a stop would have the next version repeat it.
         for (Allocation done : allocations.records(AllocationColumns.where(untainted, this::isDoneBesideReplacement))) {
@@ -340,9 +352,8 @@ final class GroupAllocations extends GroupStep {
             count(Change.STOP, 1);
         }
         if (untainted.cardinality() + migrating.size() + rescheduledNow.size() > openCount()) {
-            BitSet holders = untaintedAnd(List.of(migrating, rescheduledNow));
             stopBeyondCount(allocations.records(AllocationColumns.where(
-                    holders,
+                    holders(),
                     position -> untainted.get(position) ? isWorking(position) : !(isCanarying && isCanary(position)))));
         }
     }
@@ -395,7 +406,7 @@ final class GroupAllocations extends GroupStep {
      * surplus or an unknown allocation, and is evaluated again.
      */
     List<Allocation> misnamed(BitSet replaced) {
-        int freeCount = slots.freeCount();
+        int freeCount = slots.hasShared() ? slots.freeCount() : 0;
         if (freeCount == 0) {
             return List.of();
         }

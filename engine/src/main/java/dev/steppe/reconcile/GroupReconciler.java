@@ -101,14 +101,18 @@ final class GroupReconciler extends GroupStep {
         }
         members.lostWaits.renew();
         beginDeployment();
-        items.stream().filter(item -> isReady || isRepair(item)).forEach(this::place);
+        for (Item item : items) {
+            if (isReady || isRepair(item)) {
+                place(item);
+            }
+        }
         updateDestructively(isReady && !destructive.isEmpty() ? Math.max(0, limit() - placeableCount()) : 0);
         migrate();
         placeCanaries(canaryNames); // last, so that the serving version gets scarce capacity first
         draft.places.addAll(places);
-        inPlace.stream()
-                .forEach(position -> draft.updates.add(
-                        new Plan.InPlace(allocations.record(position).id(), update.isCounted())));
+        for (int position = inPlace.nextSetBit(0); position >= 0; position = inPlace.nextSetBit(position + 1)) {
+            draft.updates.add(new Plan.InPlace(allocations.record(position).id(), update.isCounted()));
+        }
         count(Change.IN_PLACE_UPDATE, inPlace.cardinality());
         count(Change.IGNORE, comparedCount - inPlace.cardinality());
         return missingCanaries == 0 && places.isEmpty() && isQuiet() && update.isHealthy();
@@ -124,11 +128,16 @@ final class GroupReconciler extends GroupStep {
     /** Missing allocations that wait for their quota must not stall the update, which may be what makes room. */
     private int placeableCount() {
         int freshCount = countOf(item -> item.cause() == Cause.FRESH);
-        return countOf(item -> item.cause() != Cause.FRESH) + input.nodes().admittedByQuota(job, group, freshCount);
+        int admittedCount = freshCount == 0 ? 0 : input.nodes().admittedByQuota(job, group, freshCount);
+        return countOf(item -> item.cause() != Cause.FRESH) + admittedCount;
     }
 
     private int countOf(Predicate<Item> kind) {
-        return items.stream().filter(kind).mapToInt(Item::count).sum();
+        int count = 0;
+        for (Item item : items) {
+            count += kind.test(item) ? item.count() : 0;
+        }
+        return count;
     }
 
     private void removeTriedCanaries(BitSet positions) {
@@ -235,7 +244,7 @@ final class GroupReconciler extends GroupStep {
 
     /** Collects what to place: replacements for failed and lost allocations, then allocations for free names. */
     private void collectItems() {
-        BitSet held = members.untaintedAnd(List.of(members.migrating, members.rescheduledNow));
+        BitSet held = members.holders();
         removeTriedCanaries(held);
         held.andNot(AllocationColumns.where(held, members::isDoubled));
         int keptCount = held.cardinality() + members.endedNames.cardinality();
@@ -375,7 +384,11 @@ final class GroupReconciler extends GroupStep {
     }
 
     private static List<Allocation> sorted(Map<AllocationId, Allocation> allocations) {
-        return allocations.values().stream().sorted(GroupAllocations.BY_ORDINAL).toList();
+        return allocations.isEmpty()
+                ? List.of()
+                : allocations.values().stream()
+                        .sorted(GroupAllocations.BY_ORDINAL)
+                        .toList();
     }
 
     /** Adds the group's goal if it needs a new deployment. */

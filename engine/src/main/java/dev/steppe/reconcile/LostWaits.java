@@ -26,6 +26,9 @@ final class LostWaits extends GroupStep {
 
     /** Begins the waits for allocations that this evaluation finds lost; returns the positions of their follow-ups. */
     Map<AllocationId, Integer> begin(Collection<Allocation> lost) {
+        if (lost.isEmpty()) {
+            return begun;
+        }
         List<Due> dues = lost.stream()
                 .map(allocation -> new Due(allocation, endedByMs(allocation)))
                 .filter(due -> due.atMs() > input.nowMs())

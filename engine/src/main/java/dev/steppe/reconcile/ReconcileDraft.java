@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Collects the changes of a job, group by group. */
 final class ReconcileDraft {
@@ -35,6 +36,8 @@ final class ReconcileDraft {
     final List<Plan.GroupGoal> adjusted = new ArrayList<>();
     private final SortedMap<String, Map<Change, Integer>> desiredUpdates = new TreeMap<>();
     private final Set<AllocationId> stopped = new HashSet<>(); // never iterated
+    private @Nullable String countedGroup; // of the last count
+    private Map<Change, Integer> counts = Map.of(); // of that group
 
     /** Stops an allocation unless the draft already does; one that was stopped before can only be marked as lost. */
     void stop(Allocation allocation, StopReason reason, int followUp) {
@@ -67,9 +70,11 @@ final class ReconcileDraft {
     }
 
     void count(String group, Change change, int amount) {
-        desiredUpdates
-                .computeIfAbsent(group, unused -> new EnumMap<>(Change.class))
-                .merge(change, amount, Integer::sum);
+        if (!group.equals(countedGroup)) {
+            countedGroup = group;
+            counts = desiredUpdates.computeIfAbsent(group, unused -> new EnumMap<>(Change.class));
+        }
+        counts.put(change, counts.getOrDefault(change, 0) + amount);
     }
 
     boolean isStopped(AllocationId id) {
@@ -82,6 +87,9 @@ final class ReconcileDraft {
      * @return the position of its follow-up for each allocation, from 1
      */
     Map<AllocationId, Integer> scheduleFollowUps(List<RescheduleSplit.Due> dues, Evaluation.Trigger trigger) {
+        if (dues.isEmpty()) {
+            return Map.of();
+        }
         List<RescheduleSplit.Due> sorted = new ArrayList<>(dues);
         sorted.sort(Comparator.comparingLong(RescheduleSplit.Due::atMs));
         Map<AllocationId, Integer> positions = new HashMap<>();
@@ -102,7 +110,9 @@ final class ReconcileDraft {
         boolean completes =
                 isComplete && active != null && active.status() == DeploymentStatus.RUNNING && !active.isBaking();
         Plan.DeploymentChange change = new Plan.DeploymentChange(goals, context.cancelId(), completes, adjusted);
-        marks.removeIf(mark -> isStopped(mark.id()));
+        if (!marks.isEmpty()) {
+            marks.removeIf(mark -> isStopped(mark.id()));
+        }
         places.addAll(0, destructive); // They free resources that the others may need.
         return new ReconcileResult(places, stops, updates, marks, followUps, change, active, desiredUpdates);
     }

@@ -99,9 +99,12 @@ public final class Reconciler {
         boolean isOfItsOwn = job != null
                 && job.spec().type().runsToCompletion()
                 && job.spec().multiregion() == null;
-        return input.deployments().stream()
-                .filter(deployment -> !isOfItsOwn || deployment.status().isActive())
-                .toList();
+        List<Deployment> all = input.deployments();
+        return isOfItsOwn && !all.isEmpty()
+                ? all.stream()
+                        .filter(deployment -> deployment.status().isActive())
+                        .toList()
+                : all;
     }
 
     /** Stops all allocations of a stopped or purged job. */
@@ -117,7 +120,9 @@ public final class Reconciler {
     /** Stops the allocations of a group that is no longer wanted. */
     private void stopGroup(String group, BitSet unwanted, StopReason reason) {
         AllocationClassifier classifier = new AllocationClassifier(input, group);
-        unwanted.stream().forEach(position -> classifier.stop(position, reason, draft));
+        for (int position = unwanted.nextSetBit(0); position >= 0; position = unwanted.nextSetBit(position + 1)) {
+            classifier.stop(position, reason, draft);
+        }
         draft.count(group, Change.STOP, unwanted.cardinality());
     }
 }

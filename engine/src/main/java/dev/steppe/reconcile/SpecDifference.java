@@ -10,9 +10,7 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.DesiredStatus;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -101,6 +99,9 @@ public final class SpecDifference extends GroupStep {
                 return origin.jobVersion() < firstOfRun ? Verdict.DESTRUCTIVE : Verdict.NONE;
             }
         }
+        if (origin.isOf(job)) {
+            return Verdict.NONE;
+        }
         if (!origin.equals(lastOrigin)) {
             lastOrigin = origin;
             lastVerdict = verdicts.computeIfAbsent(origin, this::compare);
@@ -109,9 +110,6 @@ public final class SpecDifference extends GroupStep {
     }
 
     private Verdict compare(Allocation.Origin origin) {
-        if (origin.isOf(job)) {
-            return Verdict.NONE;
-        }
         JobVersion old = input.versionOf(origin);
         if (old == null) {
             return Verdict.DESTRUCTIVE; // it is unknown what it runs
@@ -137,23 +135,42 @@ public final class SpecDifference extends GroupStep {
                 || !before.opaque().equals(after.opaque())
                 || !before.needs().equals(after.needs())
                 || before.tasks().size() != after.tasks().size()
-                || after.tasks().stream().anyMatch(task -> isDestructive(from, to, group, task.name(), rules));
+                || isDestructiveForAnyTask(from, to, after, rules);
+    }
+
+    private static boolean isDestructiveForAnyTask(Job from, Job to, TaskGroup group, Predicate<ApplyRule> rules) {
+        for (int i = 0; i < group.tasks().size(); i++) {
+            if (isDestructive(from, to, group.name(), group.tasks().get(i).name(), rules)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Whether the change of {@code task} alone is destructive; true also if it is in only one of the jobs. */
     public static boolean isDestructive(Job from, Job to, String group, String task, Predicate<ApplyRule> rules) {
+        TaskGroup oldGroup = from.group(group).orElse(null);
+        TaskGroup newGroup = to.group(group).orElse(null);
+        if (oldGroup == null || newGroup == null) {
+            return true;
+        }
+        Task before = taskIn(oldGroup, task);
+        Task after = taskIn(newGroup, task);
+        if (before == null || after == null || !startAlike(before, after)) {
+            return true;
+        }
         boolean ignoresSpelling = rules.test(ApplyRule.SETTINGS_CHANGE_IN_PLACE);
-        Optional<List<Object>> before = fixedAtStart(from, group, task, ignoresSpelling);
-        return before.isEmpty() || !before.equals(fixedAtStart(to, group, task, ignoresSpelling));
+        return !mergedMeta(from, oldGroup, before, ignoresSpelling)
+                .equals(mergedMeta(to, newGroup, after, ignoresSpelling));
     }
 
-    private static Optional<List<Object>> fixedAtStart(
-            Job job, String groupName, String taskName, boolean ignoresSpelling) {
-        return job.group(groupName)
-                .flatMap(group -> group.tasks().stream()
-                        .filter(task -> task.name().equals(taskName))
-                        .findFirst()
-                        .map(task -> fixedAtStart(task, mergedMeta(job, group, task, ignoresSpelling))));
+    private static @Nullable Task taskIn(TaskGroup group, String name) {
+        for (int i = 0; i < group.tasks().size(); i++) {
+            if (group.tasks().get(i).name().equals(name)) {
+                return group.tasks().get(i);
+            }
+        }
+        return null;
     }
 
     private static SortedMap<String, String> mergedMeta(Job job, TaskGroup group, Task task, boolean ignoresSpelling) {
@@ -162,11 +179,18 @@ public final class SpecDifference extends GroupStep {
                 : OrderedCopy.overlay(OrderedCopy.overlay(job.meta(), group.meta()), task.meta());
     }
 
-    /** The values that cannot change while a task runs; its kill timeout can. */
-    private static List<Object> fixedAtStart(Task task, SortedMap<String, String> mergedMeta) {
-        return List.of(
-                List.of(task.driver(), task.opaque(), task.env(), mergedMeta),
-                List.of(task.cpuMhz(), task.memoryMb(), task.needs(), task.amounts(), task.limits()),
-                List.of(task.life().phase(), task.life().sidecar(), task.life().leader()));
+    /** Compares the values that cannot change while a task runs, except its meta; its kill timeout can. */
+    private static boolean startAlike(Task before, Task after) {
+        return before.cpuMhz() == after.cpuMhz()
+                && before.memoryMb() == after.memoryMb()
+                && before.driver().equals(after.driver())
+                && before.env().equals(after.env())
+                && before.opaque().equals(after.opaque())
+                && before.needs().equals(after.needs())
+                && before.amounts().equals(after.amounts())
+                && before.limits().equals(after.limits())
+                && before.life().phase() == after.life().phase()
+                && before.life().sidecar() == after.life().sidecar()
+                && before.life().leader() == after.life().leader();
     }
 }
