@@ -4,6 +4,7 @@ import dev.steppe.model.job.Resources;
 import dev.steppe.state.table.NodeChanges;
 import dev.steppe.state.table.NodeColumns;
 import java.util.Arrays;
+import java.util.BitSet;
 import org.agrona.collections.IntArrayList;
 import org.jspecify.annotations.Nullable;
 
@@ -162,6 +163,15 @@ final class NodeColumnCache {
         numbers[at + FREE_CPU] += sign * amount.cpuMhz();
         numbers[at + FREE_MEMORY] += sign * amount.memoryMb();
         numbers[at + FREE_DISK] += sign * amount.diskMb();
+    }
+
+    /** The nodes whose amounts the plan has written. A new set. */
+    BitSet writtenNodes() {
+        BitSet nodes = new BitSet();
+        for (int i = 0; i < written.size(); i += WRITTEN_FIELDS) {
+            nodes.set(written.getInt(i));
+        }
+        return nodes;
     }
 
     /** Forgets all nodes. */

@@ -341,6 +341,11 @@ final class NodeSearch {
         change(ordinal, -1, amount);
     }
 
+    /** The nodes on which the plan has placed or stopped anything, even if it has reverted that. A new set. */
+    BitSet changedNodes() {
+        return columns.writtenNodes();
+    }
+
     /** How many nodes all searches have looked at, in the index or one by one. */
     long visitedCount() {
         return scannedCount + near.visitedCount() + far.visitedCount();

@@ -1,5 +1,6 @@
 package dev.steppe.rank;
 
+import dev.steppe.model.job.Resources;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.rank.score.GroupRequest;
 import dev.steppe.rank.score.VictimTerm;
@@ -19,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The least loss of the whole fleet decides, then the score of the node. Nodes are read in the order of their lowest
  * priority, as far as that priority can win. A rough lower bound of the loss comes from numbers that are kept from job
- * to job. Where it can still win, the node gets a closer bound; victims are searched only where that can win too.
+ * to job, also for blocks of nodes. Where it can still win, the node gets a closer bound; victims are searched only
+ * where that can win too.
  */
 final class PreemptionSelector {
     private static final Capacity NO_CAPACITY = new Capacity(null, Scorer.ABSENT);
@@ -49,6 +51,23 @@ final class PreemptionSelector {
         /** The other members of their gangs. */
         List<Allocation> goneElsewhere() {
             return victims == null ? List.of() : victims.elsewhere();
+        }
+    }
+
+    /** The nodes of one lowest priority. The kept bounds do not hold for the nodes that the plan has changed. */
+    private record Tier(VictimSearch search, Resources requested, BitSet members, BitSet changed) {
+        /** The next node after {@code previous} whose loss may be {@code lossMax} or less; -1 if there is none. */
+        int after(int previous, long lossMax) {
+            int ordinal = members.nextSetBit(previous + 1);
+            while (ordinal >= 0) {
+                int open = search.skip(requested, ordinal, previous, lossMax);
+                int nextChanged = open == ordinal ? ordinal : changed.nextSetBit(ordinal);
+                if (nextChanged == ordinal) {
+                    break;
+                }
+                ordinal = members.nextSetBit(nextChanged < 0 ? open : Math.min(open, nextChanged));
+            }
+            return ordinal;
         }
     }
 
@@ -98,21 +117,22 @@ final class PreemptionSelector {
     /** Adds to {@code options} every node whose loss may be the least; returns the exact loss on a likely winner. */
     private long findOptions(Wish request, NodeFilter filter, GroupTerms terms, NodeSearch nodes, BitSet options) {
         long known = PreemptionLoss.NONE_HELP;
+        BitSet changed = nodes.changedNodes();
         for (Map.Entry<Integer, BitSet> tier : search.tiers(request, proposal).entrySet()) {
             if (tier.getKey() > PreemptionLoss.highestPriority(known)) {
                 break;
             }
             int first = NodeSearch.NONE;
             long least = known;
-            BitSet members = tier.getValue();
-            for (int i = members.nextSetBit(0); i >= 0; i = members.nextSetBit(i + 1)) {
+            Tier members = new Tier(search, terms.requested(), tier.getValue(), changed);
+            for (int i = members.after(-1, least - 1); i >= 0; i = members.after(i, least - 1)) {
                 if (roughBoundOn(i, terms) < least && isOption(i, filter, nodes) && boundOn(i, request) < least) {
                     first = i;
                     least = losses.loss(i);
                 }
             }
             known = first == NodeSearch.NONE ? known : Math.min(known, lossOn(first, request));
-            for (int i = members.nextSetBit(0); i >= 0; i = members.nextSetBit(i + 1)) {
+            for (int i = members.after(-1, known); i >= 0; i = members.after(i, known)) {
                 if (roughBoundOn(i, terms) <= known && isOption(i, filter, nodes) && boundOn(i, request) <= known) {
                     options.set(i);
                 }

@@ -33,6 +33,14 @@ public interface VictimSearch {
     long lossAtLeast(Resources requested, int nodeOrdinal, ProposedState proposal);
 
     /**
+     * An ordinal from {@code nodeOrdinal} on, such that the loss exceeds {@code lossMax} on all nodes between the two
+     * that the plan has not changed. Only after {@link #tiers}.
+     *
+     * @param previous the last node that this pass has not skipped, or -1
+     */
+    int skip(Resources requested, int nodeOrdinal, int previous, long lossMax);
+
+    /**
      * A closer lower bound of the {@link PreemptionLoss} of {@link #victims}, much cheaper to compute;
      * {@link PreemptionLoss#NONE_HELP} only if there are no victims.
      */

@@ -118,6 +118,16 @@ public final class EvictionIndex {
         return bounds.of(requested, ordinal);
     }
 
+    /** See {@link LossBounds#skip}; for the view of the last query. */
+    int skip(Resources requested, int ordinal, int previous, long lossMax) {
+        return bounds.skip(requested, ordinal, previous, lossMax);
+    }
+
+    /** See {@link LossBounds#boundCount}. */
+    long boundCount() {
+        return bounds.boundCount();
+    }
+
     /** Whether it has followed any view. */
     boolean isShown() {
         return shown != null;

@@ -4,10 +4,16 @@ import dev.steppe.model.job.Resources;
 import dev.steppe.rank.PreemptionLoss;
 import dev.steppe.state.StateView;
 import java.util.Arrays;
+import java.util.BitSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * For each node a few numbers about its least important allocations, which give a lower bound of the loss for any
  * request. They change only with the node, and are adjacent in one array. Owned by one {@link EvictionIndex}.
+ *
+ * <p>Sixteen neighbours form a <em>block</em>, which has the most favourable of their numbers, and so a bound that
+ * holds for all of them. Blocks form further blocks in the same way. A search skips a block whose bound cannot win.
+ * Blocks are brought up to date only for a search.
  */
 final class LossBounds {
     private static final int PRIORITY = 0;
@@ -22,21 +28,43 @@ final class LossBounds {
 
     private static final int TOO_FEW = Integer.MAX_VALUE;
 
+    private static final int BLOCK_SHIFT = 4;
+    private static final int BLOCK_LEVELS = 3;
+
+    private final @Nullable LossBounds blocks;
+    private final BitSet filled = new BitSet();
+    private final BitSet outdatedBlocks = new BitSet();
     private int[] numbers = {};
+    private long boundCount;
+
+    LossBounds() {
+        this(BLOCK_LEVELS);
+    }
+
+    private LossBounds(int levelCount) {
+        blocks = levelCount == 0 ? null : new LossBounds(levelCount - 1);
+    }
 
     /** Makes space for nodes below {@code nodeCount}. */
     void grow(int nodeCount) {
         if (numbers.length < nodeCount * FIELD_COUNT) {
             numbers = Arrays.copyOf(numbers, (nodeCount + nodeCount / 2) * FIELD_COUNT);
         }
+        if (blocks != null) {
+            blocks.grow((nodeCount >> BLOCK_SHIFT) + 1);
+        }
     }
 
-    /** The node's bound is 0 from now on. */
+    /** The node has no allocations. Its bound is 0 from now on, and does not count for its block. */
     void clear(int ordinal) {
+        filled.clear(ordinal);
+        outdatedBlocks.set(ordinal >> BLOCK_SHIFT);
         numbers[ordinal * FIELD_COUNT + PRIORITY] = 0;
     }
 
     void set(int ordinal, RankedAllocations live, StateView view) {
+        filled.set(ordinal);
+        outdatedBlocks.set(ordinal >> BLOCK_SHIFT);
         int at = ordinal * FIELD_COUNT;
         int count = live.lowestCount();
         int least = Integer.MAX_VALUE;
@@ -62,8 +90,55 @@ final class LossBounds {
         numbers[at + SUM] = (int) Math.min(Integer.MAX_VALUE, sum);
     }
 
+    /**
+     * An ordinal from {@code ordinal} on, such that the loss exceeds {@code lossMax} on all nodes with allocations
+     * between the two. Blocks that also contain {@code previous} are not checked again; -1 = none.
+     */
+    int skip(Resources requested, int ordinal, int previous, long lossMax) {
+        int block = ordinal >> BLOCK_SHIFT;
+        if (blocks == null || block == previous >> BLOCK_SHIFT) {
+            return ordinal;
+        }
+        for (int i = outdatedBlocks.nextSetBit(0); i >= 0; i = outdatedBlocks.nextSetBit(i + 1)) {
+            blocks.merge(i, this);
+            outdatedBlocks.clear(i);
+        }
+        int next = blocks.skip(requested, block, previous >> BLOCK_SHIFT, lossMax);
+        if (next == block && (!blocks.filled.get(block) || blocks.of(requested, block) > lossMax)) {
+            next++;
+        }
+        return Math.max(ordinal, next << BLOCK_SHIFT);
+    }
+
+    /** Only the members with the lowest priority count, since every loss of another is greater. */
+    private void merge(int block, LossBounds members) {
+        clear(block);
+        int at = block * FIELD_COUNT;
+        for (int member = block << BLOCK_SHIFT; member < (block + 1) << BLOCK_SHIFT; member++) {
+            if (!members.filled.get(member)) {
+                continue;
+            }
+            int from = member * FIELD_COUNT;
+            if (!filled.get(block) || members.numbers[from + PRIORITY] < numbers[at + PRIORITY]) {
+                System.arraycopy(members.numbers, from, numbers, at, FIELD_COUNT);
+                filled.set(block);
+            } else if (members.numbers[from + PRIORITY] == numbers[at + PRIORITY]) {
+                numbers[at + LEAST_AMOUNT] = Math.min(numbers[at + LEAST_AMOUNT], members.numbers[from + LEAST_AMOUNT]);
+                for (int field = CPU; field < FIELD_COUNT; field++) {
+                    numbers[at + field] = Math.max(numbers[at + field], members.numbers[from + field]);
+                }
+            }
+        }
+    }
+
+    /** How many bounds of nodes and blocks were computed. */
+    long boundCount() {
+        return boundCount + (blocks == null ? 0 : blocks.boundCount());
+    }
+
     /** At most {@link RankedAllocations#lossAtLeast} for a group that requests so much. */
     long of(Resources requested, int ordinal) {
+        boundCount++;
         int at = ordinal * FIELD_COUNT;
         int priority = numbers[at + PRIORITY];
         if (priority == 0) {

@@ -78,6 +78,16 @@ public final class PreemptionSearch implements VictimSearch {
         return index.readCount();
     }
 
+    /** See {@link LossBounds#boundCount}. */
+    long boundCount() {
+        return index.boundCount();
+    }
+
+    @Override
+    public int skip(Resources requested, int nodeOrdinal, int previous, long lossMax) {
+        return index.skip(requested, nodeOrdinal, previous, lossMax);
+    }
+
     @Override
     public Usage evictableUsage(StateView view, String quota, int priority) {
         return index.evictableUsage(view, quota, priority, sum -> false);

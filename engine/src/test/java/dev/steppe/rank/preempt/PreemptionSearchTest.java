@@ -203,14 +203,59 @@ final class PreemptionSearchTest {
     }
 
     @Test
+    void boundsFewLossesAtTenTimesTheFleet() {
+        long small = new PreemptionSearchTest().boundsAmongEquals(300);
+        long large = boundsAmongEquals(3_000);
+        assertTrue(small < 100 && large < 2.5 * small, small + ", then " + large);
+    }
+
+    /** The smallest victim is on the last node; one on the first node is almost as small. */
+    private long boundsAmongEquals(int nodeCount) {
+        store.tx().putJob(job("low", 20, task(500), NetworkAsk.NONE));
+        for (int i = 0; i < nodeCount; i++) {
+            node("n" + i);
+            lives("low", "n" + i, i == nodeCount - 1 ? 600 : i == 0 ? 650 : 700 + i % 300, Held.NONE);
+        }
+        search.show(new ProposedState(store.commit(2, 2)));
+        assertEquals(
+                nodeCount - 1,
+                choose(job("first", 100, task(500), NetworkAsk.NONE), true).nodeOrdinal());
+        return victims.boundCount();
+    }
+
+    @Test
+    void findsTheLeastLossInABlockWhoseBoundIsOutdated() {
+        store.tx().putJob(job("low", 20, task(500), NetworkAsk.NONE));
+        store.tx().putJob(job("top", 95, task(500), NetworkAsk.NONE));
+        List<Allocation> top = new ArrayList<>();
+        for (int i = 0; i < 300; i++) {
+            node("n" + i);
+            lives("low", "n" + i, i < 20 ? 800 : 300, Held.NONE);
+            top.add(lives("top", "n" + i, i < 20 ? 200 : 700, Held.NONE));
+        }
+        JobVersion job = job("asker", 100, task(800), NetworkAsk.NONE);
+        search.show(new ProposedState(store.commit(2, 2)));
+        assertEquals(0, choose(job, true).nodeOrdinal());
+
+        search.stop(top.get(290));
+        assertEquals(290, choose(job, true).nodeOrdinal(), "changed by the plan");
+
+        Allocation.Status complete = new Allocation.Status(
+                Allocation.DesiredStatus.RUN, Allocation.ClientStatus.COMPLETE, Allocation.Health.UNKNOWN, "");
+        store.tx().putAllocation(top.get(270).withStatus(complete, 3));
+        search.show(new ProposedState(store.commit(3, 3)));
+        assertEquals(270, choose(job, true).nodeOrdinal(), "changed in the view");
+    }
+
+    @Test
     void findsTheLeastLossOfTheFleetInViewAfterView() {
         SplittableRandom random = new SplittableRandom(72);
         List.of(20, 21, 50)
                 .forEach(priority -> store.tx().putJob(job("p" + priority, priority, task(1), NetworkAsk.NONE)));
-        IntStream.range(0, 12).forEach(number -> node("n" + number));
+        IntStream.range(0, 36).forEach(number -> node("n" + number));
         List<Allocation> live = new ArrayList<>();
-        for (int index = 2; index < 150; index++) {
-            for (int node = 0; node < 12; node++) {
+        for (int index = 2; index < 60; index++) {
+            for (int node = 0; node < 36; node++) {
                 while (store.tx().freeCpuMhz(node) >= 250) {
                     String owner = List.of("p20", "p20", "p21", "p50").get(random.nextInt(4));
                     live.add(lives(owner, "n" + node, 100 + random.nextInt(150), Held.NONE));
@@ -221,7 +266,7 @@ final class PreemptionSearchTest {
             assertLeastLoss(job("asker", 60, task(250 + random.nextInt(600)), NetworkAsk.NONE), proposal);
             Allocation.Status complete = new Allocation.Status(
                     Allocation.DesiredStatus.RUN, Allocation.ClientStatus.COMPLETE, Allocation.Health.UNKNOWN, "");
-            for (int i = 0; i < 5; i++) {
+            for (int i = 0; i < 15; i++) {
                 store.tx()
                         .putAllocation(live.remove(random.nextInt(live.size())).withStatus(complete, index));
             }
