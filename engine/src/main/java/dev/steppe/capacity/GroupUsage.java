@@ -13,18 +13,17 @@ import java.util.TreeMap;
  * What one allocation of a group takes from a quota, before it is placed.
  *
  * @param least on any node
+ * @param dependsOnNode whether {@link #on} can differ from {@code least}
  */
-public record GroupUsage(GroupResources resources, Usage least) {
+public record GroupUsage(GroupResources resources, Usage least, boolean dependsOnNode) {
     /** {@code config}: with the overrides of the job's pool; {@code level}: of the region. */
     public static GroupUsage of(TaskGroup group, SchedulerConfig config, int level) {
         int memoryMaxMb = config.memoryOversubscription() ? MemoryMax.of(group) : 0;
+        Usage least = Usage.of(group, memoryMaxMb).with(GroupAmounts.ofNode(group, level));
         return new GroupUsage(
-                GroupResources.of(group), Usage.of(group, memoryMaxMb).with(GroupAmounts.ofNode(group, level)));
-    }
-
-    /** Whether {@link #on} can differ from {@link #least}. */
-    public boolean dependsOnNode() {
-        return least.coreCount() != 0 || !least.devices().isEmpty();
+                GroupResources.of(group),
+                least,
+                least.coreCount() != 0 || !least.devices().isEmpty());
     }
 
     /** With the CPU of the node's cores, and with the model of each device if the node leaves no choice. */

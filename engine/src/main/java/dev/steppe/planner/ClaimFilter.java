@@ -10,13 +10,23 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Restriction.Claim;
 import dev.steppe.rank.PlacementSearch;
 import dev.steppe.state.proposal.ProposedState;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.agrona.collections.Int2IntHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the allocations of one attempt from the amounts that jobs ahead in the queue claim. Used for one attempt. */
 final class ClaimFilter {
+    /** No granted node is left. */
+    static final int NONE = -1;
+
+    /** A search passes over so many nodes that are granted to other jobs at little cost. */
+    private static final int PASSED_MAX = 64;
+
     private final Claims claims;
     private final JobKey job;
     private final QueuePosition position;
@@ -28,6 +38,11 @@ final class ClaimFilter {
     private int shareLeft;
     /** The node of the allocation that the next one replaces, which takes only what that one frees; -1 = none. */
     private int replacedOn = -1;
+
+    /** The job's granted nodes that are still to be tried before any search. */
+    private Iterator<Integer> ownNodes = Collections.emptyIterator();
+
+    private int ownNode = NONE;
 
     private boolean sparesLaterJobs = true;
     private boolean hasSpared;
@@ -42,7 +57,41 @@ final class ClaimFilter {
         this.search = search;
         this.proposal = proposal;
         binds = precedence -> precedence.binds(job.key(), position);
-        shareLeft = claims.hasShares() && !job.allAtOnce() ? claims.grantedTo(job.key()) : Integer.MAX_VALUE;
+        shareLeft = Integer.MAX_VALUE;
+    }
+
+    private void readGrants(Job spec, GrantedNodes granted) {
+        NavigableSet<Integer> own = granted.of(job);
+        if (claims.hasShares() && !spec.allAtOnce()) {
+            shareLeft = 0;
+            own.forEach(ordinal -> shareLeft += grantedOn(ordinal));
+        }
+        // A grant does not name its group, and a gang is packed as a whole.
+        boolean isPlainBatch = spec.type().runsToCompletion() && spec.groups().size() == 1 && !spec.allAtOnce();
+        if (isPlainBatch && granted.nodeCount() - own.size() > PASSED_MAX) {
+            ownNodes = own.iterator();
+            passOwnNode();
+        }
+    }
+
+    private int grantedOn(int ordinal) {
+        return Objects.requireNonNull(claims.on(ordinal)).grantedTo(job);
+    }
+
+    /**
+     * A node with an unused grant of the job, which spares a search among the many nodes of other jobs; else
+     * {@link #NONE}. See {@code engine/docs/jobs/queue.md#claims}.
+     */
+    int ownNode() {
+        while (ownNode != NONE && placedCounts.get(ownNode) >= grantedOn(ownNode)) {
+            passOwnNode();
+        }
+        return ownNode;
+    }
+
+    /** The job has no use for {@link #ownNode}. */
+    void passOwnNode() {
+        ownNode = ownNodes.hasNext() ? ownNodes.next() : NONE;
     }
 
     /**
@@ -53,10 +102,15 @@ final class ClaimFilter {
             @Nullable JobVersion job,
             QueuePosition position,
             PlacementSearch search,
-            ProposedState proposal) {
-        return claims.isEmpty() || job == null || job.spec().type().isOnEveryNode()
-                ? null
-                : new ClaimFilter(claims, job.spec(), position, search, proposal);
+            ProposedState proposal,
+            GrantedNodes granted) {
+        if (claims.isEmpty() || job == null || job.spec().type().isOnEveryNode()) {
+            return null;
+        }
+        ClaimFilter filter = new ClaimFilter(claims, job.spec(), position, search, proposal);
+        granted.show(claims);
+        filter.readGrants(job.spec(), granted);
+        return filter;
     }
 
     /** The next allocation replaces one on this node that is no smaller; null = it does not. */

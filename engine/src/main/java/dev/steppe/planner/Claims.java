@@ -90,6 +90,17 @@ public final class Claims {
         return byOrdinal.length == 0 && quotaClaims.isEmpty() && future == null;
     }
 
+    /** No node from this ordinal on is claimed. */
+    int endOrdinal() {
+        return byOrdinal.length;
+    }
+
+    /** True only if both have the same claims on every node. */
+    @SuppressWarnings("ReferenceEquality") // Equal arrays only cost another comparison.
+    boolean sharesNodesWith(Claims other) {
+        return byOrdinal == other.byOrdinal;
+    }
+
     /** Null unless a reservation is being planned. */
     @Nullable
     FutureView future() {

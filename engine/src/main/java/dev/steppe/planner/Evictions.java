@@ -256,7 +256,7 @@ final class Evictions {
                 row.terms.request(request.ordinal(), there, false, request.canary()), (ordinal, nodeClass) -> true);
         if (choice == null && mayMove(row, hasStops)) {
             row.terms.feasibility().use(proposal, request.ordinal());
-            search.forgetRefusals();
+            // The withdrawal of the row has made the search forget its refusals.
             choice = search.chooseWithoutVictims(request, row.terms);
         }
         QuotaFilter filter = row.terms.quota();

@@ -316,11 +316,33 @@ final class PlanDraft {
 
     /** Takes free capacity if there is any, then that of jobs behind in the queue, and only then preempts. */
     private @Nullable PlacementChoice choose(Wish request, GroupContext now) {
-        PlacementChoice placementChoice = chooseAmongClaims(request, now);
+        PlacementChoice granted = chooseGranted(request, now);
+        PlacementChoice placementChoice = granted == null ? chooseAmongClaims(request, now) : granted;
         // The rows of plans in flight cannot be evicted, so the attempt has to wait for a view that has them.
         return (placementChoice == null && now.allowPreemption() && !isGuess)
                 ? chooseAmongClaims(now.request(request.ordinal(), request.where(), true, request.canary()), now)
                 : placementChoice;
+    }
+
+    /** The next of the job's {@linkplain ClaimFilter#ownNode own nodes} on which the request fits, or null. */
+    private @Nullable PlacementChoice chooseGranted(Wish request, GroupContext now) {
+        ClaimFilter claims = now.claims();
+        if (claims == null || claims.ownNode() == ClaimFilter.NONE || !search.isOnlyPacked(request)) {
+            return null;
+        }
+        for (; claims.ownNode() != ClaimFilter.NONE; claims.passOwnNode()) {
+            int ordinal = claims.ownNode();
+            if (ordinal < proposal.view().nodeCount()
+                    && proposal.view().nodeAt(ordinal).isReady()) {
+                Wish.Where there = Wish.Where.only(search.nodeId(ordinal));
+                PlacementChoice choice =
+                        search.choose(now.request(request.ordinal(), there, false, request.canary()), now);
+                if (choice != null) {
+                    return choice;
+                }
+            }
+        }
+        return null;
     }
 
     private @Nullable PlacementChoice chooseAmongClaims(Wish request, GroupContext now) {

@@ -78,6 +78,7 @@ public final class Planner {
     private long visitedBefore; // by earlier searches
     private long copiedBefore;
     private final PlansInFlight inFlight = new PlansInFlight();
+    private final GrantedNodes grantedNodes = new GrantedNodes();
     private final EndedAllocationsCache endedCache = new EndedAllocationsCache();
     private final UnsettledNodes.Cache waitingSystemJobs = new UnsettledNodes.Cache();
     private @Nullable ProposedState latest; // the state under the plan of the last attempt
@@ -374,7 +375,7 @@ public final class Planner {
         private void yieldTo(Claims all, @Nullable JobVersion job, QueuePosition position) {
             allClaims = all;
             this.position = position;
-            claims = ClaimFilter.of(all, job, position, search(), proposal);
+            claims = ClaimFilter.of(all, job, position, search(), proposal, grantedNodes);
             all.ended().forEach(search()::stop);
             if (quota != null) {
                 Usage claimed = all.onQuota(quota.quota(), evaluation.job(), position);

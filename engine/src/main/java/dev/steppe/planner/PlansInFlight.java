@@ -97,7 +97,9 @@ final class PlansInFlight {
     /** Removes the evaluation's plan, of which nothing will be committed; returns whether it was present. */
     boolean remove(long evalId) {
         boolean isRemoved = plans.removeIf(plan -> plan.plan.evalId() == evalId);
-        count();
+        if (isRemoved) {
+            count();
+        }
         return isRemoved;
     }
 

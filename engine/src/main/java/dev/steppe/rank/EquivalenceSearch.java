@@ -172,14 +172,31 @@ final class EquivalenceSearch {
         for (int ordinal : penalised) {
             offerPenalised(ordinal, filter);
         }
+        EquivalentNodes promising = null;
         for (int i = 0; i < all.size(); i++) {
             EquivalentNodes equivalentNodes = all.get(i);
-            equivalentNodes.compare(filter, classes != null && classes.hasSeveralParts());
-            if (isBetter(equivalentNodes.best(), equivalentNodes.bestScore())) {
-                best = equivalentNodes.best();
-                bestScore = equivalentNodes.bestScore();
-                bestEquivalentNodes = equivalentNodes;
+            if (!equivalentNodes.putOff()) {
+                offer(equivalentNodes, filter);
+            } else if (promising == null || equivalentNodes.scoreAtMost() > promising.scoreAtMost()) {
+                promising = equivalentNodes;
             }
+        }
+        if (promising != null && promising.mayReach(bestScore)) {
+            offer(promising, filter); // First, as its score excludes most others.
+            for (int i = 0; i < all.size(); i++) {
+                if (all.get(i).mayReach(bestScore)) {
+                    offer(all.get(i), filter);
+                }
+            }
+        }
+    }
+
+    private void offer(EquivalentNodes equivalentNodes, NodeFilter filter) {
+        equivalentNodes.compare(filter, classes != null && classes.hasSeveralParts());
+        if (isBetter(equivalentNodes.best(), equivalentNodes.bestScore())) {
+            best = equivalentNodes.best();
+            bestScore = equivalentNodes.bestScore();
+            bestEquivalentNodes = equivalentNodes;
         }
     }
 

@@ -3,12 +3,13 @@ package dev.steppe.rank;
 import dev.steppe.capacity.NodeFit;
 import dev.steppe.model.job.Resources;
 import dev.steppe.rank.ScoreClasses.ScoreClass;
+import dev.steppe.rank.score.FitScore;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Nodes that differ only in fullness and in their allocations of the group. Nodes that have such allocations are
- * compared one by one; the others are found through the index, unless they are few. Owned by one
- * {@link EquivalenceSearch}.
+ * compared one by one; the others are found through the index, unless they are few. Few nodes are scanned, and only
+ * when a bound of their scores can win. Owned by one {@link EquivalenceSearch}.
  */
 final class EquivalentNodes implements CandidateEvaluator {
     // Candidates collected from one cell at least: the more, the more allocations share one search.
@@ -31,6 +32,16 @@ final class EquivalentNodes implements CandidateEvaluator {
     private int arrivalCount;
     private int best;
     private int bestScore;
+
+    // Of a class with few nodes.
+    private boolean isPutOff;
+    // The highest GroupTerms.rank of the nodes that may be available, which no change of a spread affects.
+    private int unusedRankMax = FitScore.MAX;
+    private int occupiedRankMax = FitScore.MAX;
+    private int beatenRank; // in this scan, a node without allocations has lost with it
+    private boolean isBounded;
+    private int boundStamp;
+    private int scoreAtMost;
 
     EquivalentNodes(GroupTerms terms, NodeSearch nodes, @Nullable ScoreClass scoreClass) {
         this.terms = terms;
@@ -73,6 +84,7 @@ final class EquivalentNodes implements CandidateEvaluator {
      */
     void change(int ordinal, boolean before, boolean now) {
         isCompared = false;
+        forgetBound();
         if (!now) {
             near.forget();
             far.forget();
@@ -83,6 +95,50 @@ final class EquivalentNodes implements CandidateEvaluator {
         if (now) {
             bestOccupied.change(ordinal);
         }
+    }
+
+    private void forgetBound() {
+        unusedRankMax = FitScore.MAX;
+        occupiedRankMax = FitScore.MAX;
+        isBounded = false;
+    }
+
+    /**
+     * Must precede {@link #compare} for each allocation. Returns whether that would scan the nodes; it is then needed
+     * only if they {@link #mayReach} the best score of the others.
+     */
+    boolean putOff() {
+        if (scoreClass == null) {
+            return false;
+        }
+        if (scoreClass.arrivalCount() != arrivalCount) {
+            arrivalCount = scoreClass.arrivalCount();
+            forget();
+            forgetBound();
+        }
+        int newStamp = scoreClass.stamp();
+        isPutOff = nodes.isFew(scoreClass.nodeCount()) && !(isCompared && newStamp == stamp);
+        if (isPutOff && !(isBounded && newStamp == boundStamp)) {
+            int sample = scoreClass.anyNode();
+            scoreAtMost = sample == NodeSearch.NONE
+                    ? NodeSearch.NO_OPTION
+                    : Math.max(
+                            terms.scoreBeside(sample, unusedRankMax, false),
+                            terms.scoreBeside(sample, occupiedRankMax, true));
+            isBounded = true;
+            boundStamp = newStamp;
+        }
+        return isPutOff;
+    }
+
+    /** While the scan is {@link #putOff}: no node has a higher score. */
+    int scoreAtMost() {
+        return scoreAtMost;
+    }
+
+    /** Whether the scan is still put off, and may find a node with this score. */
+    boolean mayReach(int score) {
+        return isPutOff && scoreAtMost >= score && scoreAtMost != NodeSearch.NO_OPTION;
     }
 
     /** The best node for one more allocation, or {@link NodeSearch#NONE}. */
@@ -101,10 +157,7 @@ final class EquivalentNodes implements CandidateEvaluator {
         if (isCompared && newStamp == stamp) {
             return;
         }
-        if (scoreClass != null && scoreClass.arrivalCount() != arrivalCount) {
-            arrivalCount = scoreClass.arrivalCount();
-            forget();
-        }
+        isPutOff = false;
         isCompared = true;
         stamp = newStamp;
         filter = admitted;
@@ -112,17 +165,40 @@ final class EquivalentNodes implements CandidateEvaluator {
         bestScore = NodeSearch.NO_OPTION;
         if (scoreClass != null && nodes.isFew(scoreClass.nodeCount())) {
             nodes.countVisits(scoreClass.nodeCount());
+            unusedRankMax = NodeSearch.NO_OPTION;
+            occupiedRankMax = NodeSearch.NO_OPTION;
+            beatenRank = NodeSearch.NO_OPTION;
+            isBounded = false;
             scoreClass.offerAll(this);
         } else {
             compareThroughIndex(asksFarAlways);
         }
     }
 
-    /** Considers one of its nodes as the best one. */
+    /** Considers one of its nodes as the best one. The filter costs the most, so it is asked last. */
     void offerIfAvailable(int ordinal) {
-        int fullness = nodes.isEligible(ordinal) && !terms.isPenalised(ordinal) ? evaluate(ordinal) : NO_OPTION;
-        if (fullness != NO_OPTION) {
-            offer(ordinal, fullness);
+        Resources requested = terms.requested();
+        if (!nodes.isEligible(ordinal) || nodes.check(ordinal, requested) != NodeFit.FITS || terms.isFull(ordinal)) {
+            return;
+        }
+        int fullness = nodes.fullness(ordinal, requested);
+        int rank = terms.rank(ordinal, fullness);
+        boolean isUnused = !terms.hasAllocations(ordinal);
+        if (!terms.isPenalised(ordinal) && !(isUnused && rank <= beatenRank)) {
+            int score = terms.judge(ordinal, fullness);
+            if (!wins(ordinal, score)) {
+                beatenRank = isUnused && score < bestScore ? rank : beatenRank;
+            } else if (isAdmitted(ordinal)) {
+                best = ordinal;
+                bestScore = score;
+            } else if (filter.nextClass(nodes.nodeClass(ordinal)) != nodes.nodeClass(ordinal)) {
+                return; // Other refusals may end without a change of the node.
+            }
+        }
+        if (isUnused) {
+            unusedRankMax = Math.max(unusedRankMax, rank);
+        } else {
+            occupiedRankMax = Math.max(occupiedRankMax, rank);
         }
     }
 
@@ -164,10 +240,14 @@ final class EquivalentNodes implements CandidateEvaluator {
 
     private void offer(int ordinal, int fullness) {
         int score = terms.judge(ordinal, fullness);
-        if (score > bestScore || (score == bestScore && score != NodeSearch.NO_OPTION && isBefore(ordinal, best))) {
+        if (wins(ordinal, score)) {
             best = ordinal;
             bestScore = score;
         }
+    }
+
+    private boolean wins(int ordinal, int score) {
+        return score > bestScore || (score == bestScore && score != NodeSearch.NO_OPTION && isBefore(ordinal, best));
     }
 
     /** Ranks nodes that have allocations of the group, by their fullness and the number of these allocations. */

@@ -65,6 +65,7 @@ final class GroupTerms implements NodeSearch.Judge {
     private final @Nullable AffinityTerm affinity;
     private final @Nullable SpreadTerm spread;
     private final boolean isOfCanaries;
+    private final boolean hasScorers;
     private final boolean isFullnessAll;
     private final boolean isRankedByStates;
     private final boolean hasVolumesOfItsOwn; // each allocation may need other nodes
@@ -118,15 +119,13 @@ final class GroupTerms implements NodeSearch.Judge {
                 hasPreferences ? PreferenceTerms.of(job, group, attempt.reader(), attempt.partitions(), view) : null;
         affinity = preferences == null ? null : preferences.affinity();
         spread = preferences == null ? null : preferences.spread();
+        hasScorers = !attempt.scorers().isEmpty();
         isFullnessAll = affinity == null
                 && spread == null
-                && attempt.scorers().isEmpty()
+                && !hasScorers
                 && needs.coreCount() == 0
                 && needs.deviceWeights() == 0;
-        boolean isIndexed = hasPreferences
-                && attempt.nodes().isIndexed()
-                && fragments == null
-                && attempt.scorers().isEmpty();
+        boolean isIndexed = hasPreferences && attempt.nodes().isIndexed() && fragments == null && !hasScorers;
         boolean isRankedByIndex = isIndexed && amounts == null && !needs.requestsParts();
         isRankedByStates = isIndexed && !isRankedByIndex && !group.scoresDisk();
         hasVolumesOfItsOwn = hasVolumesOfItsOwn(group.needs().volumes());
@@ -185,6 +184,22 @@ final class GroupTerms implements NodeSearch.Judge {
         return scoreAtMostBy(0) < 0 ? marks.marked() : NO_NODES;
     }
 
+    /**
+     * The score of a node without a penalty that has this {@link #rank}, and the affinities and spreads of the node at
+     * {@code ordinal}. {@link NodeSearch#NO_OPTION} stays what it is.
+     */
+    int scoreBeside(int ordinal, int rank, boolean hasAllocations) {
+        if (rank == NodeSearch.NO_OPTION) {
+            return rank;
+        }
+        int mean = meanWith(rank, affinity == null ? 0 : affinity.on(ordinal), spread == null ? 0 : spread.on(ordinal));
+        if (!hasAllocations) {
+            return mean;
+        }
+        sum.add(ANTI_AFFINITY, 0); // The rank includes its value.
+        return sum.mean();
+    }
+
     private int scoreAtMostBy(int policy) {
         int unspread = meanWith(policy, bestPreferences.affinityWithoutSpread(), 0);
         return Math.max(unspread, meanWith(policy, bestPreferences.affinity(), bestPreferences.spread()));
@@ -200,6 +215,11 @@ final class GroupTerms implements NodeSearch.Judge {
         addIfPresent(AFFINITY, affinity == null ? Scorer.ABSENT : affinityTerm);
         addIfPresent(SPREAD, spreadTerm == 0 ? Scorer.ABSENT : spreadTerm);
         return sum.mean();
+    }
+
+    /** Whether {@code binpack} and the group's own allocations alone decide between nodes. */
+    boolean isOnlyPacked() {
+        return isFullnessAll && config.algorithm() == Algorithm.BINPACK;
     }
 
     /** Whether emptier nodes are better. */
@@ -311,9 +331,10 @@ final class GroupTerms implements NodeSearch.Judge {
         return full.get(ordinal);
     }
 
-    /** Ranks nodes that have allocations of the group among otherwise equal nodes; higher is better. */
+    /** The sum of the terms in which otherwise equal nodes differ: the policy and anti-affinity. */
     int rank(int ordinal, int fullness) {
-        return FitPolicy.of(config.algorithm(), fullness) + antiAffinity(marks.allocationCount(ordinal));
+        int there = marks.allocationCount(ordinal);
+        return FitPolicy.of(config.algorithm(), fullness) + (there > 0 ? antiAffinity(there) : 0);
     }
 
     /** An upper bound of the score of nodes that have allocations of the group: anti-affinity halves their mean. */
@@ -440,7 +461,7 @@ final class GroupTerms implements NodeSearch.Judge {
 
     /** Whether a node outside the planner's shard may be better than {@code best}, the best node of the shard. */
     boolean shouldSearchFar(int best) {
-        return affinity != null || spread != null || !attempt.scorers().isEmpty() || marks.isMarked(best);
+        return affinity != null || spread != null || hasScorers || marks.isMarked(best);
     }
 
     /** Whether only the policy {@code fgd} distinguishes the nodes for this request. */
@@ -551,7 +572,7 @@ final class GroupTerms implements NodeSearch.Judge {
             BUILT_IN.forEach(name -> names.put(name, 0));
         }
         sum.begin(names);
-        if (!addEmbedderTerms(ordinal)) {
+        if (!hasScorers || !addEmbedderTerms(ordinal)) {
             sum.add(Scorer.POLICY, policy(ordinal, fullness));
         }
         addIfPresent(DEVICES, devices);

@@ -15,7 +15,10 @@ public interface NodeFilter {
         return admits(ordinal, nodeClass);
     }
 
-    /** The first class from {@code nodeClass} on that is not known to be infeasible as a whole; never below it. */
+    /**
+     * The first class from {@code nodeClass} on that is not known to be infeasible as a whole; never below it. A class
+     * that is passed stays infeasible for the group, whatever the plan changes.
+     */
     default int nextClass(int nodeClass) {
         return nodeClass;
     }

@@ -271,8 +271,11 @@ final class NodeIndex {
         int most = roundUp(cpuMhz, bitCount);
         int mostMemory = roundUp(memoryMb, bitCount);
         long key = ((long) most << Integer.SIZE) | mostMemory;
-        PoolGrids own =
-                byPool.computeIfAbsent(pool, unused -> new PoolGrids(new ArrayList<>(), new Long2ObjectHashMap<>()));
+        PoolGrids own = byPool.get(pool);
+        if (own == null) {
+            own = new PoolGrids(new ArrayList<>(), new Long2ObjectHashMap<>());
+            byPool.put(pool, own);
+        }
         CapacityGrid known = own.byCapacity.get(key);
         if (known != null) {
             return known;

@@ -170,6 +170,15 @@ public final class PlacementSearch {
         return placementChoice;
     }
 
+    /** Whether the request prefers no node to another, except that it packs them and avoids its siblings. */
+    public boolean isOnlyPacked(Wish request) {
+        Wish.Where where = request.where();
+        return where.only().isEmpty()
+                && where.preferred().isEmpty()
+                && where.penalised().isEmpty()
+                && termsOf(request).isOnlyPacked();
+    }
+
     /** See {@link VictimSearch#evictableUsage}. */
     public Usage evictableUsage(String quota, int priority) {
         return victimSearch == null

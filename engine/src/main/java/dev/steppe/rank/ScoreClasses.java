@@ -79,6 +79,17 @@ final class ScoreClasses {
             return next;
         }
 
+        /** One of its nodes, or {@link NodeSearch#NONE}. */
+        int anyNode() {
+            for (int i = parts.size() - 1; i >= 0; i--) {
+                if (hasPart(parts.getInt(i))) {
+                    return partition.firstOf(parts.getInt(i));
+                }
+                parts.popInt();
+            }
+            return NodeSearch.NONE;
+        }
+
         /** Offers each of its nodes, in no defined order. */
         void offerAll(EquivalentNodes to) {
             for (int i = parts.size() - 1; i >= 0; i--) {

@@ -15,6 +15,7 @@ import dev.steppe.leader.broker.Lease;
 import dev.steppe.metrics.ServerMeter;
 import dev.steppe.metrics.Stage;
 import dev.steppe.metrics.StageTimer;
+import dev.steppe.model.config.NodePool;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Opaque;
@@ -187,6 +188,34 @@ final class PlannerAgentTest {
         planner.doWork();
 
         assertEquals(3, applier.waitingCount());
+    }
+
+    /** Jobs of different pools pass each other, so both step aside. */
+    @Test
+    void plansTogetherAllLeasesThatSteppedAside() {
+        log.write(new Command.PutNodePool(NodePool.of("other")));
+        Node node = Node.of("n2", "dc1", new Resources(1_000, 1_000, 9_000));
+        log.write(new Command.RegisterNodes(
+                List.of(node.toBuilder().nodePool("other").build())));
+        Job first = Job.batch("first", TaskGroup.of("g", 1, Task.of("t", "docker", 1_000, 10))).toBuilder()
+                .nodePool("other")
+                .build();
+        log.place(first);
+        log.place(ServerFixture.job(WEB, 8));
+        for (JobKey stopped : List.of(WEB, first.key())) {
+            log.write(new Command.StopJob(stopped));
+            grant(stopped);
+        }
+        grant(ServerFixture.job(DB, 1));
+        grant(first.named(JobKey.of("second"), "second"));
+        planner.doWork();
+        applier.doWork();
+        log.commit();
+
+        planner.doWork();
+
+        assertEquals(List.of("web", "first", "db", "second"), jobsAt("PLANNED"));
+        assertEquals(2, applier.waitingCount());
     }
 
     @Test

@@ -32,8 +32,11 @@ import dev.steppe.model.quota.QuotaLimit;
 import dev.steppe.planner.EvaluationRun.Step;
 import dev.steppe.planner.NodeClaim.Grant;
 import dev.steppe.planner.NodeClaim.Reservation;
+import dev.steppe.state.StateView;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -99,6 +102,43 @@ final class ClaimFilterTest {
         assertEquals(
                 Map.of(Claim.GRANTED.reason(), 1), attempt.failures().get(0).exhaustedBy());
         assertEquals(List.of(Claim.GRANTED), attempt.failures().get(0).restrictions());
+    }
+
+    /** {@code rivalCount} nodes of a rival follow n0, which is free, and then come the job's own two. */
+    private Claims crowded(int rivalCount) {
+        NodeClaim[] byOrdinal = new NodeClaim[68];
+        Arrays.fill(byOrdinal, 1, 1 + rivalCount, granted(grant(AHEAD, 4)));
+        byOrdinal[66] = granted(grant(OWN, 2));
+        byOrdinal[67] = granted(grant(OWN, 1));
+        return claims(byOrdinal);
+    }
+
+    @Test
+    void batchWorkTakesItsOwnGrantsFirstOnlyAmongManyOfOthers() {
+        region.nodes(1);
+        region.nodes(IntStream.range(0, 67).map(unused -> 4).toArray());
+        Job single = batch("job", 50, 1, 1);
+        Job four = batch("job", 50, 4, 1);
+
+        assertEquals(List.of("n66", "n66", "n67", "n0"), nodesOf(attempt(four, crowded(65))));
+        assertEquals(List.of("n0"), nodesOf(attempt(single, crowded(64))));
+        assertEquals(List.of("n66"), nodesOf(attempt(single, crowded(65))));
+        Job spread = single.withGroups(List.of(single.groups().get(0).withSpread("${meta.id}")));
+        assertEquals(List.of("n0"), nodesOf(attempt(spread, crowded(65))));
+        assertEquals(List.of("n0"), nodesOf(attempt(gang(single), crowded(65))));
+    }
+
+    @Test
+    void passesAnOwnGrantOnANodeThatIsDownOrInfeasible() {
+        region.nodes(1);
+        region.nodes(IntStream.range(0, 67).map(unused -> 4).toArray());
+        Job job = batch("job", 50, 1, 1);
+        assertEquals(
+                List.of("n67"), nodesOf(attempt(job.withConstraints(PlannerFixture.onNode("!=", "n66")), crowded(65))));
+
+        Evaluation evaluation = region.world.submit(job);
+        StateView down = region.viewWith(tx -> tx.putNode(node("n66", 4), NodeStatus.DOWN, 1_000));
+        assertEquals(List.of("n67"), nodesOf(region.planner.attempt(evaluation, down, crowded(65), OWN)));
     }
 
     @Test

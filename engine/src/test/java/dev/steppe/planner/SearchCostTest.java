@@ -8,6 +8,7 @@ import com.sun.management.ThreadMXBean;
 import dev.steppe.command.Command;
 import dev.steppe.model.config.NodePool;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.DeviceAsk;
@@ -35,10 +36,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class SearchCostTest {
     private static final Task TASK = Task.of("t", "exec", 100, 100);
     private static final TaskGroup THREE = TaskGroup.of("g", 3, TASK);
+    private static final int RACK_SIZE = 100;
+    private static final QueuePosition AHEAD = new QueuePosition(50, 1);
+    private static final QueuePosition BEHIND = new QueuePosition(50, 2);
     private static final PlannerFixture SMALL = fleet(260);
     private static final PlannerFixture LARGE = fleet(2_600);
 
     enum Kind {
+        PLAIN(THREE),
         DEVICES(THREE.withTasks(List.of(withDevices(2, 0)))),
         SHARE_OF_A_DEVICE(THREE.withTasks(List.of(withDevices(0, 300)))),
         DEVICES_WITH_SPREAD(THREE.withTasks(List.of(withDevices(1, 0))).withSpread("${meta.row}")),
@@ -90,6 +95,7 @@ final class SearchCostTest {
                 .nodePool(fromEnd >= 3 && fromEnd < 13 ? "small" : "default")
                 .build()
                 .withMeta("row", "r" + number % 2)
+                .withMeta("rack", "k" + number / RACK_SIZE)
                 .withAmount("mbit", 1_000);
     }
 
@@ -131,6 +137,62 @@ final class SearchCostTest {
         String both = small + ", then " + large;
         assertTrue(large.visits <= 60, both);
         assertTrue(large.bytes <= small.bytes + 4_000, both);
+    }
+
+    /** Every node is granted whole to another job, except the last three. */
+    private static Claims grants(PlannerFixture region, Job job) {
+        NodeClaim[] byOrdinal = new NodeClaim[region.view().nodeCount()];
+        for (int i = 0; i < byOrdinal.length; i++) {
+            boolean isOwn = i >= byOrdinal.length - 3;
+            NodeClaim.Grant grant = isOwn
+                    ? new NodeClaim.Grant(
+                            job.key(), BEHIND, 1, NodeAmounts.of(job.groups().get(0)))
+                    : new NodeClaim.Grant(JobKey.of("rival" + i), AHEAD, 1, NodeAmounts.of(8_000, 0, 0));
+            byOrdinal[i] = new NodeClaim(List.of(grant), List.of());
+        }
+        return new Claims(0, 0, byOrdinal, false, List.of());
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"PLAIN", "NAMED_AMOUNT"})
+    void aWokenJobVisitsNoneOfTheNodesThatAreGrantedToOthers(Kind kind) {
+        for (PlannerFixture region : List.of(SMALL, LARGE)) {
+            Evaluation evaluation = region.world.submit(kind.job);
+            Planner planner = new Planner(PlannerConfig.DEFAULT);
+
+            PlanAttempt attempt = planner.attempt(evaluation, region.view(), grants(region, kind.job), BEHIND);
+
+            int count = region.view().nodeCount();
+            assertEquals(
+                    List.of("n" + (count - 3), "n" + (count - 2), "n" + (count - 1)), PlannerFixture.nodesOf(attempt));
+            assertEquals(0, planner.visitedNodeCount());
+        }
+    }
+
+    /** The racks that have an allocation cannot win while another one is unused. */
+    @Test
+    void aSpreadScansNoRackThatCannotWin() {
+        Evaluation evaluation = LARGE.world.submit(Job.batch("racks", THREE.withSpread("${meta.rack}")));
+
+        Cost cost = costOf(new Planner(PlannerConfig.DEFAULT), evaluation, LARGE.view());
+
+        assertTrue(cost.visits < RACK_SIZE, cost.toString());
+    }
+
+    /** The stop of each predecessor makes the search forget its results, and changes the terms of many racks. */
+    @Test
+    void anUpdateWithASpreadScansFewRacksForEachReplacement() {
+        PlannerFixture region = fleet(1_200);
+        Job job = PlannerFixture.service("web", 100, 1);
+        job = job.withGroups(List.of(job.groups().get(0).withSpread("${meta.rack}")));
+        region.run(job);
+        long visits = region.planner.visitedNodeCount();
+
+        PlanAttempt attempt = region.attempt(PlannerFixture.withTask(job, task -> TASK));
+
+        assertEquals(100, PlannerFixture.nodesOf(attempt).size());
+        long each = (region.planner.visitedNodeCount() - visits) / 100;
+        assertTrue(each <= 3 * RACK_SIZE, each + " nodes");
     }
 
     @Test

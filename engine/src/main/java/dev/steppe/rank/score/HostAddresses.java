@@ -16,11 +16,13 @@ public final class HostAddresses {
     /** The addresses with the requested alias, in the node's order. */
     public static List<String> of(NetworkAsk.Port request, Node node, NodeReader reader) {
         String alias = alias(request, node, reader);
-        List<String> addresses = new ArrayList<>();
-        for (NodeNetwork network : node.equipment().networks()) {
-            for (NodeNetwork.Address address : network.addresses()) {
-                if (address.alias().equals(alias)) {
-                    addresses.add(address.address());
+        List<String> addresses = new ArrayList<>(1);
+        List<NodeNetwork> networks = node.equipment().networks();
+        for (int network = 0; network < networks.size(); network++) {
+            List<NodeNetwork.Address> all = networks.get(network).addresses();
+            for (int i = 0; i < all.size(); i++) {
+                if (all.get(i).alias().equals(alias)) {
+                    addresses.add(all.get(i).address());
                 }
             }
         }

@@ -16,10 +16,15 @@ public final class SpreadTerm {
 
     /** The term of a group of {@code count} without allocations. */
     SpreadTerm(Collection<Spread> all, int count, NodeReader reader, NodePartition partition, StateView view) {
-        int weights = Math.max(1, all.stream().mapToInt(Spread::weight).sum());
-        spreads = all.stream()
-                .map(spread -> new SpreadValues(spread, weights, count, reader, partition, view))
-                .toArray(SpreadValues[]::new);
+        int weights = 0;
+        for (Spread spread : all) {
+            weights += spread.weight();
+        }
+        spreads = new SpreadValues[all.size()];
+        int position = 0;
+        for (Spread spread : all) {
+            spreads[position++] = new SpreadValues(spread, Math.max(1, weights), count, reader, partition, view);
+        }
     }
 
     /** The number of spreads. */

@@ -30,6 +30,7 @@ final class SpreadValues {
     private final NodeValueCache valueOfNode;
     private final NodePartition partition;
     private final boolean hasOnePartPerValue;
+    private final boolean isEven;
     private final Map<String, Integer> places = new HashMap<>(); // never iterated
     private final BitSet onNodes = new BitSet();
     private int[] percent = new int[8];
@@ -58,10 +59,11 @@ final class SpreadValues {
             String text = value.on(node);
             return text == null ? NO_VALUE : placeOf(text);
         });
-        if (!isEven()) {
+        isEven = spread.shares().isEmpty();
+        if (!isEven) {
             wantShares();
         }
-        if (spread.shares().stream().anyMatch(share -> share.percent() == 0)) {
+        if (!isEven && spread.shares().stream().anyMatch(share -> share.percent() == 0)) {
             recordNodes(view);
         }
     }
@@ -91,16 +93,12 @@ final class SpreadValues {
         }
     }
 
-    private boolean isEven() {
-        return spread.shares().isEmpty();
-    }
-
     private int placeOf(String value) {
         Integer known = places.get(value);
         if (known != null) {
             return known;
         }
-        return isEven() ? place(value, NOT_WANTED) : place(REST, NOT_WANTED);
+        return isEven ? place(value, NOT_WANTED) : place(REST, NOT_WANTED);
     }
 
     private int place(String value, int wanted) {
@@ -136,12 +134,12 @@ final class SpreadValues {
 
     /** The number of the node's value; negative if it has none, and for all unused values of an even spread. */
     int describe(int ordinal) {
-        if (isEven() && hasOnePartPerValue && !valueOfNode.isKnown(ordinal)) {
+        if (isEven && hasOnePartPerValue && !valueOfNode.isKnown(ordinal)) {
             // Most values stay unused, and so need no entry.
             return partition.lacksValue(partition.partOfNode(ordinal)) ? NO_VALUE : UNUSED;
         }
         int place = valueOfNode.on(ordinal);
-        return place != NO_VALUE && isEven() && existing[place] == 0 && live[place] == 0 ? UNUSED : place;
+        return place != NO_VALUE && isEven && existing[place] == 0 && live[place] == 0 ? UNUSED : place;
     }
 
     /** The boost for one more allocation on this node, in millionths. */
@@ -154,7 +152,7 @@ final class SpreadValues {
             refresh();
         }
         if (boosts[place] == UNKNOWN) {
-            boosts[place] = isEven() ? even(place) : targeted(place);
+            boosts[place] = isEven ? even(place) : targeted(place);
         }
         return boosts[place];
     }
@@ -174,7 +172,7 @@ final class SpreadValues {
         int mostBefore = most;
         boolean wasUnused = isUnused;
         isStale = false;
-        if (isEven()) {
+        if (isEven) {
             measure(values);
         } else {
             findLeast(values);

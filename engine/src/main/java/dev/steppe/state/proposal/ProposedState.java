@@ -29,6 +29,8 @@ public final class ProposedState implements ProposedRows {
     private @Nullable StoppedRows stopped; // null until the first stop
     private @Nullable RecordCache records; // null until the first is read
     private long lastSequence;
+    private int unheldOn = -1; // the node on which no allocation of the view holds unheldPort
+    private int unheldPort;
 
     /** Reports how the live allocations of one job change, so that counts need not be computed again. */
     public final class Tracker {
@@ -217,6 +219,9 @@ public final class ProposedState implements ProposedRows {
 
     /** False if no allocation of {@link #liveOn} or {@link #shuttingDownOn} holds this port number on any address. */
     public boolean mayHoldPort(int nodeOrdinal, int number) {
+        if (isUnheldInView(nodeOrdinal, number)) {
+            return placed.holdsPort(nodeOrdinal, number);
+        }
         if (view.shuttingDownCursorOn(nodeOrdinal).nextWithPort(number, number)) {
             return true;
         }
@@ -226,6 +231,23 @@ public final class ProposedState implements ProposedRows {
             }
         }
         return placed.holdsPort(nodeOrdinal, number);
+    }
+
+    /**
+     * True only if no allocation of the view holds the port. The dynamic ports of an allocation are consecutive, so one
+     * pass over the node also answers for the next number.
+     */
+    private boolean isUnheldInView(int nodeOrdinal, int number) {
+        if (nodeOrdinal == unheldOn && number == unheldPort) {
+            return true;
+        }
+        if (view.shuttingDownCursorOn(nodeOrdinal).nextWithPort(number, number + 1)
+                || view.liveCursorOn(nodeOrdinal).nextWithPort(number, number + 1)) {
+            return false;
+        }
+        unheldOn = nodeOrdinal;
+        unheldPort = number + 1;
+        return true;
     }
 
     /** The sum of the resources of the allocations of {@link #liveOn}. */

@@ -1,8 +1,10 @@
 package dev.steppe.state.proposal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.feasible.FeasibleWorld;
 import dev.steppe.model.job.Job;
@@ -121,8 +123,11 @@ final class ProposedStateTest {
             assertEquals(
                     live.stream().map(Allocation::resources).reduce(Resources.NONE, Resources::plus),
                     proposal.usedOn(node));
-            int port = random.nextInt((int) sequence + 1);
-            assertEquals(live.stream().anyMatch(each -> each.held().hasPort(port)), proposal.mayHoldPort(node, port));
+            int first = random.nextInt((int) sequence + 1);
+            for (int port : List.of(first, first + 1, first + 2)) {
+                assertEquals(
+                        live.stream().anyMatch(each -> each.held().hasPort(port)), proposal.mayHoldPort(node, port));
+            }
         }
 
         void checkFirstJob() {
@@ -209,5 +214,25 @@ final class ProposedStateTest {
 
         assertEquals(PlanPlacements.NO_NODE, plan.nodeOrdinal(0));
         assertEquals("n3", after.nodeAt(plan.nodeOrdinal(1)).node().id());
+    }
+
+    @Test
+    void findsAStoredPortBehindAFreeOne() {
+        FeasibleWorld world = new FeasibleWorld();
+        world.with(FeasibleWorld.node("n0", Map.of()));
+        world.with(FeasibleWorld.node("n1", Map.of()));
+        world.with(JOBS.get(0));
+        AllocationId id = world.run(JOBS.get(0), "web", 0, "n0");
+        Held held = new Held(List.of(new Held.Port("http", 81, 0, "", false)), List.of(), List.of(), 0);
+        StateView before = world.view();
+        StateStore store = StateStore.continuing(before);
+        Allocation other = before.allocation(id).toBuilder().held(held).build();
+        store.tx().putAllocation(other.under(new AllocationId(id.term(), id.sequence() + 1)));
+        ProposedState proposal = new ProposedState(store.commit(before.index() + 1, before.logTimeMs()));
+
+        assertFalse(proposal.mayHoldPort(0, 80));
+        assertTrue(proposal.mayHoldPort(0, 81));
+        assertFalse(proposal.mayHoldPort(1, 80));
+        assertTrue(proposal.mayHoldPort(0, 81), "another node was asked");
     }
 }
