@@ -57,7 +57,7 @@ public final class RowCodec<V> {
 
     /** The same for immutable values that plans or submissions read: equal bytes are mostly decoded only once. */
     RowCodec<V> remembering() {
-        return new RowCodec<>(encoder, new RecentValues<>(decoder));
+        return new RowCodec<>(encoder, new CachingDecoder<>(decoder));
     }
 
     /** The bytes to store. */

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <V> what a row holds; immutable
  */
-final class RecentValues<V> implements Function<Opaque, V> {
+final class CachingDecoder<V> implements Function<Opaque, V> {
     /** A power of two. Equal bytes have two slots to choose from. */
     private static final int SLOTS = 512;
 
@@ -24,7 +24,7 @@ final class RecentValues<V> implements Function<Opaque, V> {
 
     private record Decoded<V>(Opaque bytes, V value) {}
 
-    RecentValues(Function<Opaque, V> decoder) {
+    CachingDecoder(Function<Opaque, V> decoder) {
         this.decoder = decoder;
     }
 

@@ -8,10 +8,10 @@ import dev.steppe.model.quota.QuotaLimit;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-final class RecentValuesTest {
+final class CachingDecoderTest {
     @Test
     void givesEachRowItsOwnValueHoweverManyThereAre() {
-        RecentValues<String> values = new RecentValues<>(Opaque::text);
+        CachingDecoder<String> values = new CachingDecoder<>(Opaque::text);
         for (int i = 0; i < 10_000; i++) {
             String text = "row " + i * 7 % 2_000;
             assertEquals(text, values.apply(Opaque.of(text)));
@@ -20,7 +20,7 @@ final class RecentValuesTest {
 
     @Test
     void keepsTwoRowsWithOneHash() {
-        RecentValues<String> values = new RecentValues<>(Opaque::text);
+        CachingDecoder<String> values = new CachingDecoder<>(Opaque::text);
         List<String> first = List.of(values.apply(Opaque.of("Aa")), values.apply(Opaque.of("BB")));
 
         assertSame(first.get(0), values.apply(Opaque.of("Aa")));
