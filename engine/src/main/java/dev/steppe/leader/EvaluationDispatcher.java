@@ -146,7 +146,7 @@ final class EvaluationDispatcher {
         int countBefore = scaling.activeCount();
         // What the last cycle has left counts, not what has just arrived.
         boolean waits = !isPaused && (readyCount.getPlain() > 0 || leases.hasUnstarted());
-        scaling.update(waits, !leases.isFirstBusy(), state.nodeCount(), nowMs);
+        scaling.update(waits, leases.heldUpCount(), !leases.isFirstBusy(), state.nodeCount(), nowMs);
         if (scaling.activeCount() != countBefore) {
             divideFleet(state);
         }

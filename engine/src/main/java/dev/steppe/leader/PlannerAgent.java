@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.PriorityQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
@@ -90,6 +91,9 @@ final class PlannerAgent implements WakeableAgent {
     /** Written by the leader agent. */
     private final Published<Shard> shard;
 
+    /** Opaque: the leader agent only samples it. */
+    private final AtomicBoolean isHeldUp = new AtomicBoolean();
+
     private final PlannerTurnover turnover = new PlannerTurnover();
     private final JobExaminer examiner = new JobExaminer();
     private JobExaminer.@Nullable Slice slice;
@@ -100,6 +104,8 @@ final class PlannerAgent implements WakeableAgent {
     private AppendedView.Lineage lineage;
 
     private long term;
+    /** Whether this duty cycle has spent its budget. */
+    private boolean isOutOfTime;
 
     /** The newest view whose freed capacity the queue has handed out, and the claims in it. */
     record ClaimedView(AppendedView view, Claims claims) {}
@@ -199,6 +205,11 @@ final class PlannerAgent implements WakeableAgent {
         shard.publish(newShard);
     }
 
+    /** Whether it has planned all that it can, and waits for the log. A further planner would wait too. Any thread. */
+    boolean isHeldUp() {
+        return isHeldUp.getOpaque();
+    }
+
     /** The progress of its leases, which the leader agent drains. No other planner writes there. */
     Mailbox<LeaderMessage.Internal> toLeader() {
         return toLeader;
@@ -273,11 +284,15 @@ final class PlannerAgent implements WakeableAgent {
         workCount += finish();
         AppendedView current = appended.get();
         renewFor(current); // Also when idle: the caches of a former leader would retain a second state.
+        isOutOfTime = false;
         if (hasLeasesToPlan()) {
             ClaimedView ofQueue = queueView.get().orElse(null);
             workCount += ofQueue == null ? drain(current, Claims.NONE) : drain(ofQueue.view(), ofQueue.claims());
         }
-        return workCount + send() + finish();
+        workCount += send() + finish();
+        // A lease that steps aside waits only for this planner's plans, so another planner could go on.
+        isHeldUp.setOpaque(!isOutOfTime && aside.isEmpty() && !submitted.isEmpty());
+        return workCount;
     }
 
     void onSweep(PlannerMessage.SweepRequested request) {
@@ -315,6 +330,7 @@ final class PlannerAgent implements WakeableAgent {
         // The count bounds the cycle where the clock stands still, as in the simulation.
         for (int count = 0; count < LEASES_MAX && isReadyToPlan(view); count++) {
             Work work = started.removeFirst();
+            isHeldUp.setOpaque(false);
             work.claims = claims;
             work.step = plan(work, view);
             if (work.step instanceof Step.Submit submit) {
@@ -329,6 +345,7 @@ final class PlannerAgent implements WakeableAgent {
                 unsentRowCount = 0;
             }
             if (clock.nanoTime() - startNs >= BUDGET_NS) {
+                isOutOfTime = true;
                 break;
             }
         }

@@ -65,6 +65,15 @@ final class PlannerLeases {
         return false;
     }
 
+    /** How many of the active planners {@linkplain PlannerAgent#isHeldUp wait for the log}. */
+    int heldUpCount() {
+        int count = 0;
+        for (int i = 0; i < activeCount; i++) {
+            count += entries.get(i).planner.isHeldUp() ? 1 : 0;
+        }
+        return count;
+    }
+
     /** Whether the first planner has not reported since a lease was reclaimed from it: it may hang. */
     boolean isFirstBusy() {
         return !entries.isEmpty() && entries.get(0).isBusy;

@@ -5,8 +5,11 @@ package dev.steppe.leader;
  * so as few as possible work.
  *
  * <p>A backlog is a queue of evaluations that does not become empty: a burst that the active planners clear in time is
- * none, however long it is. The number doubles for each backlog, and is halved after each second without one. Times are
- * log time. Owned by the leader agent.
+ * none, however long it is. The number doubles for each backlog, and is halved after each second without one.
+ *
+ * <p>Evaluations also queue up when the log or apply is the limit, and further planners would only cost packing. So the
+ * number stays if the active planners have waited for the log for half of the time, and a backlog counts as none if
+ * they have for three quarters. Times are log time. Owned by the leader agent.
  */
 final class PlannerScaling {
     private static final long CALM_MS = 1_000;
@@ -19,6 +22,9 @@ final class PlannerScaling {
     private boolean isWaiting;
     private long waitingSinceMs;
     private long calmSinceMs;
+    private long updatedMs;
+    /** Summed over the active planners, since {@link #waitingSinceMs}. */
+    private long heldUpMs;
 
     /** With a {@code backlogMs} of 0, all planners are always active. */
     PlannerScaling(int plannerCount, int backlogMs) {
@@ -40,15 +46,20 @@ final class PlannerScaling {
      * Called in every duty cycle, unless the number {@link #isFixed}.
      *
      * @param waits whether any evaluation waits for a planner to start it
+     * @param heldUpCount how many active planners wait for the log
      * @param mayShrink false while the first planner cannot be left alone
      */
-    void update(boolean waits, boolean mayShrink, int nodeCount, long nowMs) {
+    void update(boolean waits, int heldUpCount, boolean mayShrink, int nodeCount, long nowMs) {
         waitingSinceMs = isWaiting ? waitingSinceMs : nowMs;
+        heldUpMs = isWaiting ? heldUpMs + heldUpCount * (nowMs - updatedMs) : 0;
+        updatedMs = nowMs;
         isWaiting = waits;
         if (waits && nowMs - waitingSinceMs >= backlogMs + nodeCount / NODES_READ_PER_MS) {
-            activeCount = Math.min(plannerCount, 2 * activeCount);
+            long plannersMs = activeCount * (nowMs - waitingSinceMs);
+            activeCount = 2 * heldUpMs < plannersMs ? Math.min(plannerCount, 2 * activeCount) : activeCount;
+            calmSinceMs = 4 * heldUpMs < 3 * plannersMs ? nowMs : calmSinceMs;
             waitingSinceMs = nowMs;
-            calmSinceMs = nowMs;
+            heldUpMs = 0;
         }
         while (mayShrink && activeCount > 1 && nowMs - calmSinceMs >= CALM_MS) {
             activeCount = (activeCount + 1) / 2;

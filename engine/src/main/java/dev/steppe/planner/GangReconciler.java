@@ -228,7 +228,10 @@ final class GangReconciler {
                         : (delayed.contains(row.id()) || hasOpenFollowUp(row))
                                 && (isLeftFailed(row)
                                         || (row.status().client() == ClientStatus.LOST && isUnreplaced(row)));
-                if (isAwaited || (row.status().overdue() && !hangs(row) && row.origin().isOf(job))) {
+                if (isAwaited
+                        || (row.status().overdue()
+                                && !hangs(row)
+                                && row.origin().isOf(job))) {
                     return true;
                 }
             }

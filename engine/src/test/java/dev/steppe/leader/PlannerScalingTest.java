@@ -9,11 +9,12 @@ import org.junit.jupiter.api.Test;
 /** Six planners, and a backlog of 50 ms. */
 final class PlannerScalingTest {
     private final PlannerScaling scaling = new PlannerScaling(6, 50);
+    private int heldUpCount;
 
     private List<Integer> countsAt(boolean waits, int nodeCount, Integer... timesMs) {
         return Stream.of(timesMs)
                 .map(nowMs -> {
-                    scaling.update(waits, true, nodeCount, nowMs);
+                    scaling.update(waits, heldUpCount, true, nodeCount, nowMs);
                     return scaling.activeCount();
                 })
                 .toList();
@@ -36,5 +37,17 @@ final class PlannerScalingTest {
     @Test
     void waitsLongerInALargeFleet() {
         assertEquals(List.of(1, 1, 2), countsAt(true, 100_000, 0, 149, 150));
+    }
+
+    @Test
+    void addsNoPlannerWhileHalfOfThemWaitForTheLogAndGivesUpThoseThatAllDo() {
+        assertEquals(List.of(1, 2, 4), countsAt(true, 1, 0, 50, 100));
+
+        heldUpCount = 2;
+        assertEquals(List.of(4, 4, 4), countsAt(true, 1, 150, 1_000, 2_000));
+        heldUpCount = 3;
+        assertEquals(List.of(4, 2), countsAt(true, 1, 2_950, 3_000));
+        heldUpCount = 0;
+        assertEquals(List.of(2, 4), countsAt(true, 1, 3_049, 3_050));
     }
 }

@@ -1,5 +1,6 @@
 package dev.steppe.bench.place;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,6 +14,7 @@ import dev.steppe.server.planning.ServerWatch;
 import dev.steppe.workload.Workload;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.agrona.concurrent.Agent;
 import org.junit.jupiter.api.Test;
 
 /** Bursts of 64 jobs that stay, in a region whose clock moves with each plan. */
@@ -33,6 +35,24 @@ final class ParallelPlannersTest {
             assertEquals(one.meter().placementCount(), many.meter().placementCount());
             assertTrue(many.usedCount() <= 1.03 * one.usedCount(), many.usedCount() + " to " + one.usedCount());
             assertEquals(0, many.conflictCount());
+        }
+    }
+
+    @Test
+    void aLastingBacklogBehindASlowLogCostsNoPacking() {
+        Fleet fleet = Fleet.named("same300");
+        int cpuMhz = fleet.nodes().get(0).capacity().cpuMhz() / 8;
+        try (Region region = new Region(32, fleet)) {
+            for (int i = 0; i < 1_600; i++) {
+                region.stepped.submit(Job.batch("job-" + i, TaskGroup.of("g", 1, Task.of("t", "exec", cpuMhz, 10))));
+            }
+            for (int round = 0; round < 100_000 && region.meter().placementCount() < 1_600; round++) {
+                region.stepWithSlowLog(round);
+            }
+
+            assertEquals(1_600, region.meter().placementCount());
+            assertEquals(1, region.workingCount());
+            assertEquals(1_600 / 8, region.usedCount());
         }
     }
 
@@ -83,6 +103,18 @@ final class ParallelPlannersTest {
             for (int burst = 0; burst < burstCount; burst++) {
                 IntStream.range(0, BURST_COUNT).forEach(i -> stepped.submit(jobs.apply(jobCount++)));
                 stepped.settle();
+            }
+        }
+
+        /** A millisecond, in which the leader agent and the planners work; the other agents do so in every tenth. */
+        private void stepWithSlowLog(int round) {
+            stepped.moveClock(1);
+            for (Agent agent : stepped.agents()) {
+                if (round % 10 == 0
+                        || agent.roleName().equals("leader")
+                        || agent.roleName().startsWith("planner")) {
+                    assertDoesNotThrow(agent::doWork);
+                }
             }
         }
 

@@ -36,9 +36,8 @@ import org.jspecify.annotations.Nullable;
  * leader has restored it. A new group can be created from it as from any other directory ({@link ForceNewCluster}).
  *
  * <p>Snapshots and segments may be removed while they are read. So each record is copied before its checksum is
- * compared, and if anything is missing or cut short the backup starts again. The
- * identity file gets its name last, after everything was forced and read back, so an incomplete copy is never mistaken
- * for a backup.
+ * compared, and if anything is missing or cut short the backup starts again. The identity file gets its name last,
+ * after everything was forced and read back, so an incomplete copy is never mistaken for a backup.
  */
 @Api
 public final class LogBackup {
