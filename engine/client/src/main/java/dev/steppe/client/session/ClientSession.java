@@ -414,12 +414,8 @@ public final class ClientSession implements Agent, ClientListener {
             ClientRuntime client, AssignmentChanges changes, Map<AllocationId, GatewayMessage.Spec> specs) {
         seenIndex = changes.index();
         for (AllocationId id : changes.endedIds()) {
-            Run run = runs.get(id);
-            if (run != null) {
-                stop(client, id, run);
-            } else {
-                isComparisonWanted = true; // Stopped before this client heard of it; its end may be awaited.
-            }
+            // Also if this client has never heard of it: the servers cannot know that, and a drain awaits its end.
+            stop(client, id, run(id));
         }
         changes.assignments().forEach(assignment -> run(client, assignment, true, specs.get(assignment.id())));
     }

@@ -1,6 +1,7 @@
 package dev.steppe.client.session;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -144,6 +145,25 @@ final class ClientSessionTest implements ServerRequests {
             assertEquals(
                     requestCount == 0,
                     client.allocations().toCompletableFuture().get().contains(OTHER));
+        }
+    }
+
+    @Test
+    void reportsTheEndOfAnAllocationThatWasStoppedWhileItWasWithheld() throws Exception {
+        try (ClientRuntime client = opened()) {
+            register(client);
+            respond(GatewayMessage.WatchWithSpecs.class, assigned(5));
+            respond(
+                    GatewayMessage.WatchWithSpecs.class,
+                    new GatewayMessage.AssignmentChanges(0, 6, 5, List.of(), List.of(WITHHELD)));
+            client.allocations().toCompletableFuture().get(); // The runtime has handled all earlier calls.
+
+            var report = ((Command.ReportAllocations) nextCommand(ACCEPTED))
+                    .reports()
+                    .get(0);
+            assertEquals(WITHHELD, report.id());
+            assertEquals(Allocation.ClientStatus.COMPLETE, report.client());
+            assertFalse(report.tasks().hasSucceeded());
         }
     }
 
