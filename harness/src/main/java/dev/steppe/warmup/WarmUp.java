@@ -71,10 +71,10 @@ public final class WarmUp {
         isCancelled = true;
     }
 
-    /** The last entry that changed a job or an evaluation. Nodes that merely join are no load. */
-    private static long workIndexOf(RegionServer real) {
+    /** The last entry that changed a job or an allocation. Joining nodes and a new leader's evaluations are no load. */
+    static long workIndexOf(RegionServer real) {
         TableIndexes indexes = real.view().tableIndexes();
-        return Math.max(indexes.of(TableIndexes.Table.JOBS), indexes.of(TableIndexes.Table.EVALUATIONS));
+        return Math.max(indexes.of(TableIndexes.Table.JOBS), indexes.of(TableIndexes.Table.ALLOCATIONS));
     }
 
     private void run(RegionServer real, long workIndex) {

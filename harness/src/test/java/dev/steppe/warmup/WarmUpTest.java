@@ -1,12 +1,15 @@
 package dev.steppe.warmup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.agent.log.AgentLog;
 import dev.steppe.agent.metrics.WarmUpMeter;
+import dev.steppe.command.Command;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.placement.Evaluation;
 import dev.steppe.server.SteppedRegion;
 import dev.steppe.waiting.Eventually;
 import java.util.List;
@@ -89,6 +92,22 @@ final class WarmUpTest {
         awaitEnd();
 
         assertEquals(List.of("the warm-up has stopped for real work after " + meter.jobCount() + " jobs"), lines);
+    }
+
+    @Test
+    void takesAnEvaluationThatChangesNothingForNoWork() {
+        Job waiting = Job.of("waiting", TaskGroup.of("work", 1, Task.of("run", "exec", 100, 100)));
+        real.submit(waiting);
+        long workIndex = WarmUp.workIndexOf(real.server());
+        real.settle();
+        long settledIndex = WarmUp.workIndexOf(real.server());
+
+        real.write(new Command.CreateEvaluations(
+                List.of(new Command.CreateEvaluations.Asked(waiting.key(), Evaluation.Trigger.NODE_UPDATE, 0, 0))));
+        real.settle();
+
+        assertTrue(settledIndex > workIndex);
+        assertEquals(settledIndex, WarmUp.workIndexOf(real.server()));
     }
 
     @Test
