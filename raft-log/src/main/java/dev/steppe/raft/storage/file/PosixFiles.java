@@ -1,6 +1,8 @@
 package dev.steppe.raft.storage.file;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -27,6 +29,13 @@ public final class PosixFiles {
         if (isPosix(folder)) {
             UninterruptibleChannel.forceFolder(folder);
         }
+    }
+
+    /** True only if no hard link to the file exists. Other systems do not tell. */
+    static boolean hasOneName(Path file) throws IOException {
+        return file.getFileSystem().supportedFileAttributeViews().contains("unix")
+                && Files.getAttribute(file, "unix:nlink", LinkOption.NOFOLLOW_LINKS)
+                        .equals(1);
     }
 
     private static FileAttribute<?>[] permissions(Path path, String permissions) {

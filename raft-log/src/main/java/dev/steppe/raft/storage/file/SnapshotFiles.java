@@ -41,12 +41,11 @@ final class SnapshotFiles {
             boolean isWorth = name.startsWith(FOLDER)
                     && !readerCounts.containsKey(name)
                     && Files.size(path) > PIECE_BYTES
-                    && Files.getAttribute(path, "unix:nlink", LinkOption.NOFOLLOW_LINKS)
-                            .equals(1);
+                    && PosixFiles.hasOneName(path);
             return isWorth
                     ? UninterruptibleChannel.open(path, Set.of(StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS))
                     : null;
-        } catch (IOException | UnsupportedOperationException | IllegalArgumentException unknown) {
+        } catch (IOException unknown) {
             return null; // The deletion reports whatever matters.
         }
     }
