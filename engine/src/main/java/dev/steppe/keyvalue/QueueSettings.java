@@ -1,5 +1,7 @@
 package dev.steppe.keyvalue;
 
+import dev.steppe.model.config.QueuePolicy;
+import java.time.Duration;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.OrderedCopy;
@@ -15,9 +17,13 @@ import java.util.TreeMap;
  * @param weights of the namespaces that have one; empty = namespaces have no shares
  */
 public record QueueSettings(
-        ReservationConfig region, SortedMap<String, ReservationConfig> pools, SortedMap<String, Integer> weights) {
+        ReservationConfig region,
+        SortedMap<String, ReservationConfig> pools,
+        SortedMap<String, Integer> weights,
+        QueuePolicy policy) {
     /** Nothing is set. */
-    public static final QueueSettings NONE = new QueueSettings(ReservationConfig.OFF, new TreeMap<>(), new TreeMap<>());
+    public static final QueueSettings NONE =
+            new QueueSettings(ReservationConfig.OFF, new TreeMap<>(), new TreeMap<>(), QueuePolicy.NONE);
 
     /** Of a namespace without a weight, once another one has a weight. */
     public static final int DEFAULT_WEIGHT = 1;
@@ -49,6 +55,21 @@ public record QueueSettings(
                     fields -> checkedWeight(fields.intNumber("Weight"))),
             KeyValueTable.Owner.none());
 
+    /** One row, whose key is the empty text. */
+    public static final KeyValueTable<String, QueuePolicy> POLICY = new KeyValueTable<>(
+            PREFIX + "policy",
+            KeyCodec.SINGLE,
+            RowCodec.json(
+                    1,
+                    policy -> new JsonFields()
+                            .put("SmallFirstMs", policy.smallFirstMs())
+                            .put("ShareHalfLifeMs", policy.shareHalfLifeMs()),
+                    fields -> QueuePolicy.builder()
+                            .smallFirst(Duration.ofMillis(fields.number("SmallFirstMs")))
+                            .shareHalfLife(Duration.ofMillis(fields.number("ShareHalfLifeMs")))
+                            .build()),
+            KeyValueTable.Owner.none());
+
     /** Takes ordered copies. */
     public QueueSettings {
         pools = OrderedCopy.of(pools);
@@ -63,7 +84,8 @@ public record QueueSettings(
         return new QueueSettings(
                 readable(OF_REGION, state).getOrDefault("", ReservationConfig.OFF),
                 readable(OF_POOLS, state),
-                readable(WEIGHTS, state));
+                readable(WEIGHTS, state),
+                readable(POLICY, state).getOrDefault("", QueuePolicy.NONE));
     }
 
     /** Whether the row under {@code key} is one of these settings. */

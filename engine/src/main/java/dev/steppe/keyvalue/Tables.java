@@ -20,6 +20,7 @@ import java.util.TreeMap;
  *   <li>{@code queue/region}: {@code ReservationConfig}.
  *   <li>{@code queue/pool/NAME}: {@code ReservationConfig}. Owned by the pool.
  *   <li>{@code queue/weight/NAME}: the namespace's weight in the queue.
+ *   <li>{@code queue/policy}: {@code QueuePolicy}.
  *   <li>{@code node-pool/NAME}: {@code NodePoolDetails}. Owned by the pool.
  *   <li>{@code volume/NAMESPACE/ID}: {@code VolumeDetails}. Owned by the volume.
  *   <li>{@code variable/NAMESPACE/PATH}: variable, encrypted by the agent.
@@ -167,6 +168,7 @@ public final class Tables {
             QueueSettings.OF_REGION,
             QueueSettings.OF_POOLS,
             QueueSettings.WEIGHTS,
+            QueueSettings.POLICY,
             Quota.TABLE,
             Quota.ASSIGNMENTS,
             SERVER_ADDRESSES,
