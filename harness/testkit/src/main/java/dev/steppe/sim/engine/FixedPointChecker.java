@@ -1,5 +1,6 @@
 package dev.steppe.sim.engine;
 
+import dev.steppe.keyvalue.BatchRun;
 import dev.steppe.command.Command;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
@@ -23,7 +24,7 @@ final class FixedPointChecker {
     List<Command> evaluations() {
         List<Command> requests = new ArrayList<>();
         atRest.forEachJob(job -> {
-            if (!atRest.isRunOver(job) && !hasEndedOnANode(job)) {
+            if (!BatchRun.isOver(atRest, job) && !hasEndedOnANode(job)) {
                 requests.add(new Command.EvaluateJob(job.key(), false));
             }
         });
