@@ -3,6 +3,7 @@ package dev.steppe.api;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.base.Required;
 import dev.steppe.model.config.NodePool;
+import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.Job;
@@ -283,6 +284,19 @@ public interface Engine extends WorkControl, AutoCloseable {
      */
     default CompletableFuture<EngineAnswer> setReservation(String nodePool, @Nullable ReservationConfig config) {
         return notSupported();
+    }
+
+    /**
+     * Sets how this region orders waiting jobs of equal priority ({@code engine/docs/jobs/queue.md#order}). Refused below
+     * apply level 4.
+     */
+    default CompletableFuture<EngineAnswer> setQueuePolicy(QueuePolicy policy) {
+        return notSupported();
+    }
+
+    /** The policy in the newest state; {@link QueuePolicy#NONE} if the region has none. */
+    default QueuePolicy queuePolicy() {
+        throw new UnsupportedOperationException(NOT_SUPPORTED);
     }
 
     /**

@@ -180,6 +180,7 @@ public final class TokenRules {
         return (RegionLimits.TABLE.keyOf(write.key()) != null && rights.allows(Capability.OPERATOR_WRITE))
                 || (KnownAmounts.TABLE.keyOf(write.key()) != null && rights.allows(Capability.OPERATOR_WRITE))
                 || (Quota.TABLE.keyOf(write.key()) != null && rights.allows(Capability.QUOTA_WRITE))
+                || (QueueSettings.POLICY.keyOf(write.key()) != null && rights.allows(Capability.OPERATOR_WRITE))
                 || (QueueSettings.OF_REGION.keyOf(write.key()) != null && rights.allows(Capability.OPERATOR_WRITE));
     }
 }

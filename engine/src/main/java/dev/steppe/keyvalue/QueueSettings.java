@@ -1,11 +1,11 @@
 package dev.steppe.keyvalue;
 
-import dev.steppe.model.config.QueuePolicy;
-import java.time.Duration;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.OrderedCopy;
 import dev.steppe.state.StateReads;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -85,7 +85,9 @@ public record QueueSettings(
                 readable(OF_REGION, state).getOrDefault("", ReservationConfig.OFF),
                 readable(OF_POOLS, state),
                 readable(WEIGHTS, state),
-                readable(POLICY, state).getOrDefault("", QueuePolicy.NONE));
+                state.follows(ApplyRule.QUEUE_HAS_A_POLICY)
+                        ? readable(POLICY, state).getOrDefault("", QueuePolicy.NONE)
+                        : QueuePolicy.NONE);
     }
 
     /** Whether the row under {@code key} is one of these settings. */

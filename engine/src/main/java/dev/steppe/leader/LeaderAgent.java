@@ -19,6 +19,7 @@ import dev.steppe.leader.retention.ReplayLimiter;
 import dev.steppe.leader.retention.StateBudget;
 import dev.steppe.model.acl.Secrets;
 import dev.steppe.model.acl.TemplateRights;
+import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.refusal.Refusal;
@@ -196,6 +197,11 @@ public final class LeaderAgent implements WakeableAgent {
     /** Sets how the region reserves nodes if it has no such setting yet. Call it before the agent runs. */
     public void presetReservation(ReservationConfig config) {
         newRegion.preset(config);
+    }
+
+    /** Sets how the region orders its queue if it has no policy yet. Call it before the agent runs. */
+    public void presetQueuePolicy(QueuePolicy policy) {
+        newRegion.preset(policy);
     }
 
     /** Lets this server declare the region's namespaces when it leads. Call it before the agent runs. */

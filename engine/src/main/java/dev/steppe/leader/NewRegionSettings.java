@@ -2,13 +2,17 @@ package dev.steppe.leader;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.keyvalue.KeyValueTable;
 import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.keyvalue.Tables;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.state.StateView;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,10 +21,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class NewRegionSettings {
     private final Proposals proposals;
-    /** Null = the region stays without a setting. Kept if this server loses its term and leads again. */
-    private @Nullable ReservationConfig reservation;
+    private @Nullable ReservationConfig presetReservation;
+    private @Nullable QueuePolicy presetPolicy;
+    /** Outlasts a term, and ends when a reservation is stored: a snapshot of an older region may be restored later. */
+    private boolean areDefaultsDue;
 
-    private boolean isProposed;
+    private boolean isReservationSettled;
+    private boolean isPolicySettled;
     private boolean hasTemplates;
     /** Ends when the row is stored: a snapshot of an older region may be restored later. */
     private boolean isStrictDue;
@@ -32,7 +39,11 @@ final class NewRegionSettings {
     }
 
     void preset(ReservationConfig config) {
-        reservation = config;
+        presetReservation = config;
+    }
+
+    void preset(QueuePolicy policy) {
+        presetPolicy = policy;
     }
 
     /** The server reads variables for templates. */
@@ -45,16 +56,16 @@ final class NewRegionSettings {
         boolean isNew = view.level() == 0 && view.nodeCount() == 0 && view.jobCount() == 0;
         isStrictDue |= isNew && hasTemplates;
         isStrictProposed = false;
-        if (reservation == null && isNew) {
-            reservation = ReservationConfig.BY_PRIORITY;
-        }
-        isProposed = QueueSettings.OF_REGION.stored(view, "") != null;
+        areDefaultsDue |= isNew;
+        isReservationSettled = QueueSettings.OF_REGION.stored(view, "") != null;
+        isPolicySettled = QueueSettings.POLICY.stored(view, "") != null;
         doWork(view, level);
     }
 
     /** @param level at which a command that is proposed now will be applied */
     int doWork(StateView view, int level) {
-        return proposeReservation(level) + (isStrictDue ? proposeStrictTemplates(view, level) : 0);
+        areDefaultsDue = areDefaultsDue && QueueSettings.OF_REGION.stored(view, "") == null;
+        return proposeQueueSettings(level) + (isStrictDue ? proposeStrictTemplates(view, level) : 0);
     }
 
     private int proposeStrictTemplates(StateView view, int level) {
@@ -68,13 +79,31 @@ final class NewRegionSettings {
         return 1;
     }
 
-    private int proposeReservation(int level) {
-        if (reservation == null || isProposed || !ApplyRule.QUEUE_HAS_SETTINGS.holdsAt(level)) {
+    private int proposeQueueSettings(int level) {
+        Write reservation = null;
+        Write policy = null;
+        // A region that begins below the level of policies gets none by its upgrade.
+        boolean begins = false;
+        if (!isReservationSettled && ApplyRule.QUEUE_HAS_SETTINGS.holdsAt(level)) {
+            isReservationSettled = true;
+            begins = areDefaultsDue;
+            reservation = unlessSet(QueueSettings.OF_REGION, presetReservation, begins, ReservationConfig.DEFAULT);
+        }
+        if (!isPolicySettled && ApplyRule.QUEUE_HAS_A_POLICY.holdsAt(level)) {
+            isPolicySettled = true;
+            policy = unlessSet(QueueSettings.POLICY, presetPolicy, begins, QueuePolicy.DEFAULT);
+        }
+        if (reservation == null && policy == null) {
             return 0;
         }
-        isProposed = true;
-        Write unlessSet = QueueSettings.OF_REGION.put("", reservation, 0);
-        proposals.proposeRepeatedly(new Command.WriteKeyValues(List.of(unlessSet)));
+        proposals.proposeRepeatedly(new Command.WriteKeyValues(
+                Stream.of(reservation, policy).filter(Objects::nonNull).toList()));
         return 1;
+    }
+
+    /** Null if the region stays without the setting. */
+    private static <V> @Nullable Write unlessSet(
+            KeyValueTable<String, V> table, @Nullable V preset, boolean isNew, V ofNewRegion) {
+        return preset == null && !isNew ? null : table.put("", Objects.requireNonNullElse(preset, ofNewRegion), 0);
     }
 }

@@ -38,6 +38,7 @@ import dev.steppe.model.acl.Capability;
 import dev.steppe.model.acl.Rights;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.NodePool;
+import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.Dependency;
@@ -655,6 +656,20 @@ final class EmbeddedEngine implements Engine {
                 : QueueSettings.OF_POOLS.put(nodePool, config, Command.ANY_INDEX);
         return leader.onceCurrent(view -> propose(new Command.WithKeyValues(
                 new Command.PutNodePool(view.pool(nodePool)), new Command.WriteKeyValues(List.of(row)))));
+    }
+
+    @Override
+    public CompletableFuture<EngineAnswer> setQueuePolicy(QueuePolicy policy) {
+        Write row = QueueSettings.POLICY.put("", Required.value("policy", policy), Command.ANY_INDEX);
+        return leader.onceCurrent(view -> view.follows(ApplyRule.QUEUE_HAS_A_POLICY)
+                ? propose(new Command.WriteKeyValues(List.of(row)))
+                : refused(RefusalCode.LEVEL_TOO_LOW, "have a queue policy"));
+    }
+
+    @Override
+    public QueuePolicy queuePolicy() {
+        return QueueSettings.of(sender.viewIf(rights -> rights.allows(Capability.OPERATOR_READ)))
+                .policy();
     }
 
     @Override

@@ -4,6 +4,7 @@ import dev.steppe.api.EngineEnvironment;
 import dev.steppe.base.Internal;
 import dev.steppe.keyvalue.AclTables;
 import dev.steppe.leader.node.HeartbeatConfig;
+import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.planner.PlannerConfig;
 import dev.steppe.raft.storage.memory.MemoryDisk;
 import java.util.function.UnaryOperator;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param environment where the log is, and the checks and scorers that an embedder adds; its clock is not read
  * @param memoryDisk keeps a log in memory from one server to the next; null = each has a new disk
  * @param planning changes the configuration of each planner
+ * @param queuePolicy stored as the region's policy if it has none; null = the default of a new region
  */
 @Internal
 public record ServerTuning(
@@ -28,7 +30,8 @@ public record ServerTuning(
         long stateMaxBytes,
         EngineEnvironment environment,
         @Nullable MemoryDisk memoryDisk,
-        UnaryOperator<PlannerConfig> planning) {
+        UnaryOperator<PlannerConfig> planning,
+        @Nullable QueuePolicy queuePolicy) {
     /** Changes nothing. */
     public static final ServerTuning NONE = new ServerTuning(null, 0, AclTables.EXPIRED_TOKEN_AGE_MS);
 
@@ -51,22 +54,30 @@ public record ServerTuning(
                 Runtime.getRuntime().maxMemory() / 3,
                 EngineEnvironment.DEFAULT,
                 null,
-                UnaryOperator.identity());
+                UnaryOperator.identity(),
+                null);
     }
 
     /** The same with another budget. */
     public ServerTuning withStateMaxBytes(long bytes) {
-        return new ServerTuning(heartbeats, archiveMaxBytes, expiredTokenMs, bytes, environment, memoryDisk, planning);
+        return new ServerTuning(
+                heartbeats, archiveMaxBytes, expiredTokenMs, bytes, environment, memoryDisk, planning, queuePolicy);
+    }
+
+    /** The same with another policy. */
+    public ServerTuning withQueuePolicy(@Nullable QueuePolicy policy) {
+        return new ServerTuning(
+                heartbeats, archiveMaxBytes, expiredTokenMs, stateMaxBytes, environment, memoryDisk, planning, policy);
     }
 
     ServerTuning with(EngineEnvironment newEnvironment) {
         return new ServerTuning(
-                heartbeats, archiveMaxBytes, expiredTokenMs, stateMaxBytes, newEnvironment, memoryDisk, planning);
+                heartbeats, archiveMaxBytes, expiredTokenMs, stateMaxBytes, newEnvironment, memoryDisk, planning, queuePolicy);
     }
 
     ServerTuning with(MemoryDisk newDisk, UnaryOperator<PlannerConfig> newPlanning) {
         return new ServerTuning(
-                heartbeats, archiveMaxBytes, expiredTokenMs, stateMaxBytes, environment, newDisk, newPlanning);
+                heartbeats, archiveMaxBytes, expiredTokenMs, stateMaxBytes, environment, newDisk, newPlanning, queuePolicy);
     }
 
     /** Null if nodes never time out. */

@@ -12,6 +12,7 @@ import dev.steppe.leader.GuardedWatch;
 import dev.steppe.leader.LeaderAgent;
 import dev.steppe.metrics.ServerMeter;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.retention.HistoryLimits;
 import dev.steppe.planner.Planner;
@@ -329,6 +330,10 @@ final class ServerWiring {
         ReservationConfig reservation = config.work().reservation();
         if (reservation != null) {
             leader.presetReservation(reservation);
+        }
+        QueuePolicy policy = tuning.queuePolicy();
+        if (policy != null) {
+            leader.presetQueuePolicy(policy);
         }
         if (world.declaresNamespaces()) {
             leader.declareNamespaces();

@@ -166,6 +166,7 @@ final class TokenRulesTest {
         needs(writes(Write.delete(pool, 0)), deletePool);
         assertFalse(isGranted(writes(put(pool)), deletePool));
         needs(writes(put(QueueSettings.OF_REGION.storedKey(""))), OPERATOR);
+        needs(writes(put(QueueSettings.POLICY.storedKey(""))), OPERATOR);
         needs(writes(limit, quota), OPERATOR, QUOTA);
         needs(KnownAmounts.declare("vram"), OPERATOR);
         needs(new Command.WithKeyValues(new Command.DropNodePool("gpu"), writes(quota)), deletePool, QUOTA);

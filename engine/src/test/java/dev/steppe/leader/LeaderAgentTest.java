@@ -48,6 +48,7 @@ import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.keyvalue.Tables;
 import dev.steppe.model.acl.Rights;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Opaque;
@@ -99,7 +100,9 @@ final class LeaderAgentTest {
                         new Command.RaiseLevel(ApplyRule.NEWEST_LEVEL),
                         new Command.BeginEpoch(4_000, 9),
                         new Command.DeclareNamespaces(),
-                        write(QueueSettings.OF_REGION.put("", ReservationConfig.BY_PRIORITY, 0)),
+                        new Command.WriteKeyValues(List.of(
+                                QueueSettings.OF_REGION.put("", ReservationConfig.DEFAULT, 0),
+                                QueueSettings.POLICY.put("", QueuePolicy.DEFAULT, 0))),
                         write(Tables.STRICT_TEMPLATES.put("", Opaque.NONE, 0)),
                         register),
                 fresh.log.takeCommitted());

@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.steppe.command.Command;
 import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.keyvalue.Tables;
+import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.server.ServerFixture;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,9 +18,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class NewRegionSettingsTest {
     private static final Command RESERVATION =
-            new Command.WriteKeyValues(List.of(QueueSettings.OF_REGION.put("", ReservationConfig.BY_PRIORITY, 0)));
+            new Command.WriteKeyValues(List.of(QueueSettings.OF_REGION.put("", ReservationConfig.DEFAULT, 0)));
     private static final Command STRICT =
             new Command.WriteKeyValues(List.of(Tables.STRICT_TEMPLATES.put("", Opaque.NONE, 0)));
+
+    private static final QueuePolicy SMALL_FIRST =
+            QueuePolicy.builder().smallFirst(Duration.ofHours(1)).build();
 
     private final ManualLog log = new ManualLog(0);
     private final NewRegionSettings settings = new NewRegionSettings(log.proposals);
@@ -52,12 +57,68 @@ final class NewRegionSettingsTest {
         }
         settings.presetStrictTemplates();
 
-        settings.lead(log.view(), 2);
+        settings.lead(log.view(), 4);
         assertEquals(List.of(), log.open());
 
-        settings.preset(ReservationConfig.BY_PRIORITY);
+        settings.preset(ReservationConfig.DEFAULT);
         settings.lead(log.view(), 2);
         assertEquals(List.of(RESERVATION), log.open());
+    }
+
+    @Test
+    void storesTheReservationAndThePolicyInOneEntry() {
+        settings.preset(ReservationConfig.OFF);
+        settings.lead(log.view(), 4);
+
+        assertEquals(
+                List.of(new Command.WriteKeyValues(List.of(
+                        QueueSettings.OF_REGION.put("", ReservationConfig.OFF, 0),
+                        QueueSettings.POLICY.put("", QueuePolicy.DEFAULT, 0)))),
+                log.open());
+    }
+
+    @Test
+    void givesNoPolicyToARegionThatBeganBelowItsLevel() {
+        settings.lead(log.view(), 3);
+        settings.doWork(log.view(), 4);
+
+        assertEquals(List.of(RESERVATION), log.open());
+    }
+
+    @Test
+    void storesAPresetPolicyInAnOlderRegionOnceItsLevelAllows() {
+        log.write(new Command.RaiseLevel(3));
+        settings.preset(SMALL_FIRST);
+        settings.lead(log.view(), 3);
+        assertEquals(List.of(), log.open());
+
+        settings.doWork(log.view(), 4);
+        settings.doWork(log.view(), 4);
+
+        assertEquals(
+                List.of(new Command.WriteKeyValues(List.of(QueueSettings.POLICY.put("", SMALL_FIRST, 0)))), log.open());
+    }
+
+    @Test
+    void leavesAnOlderRegionThatIsRestoredIntoANewOneAsItIs() {
+        settings.lead(log.view(), 4);
+        log.write(new Command.RaiseLevel(4));
+        log.commit();
+        settings.doWork(log.view(), 4);
+
+        settings.lead(ManualLog.withNode(4).view(), 4);
+
+        assertEquals(List.of(), log.open());
+    }
+
+    @Test
+    void aStoredPolicyHasNoEffectBelowItsLevel() {
+        log.write(new Command.RaiseLevel(3));
+        log.write(QueueSettings.POLICY.put("", SMALL_FIRST, 0));
+        assertEquals(QueuePolicy.NONE, QueueSettings.of(log.view()).policy());
+
+        log.write(new Command.RaiseLevel(4));
+        assertEquals(SMALL_FIRST, QueueSettings.of(log.view()).policy());
     }
 
     @Test

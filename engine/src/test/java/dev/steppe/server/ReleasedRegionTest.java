@@ -13,6 +13,7 @@ import dev.steppe.command.Command;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -126,6 +127,7 @@ final class ReleasedRegionTest {
             ServerFixture.driveUntil(
                     server::doWork, () -> response.isDone() && server.view().nodeCount() == 1);
             assertEquals(ReservationConfig.OFF, QueueSettings.of(server.view()).region());
+            assertEquals(QueuePolicy.NONE, QueueSettings.of(server.view()).policy());
         }
     }
 

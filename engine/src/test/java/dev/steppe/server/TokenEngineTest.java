@@ -25,6 +25,7 @@ import dev.steppe.model.acl.Capability;
 import dev.steppe.model.acl.Capability.Scope;
 import dev.steppe.model.acl.Rights;
 import dev.steppe.model.config.NodePool;
+import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.Job;
@@ -235,6 +236,7 @@ final class TokenEngineTest {
                         NodeRow.Eligibility.INELIGIBLE,
                         SchedulerConfig.DEFAULT,
                         ReservationConfig.OFF,
+                        QueuePolicy.NONE,
                         NodePool.of("pool"),
                         DrainSpec.atOnce(),
                         AclPolicy.of("p"),

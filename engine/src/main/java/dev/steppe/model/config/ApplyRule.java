@@ -393,6 +393,8 @@ public enum ApplyRule {
      * key-value table, where the states of earlier levels stay until they are replaced or collected.
      */
     TASK_STATES_ARE_A_COLUMN(4),
+    /** The queue follows the stored {@link QueuePolicy}. Before, that row has no effect. */
+    QUEUE_HAS_A_POLICY(4),
     /** Each claim of a volume enters the state's hash by itself. Before, a volume is hashed with all its claims. */
     HASHES_CLAIMS(4),
 

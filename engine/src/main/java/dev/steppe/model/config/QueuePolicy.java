@@ -1,5 +1,7 @@
 package dev.steppe.model.config;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +60,21 @@ public final class QueuePolicy {
     @Override
     public String toString() {
         return "QueuePolicy[smallFirstMs=" + smallFirstMs + ", shareHalfLifeMs=" + shareHalfLifeMs + "]";
+    }
+
+    record Json(long smallFirstMs, long shareHalfLifeMs) {}
+
+    @JsonValue
+    Json toJson() {
+        return new Json(smallFirstMs, shareHalfLifeMs);
+    }
+
+    @JsonCreator
+    static QueuePolicy fromJson(Json json) {
+        return builder()
+                .smallFirst(Duration.ofMillis(json.smallFirstMs()))
+                .shareHalfLife(Duration.ofMillis(json.shareHalfLifeMs()))
+                .build();
     }
 
     /** Each setter throws IllegalArgumentException for a time that is negative, or longer than a year. */

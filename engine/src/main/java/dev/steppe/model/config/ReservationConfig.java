@@ -21,8 +21,11 @@ public record ReservationConfig(long afterMs, boolean byPriority) {
     /** No job holds nodes. Regions that were created by a release without reservations begin with this. */
     public static final ReservationConfig OFF = new ReservationConfig(NEVER, false);
 
-    /** What a new region begins with. */
+    /** Jobs hold nodes by priority and by share, but never because they have waited. */
     public static final ReservationConfig BY_PRIORITY = new ReservationConfig(NEVER, true);
+
+    /** What a new region begins with: by priority, and after a day. */
+    public static final ReservationConfig DEFAULT = after(Duration.ofDays(1));
 
     /** Refuses a time out of range. */
     public ReservationConfig {

@@ -29,6 +29,8 @@ abstract class SchedulerConfigCommand extends RemoteCommand {
         SchedulerConfiguration config = ApiJson.read(json, SchedulerConfiguration.class);
         SchedulerConfiguration.PreemptionConfig preemption = config.preemptionConfig();
         String after = config.reservation().after();
+        ApiQueue.Policy policy = Objects.requireNonNullElse(
+                config.queuePolicy(), new ApiQueue.Policy(ApiQueue.Policy.OFF, ApiQueue.Policy.OFF));
         print(root -> root.set("configuration", json), text -> {
             text.line("algorithm                  " + config.schedulerAlgorithm());
             text.line("preemption for service     " + onOff(preemption.serviceSchedulerEnabled()));
@@ -40,6 +42,8 @@ abstract class SchedulerConfigCommand extends RemoteCommand {
             text.line("pause planning             " + onOff(config.pauseEvalBroker()));
             text.line("reserve nodes after        " + (after.isEmpty() ? ApiQueue.Reservation.NEVER : after));
             text.line("reserve nodes by priority  " + onOff(config.reservation().byPriority()));
+            text.line("small jobs first for       " + policy.smallFirst());
+            text.line("half-life of shares        " + policy.shareHalfLife());
         });
     }
 
@@ -126,6 +130,18 @@ abstract class SchedulerConfigCommand extends RemoteCommand {
                 description = "Whether a waiting job holds nodes against jobs of lower priority at once.")
         private @Nullable Boolean reservesByPriority;
 
+        @Option(
+                names = {"--small-first", "-small-first"},
+                paramLabel = "DURATION|off",
+                description = "How long small, short jobs pass a waiting job of their priority.")
+        private @Nullable String smallFirst;
+
+        @Option(
+                names = {"--share-half-life", "-share-half-life"},
+                paramLabel = "DURATION|off",
+                description = "After which time past use counts half in the share of a namespace.")
+        private @Nullable String shareHalfLife;
+
         Change() {}
 
         @Override
@@ -140,7 +156,9 @@ abstract class SchedulerConfigCommand extends RemoteCommand {
                             rejectsJobs,
                             pausesPlanning,
                             reserveAfter,
-                            reservesByPriority)
+                            reservesByPriority,
+                            smallFirst,
+                            shareHalfLife)
                     .allMatch(Objects::isNull)) {
                 throw misused("nothing would change: name a setting");
             }
@@ -162,6 +180,8 @@ abstract class SchedulerConfigCommand extends RemoteCommand {
             if (reservesByPriority != null) {
                 config.withObject("/Reservation").put("ByPriority", reservesByPriority);
             }
+            setPolicy(config, "SmallFirst", smallFirst);
+            setPolicy(config, "ShareHalfLife", shareHalfLife);
             JsonNode written =
                     agent.put(PATH + "?cas=" + config.path("ModifyIndex").asLong(), config);
             if (!ApiJson.read(written, SchedulerConfiguration.Changed.class).updated()) {
@@ -169,6 +189,17 @@ abstract class SchedulerConfigCommand extends RemoteCommand {
             }
             print(read(agent));
             return 0;
+        }
+
+        private static void setPolicy(ObjectNode config, String name, @Nullable String time) throws OperatingFault {
+            if (time == null) {
+                return;
+            }
+            if (!config.has("QueuePolicy")) {
+                throw new OperatingFault("this region cannot have a queue policy yet: upgrade all its servers,"
+                        + " without max_level, and try again");
+            }
+            config.withObject("/QueuePolicy").put(name, time);
         }
 
         private static void set(ObjectNode node, String name, @Nullable Boolean value) {

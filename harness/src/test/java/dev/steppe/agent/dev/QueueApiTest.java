@@ -104,6 +104,13 @@ final class QueueApiTest {
         client.write("/v1/namespace", json("{'Name': 'team'}"));
         assertFalse(client.read("/v1/namespace/team").has("Weight"));
 
+        client.write(CONFIG, json("{'QueuePolicy': {'ShareHalfLife': '90m'}}"));
+        client.write(CONFIG, json("{'QueuePolicy': {'SmallFirst': 'off'}}"));
+        client.write(CONFIG, "{}");
+        assertEquals(
+                json("{'SmallFirst':'off','ShareHalfLife':'1h30m'}"),
+                client.read(CONFIG).at("/SchedulerConfig/QueuePolicy").toString());
+
         client.write("/v1/node/pools", json("{'Name': 'gpu', 'Reservation': {'After': '90m', 'ByPriority': true}}"));
         client.write("/v1/node/pools", json("{'Name': 'gpu'}"));
         assertEquals(
@@ -118,6 +125,10 @@ final class QueueApiTest {
         assertEquals(
                 400,
                 client.send("PUT", CONFIG, json("{'Reservation': {'After': 'soon'}}"))
+                        .status());
+        assertEquals(
+                400,
+                client.send("PUT", CONFIG, json("{'QueuePolicy': {'SmallFirst': '9000h'}}"))
                         .status());
         assertEquals(
                 400,

@@ -67,6 +67,7 @@ final class ChangeDetails {
             .with("JobACL", Shape.of("Namespace JobID Group Task"))
             .with("Job", JOB)
             .with("Reservation", Shape.of("After ByPriority"))
+            .with("QueuePolicy", Shape.of("SmallFirst ShareHalfLife"))
             .with("EvalOptions", Shape.of("ForceReschedule"))
             .with("Items", KEYS)
             .with("Meta", KEYS)

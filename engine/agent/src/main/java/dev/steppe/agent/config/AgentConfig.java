@@ -3,6 +3,7 @@ package dev.steppe.agent.config;
 import dev.steppe.agent.tls.ClientCertificates;
 import dev.steppe.api.WatcherConfig;
 import dev.steppe.client.ClientSettings;
+import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.Equipment;
@@ -105,6 +106,7 @@ public record AgentConfig(
             WatcherConfig watcher,
             String authoritativeRegion,
             @Nullable ReservationConfig reservation,
+            @Nullable QueuePolicy queuePolicy,
             EventConfig events,
             boolean listsOnlyPassing,
             IdentityConfig identities,

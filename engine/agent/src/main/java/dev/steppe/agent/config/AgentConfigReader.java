@@ -12,6 +12,7 @@ import dev.steppe.base.OperatingFault;
 import dev.steppe.hcl.HclDocument;
 import dev.steppe.ip.InterfaceAddress;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.transport.PeerIdentity;
 import dev.steppe.transport.tls.TlsConfig;
@@ -403,7 +404,8 @@ public final class AgentConfigReader {
         WatcherConfig watcher =
                 new WatcherConfig(section.text("rollout_watcher", ""), section.textMap("rollout_watcher_config"));
         String authoritativeRegion = authoritativeRegion(section);
-        ReservationConfig reservation = ReservationSection.read(section.section("reservation"));
+        ReservationConfig reservation = QueueSections.reservation(section.section("reservation"));
+        QueuePolicy queuePolicy = QueueSections.policy(section.section("queue_policy"));
         ExpiryConfig expiry = ExpiryConfig.read(section);
         IdentityConfig identities =
                 IdentityConfig.read(section, root.defaultSection("vault").section("default_identity"));
@@ -435,6 +437,7 @@ public final class AgentConfigReader {
                 watcher,
                 authoritativeRegion,
                 reservation,
+                queuePolicy,
                 events,
                 listsOnlyPassing,
                 identities,

@@ -40,12 +40,20 @@ final class ServerSettingTopics {
                             "The most planners on the leader, from 1 to 64. One works alone without a backlog."),
                     new Entry(
                             "server.reservation.after",
-                            "How long a job waits before capacity is reserved for it, up to `8760h`. A setting"
-                                    + " that the region has stored wins."),
+                            "How long a job waits before capacity is reserved for it, up to `8760h`, or `never`."
+                                    + " A setting that the region has stored wins."),
                     new Entry(
                             "server.reservation.by_priority",
                             "Whether a waiting job holds capacity against jobs of lower priority at once. A"
                                     + " setting that the region has stored wins."),
+                    new Entry(
+                            "server.queue_policy.small_first",
+                            "How long small, short jobs pass a waiting job, up to `8760h`, or `off`. A policy that"
+                                    + " the region has stored wins."),
+                    new Entry(
+                            "server.queue_policy.share_half_life",
+                            "After this time, past use counts half in a namespace's share; up to `8760h`, or"
+                                    + " `off`. A policy that the region has stored wins."),
                     new Entry(
                             "server.enable_event_broker",
                             "With `false`, the server records no events and refuses event streams."),

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.steppe.jobspec.PublicIds;
+import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.placement.QueueStatus;
@@ -96,11 +97,30 @@ public record ApiQueue(long index, List<WaitingJob> jobs, List<Demand> demand) {
         public static final String NEVER = "never";
 
         static Reservation of(ReservationConfig config) {
-            // PT1H30M becomes 1h30m.
-            String after = config.afterMs() == ReservationConfig.NEVER
-                    ? NEVER
-                    : Duration.ofMillis(config.afterMs()).toString().substring("PT".length());
-            return new Reservation(after.toLowerCase(Locale.ROOT), config.byPriority());
+            return new Reservation(
+                    config.afterMs() == ReservationConfig.NEVER ? NEVER : duration(config.afterMs()),
+                    config.byPriority());
         }
+    }
+
+    /** How waiting jobs of equal priority are ordered. */
+    @Schema("QueuePolicy")
+    public record Policy(
+            @JsonPropertyDescription("a duration, or off") String smallFirst,
+            @JsonPropertyDescription("a duration, or off") String shareHalfLife) {
+        public static final String OFF = "off";
+
+        static Policy of(QueuePolicy policy) {
+            return new Policy(text(policy.smallFirstMs()), text(policy.shareHalfLifeMs()));
+        }
+
+        private static String text(long timeMs) {
+            return timeMs == 0 ? OFF : duration(timeMs);
+        }
+    }
+
+    /** Such as {@code 1h30m}. */
+    private static String duration(long timeMs) {
+        return Duration.ofMillis(timeMs).toString().substring("PT".length()).toLowerCase(Locale.ROOT);
     }
 }

@@ -3,11 +3,17 @@ package dev.steppe.agent.object;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.keyvalue.Tables;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.state.StateView;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
-/** How a region schedules. */
+/**
+ * How a region schedules.
+ *
+ * @param queuePolicy null below its apply level, so that what was read can be written to an older leader
+ */
 public record SchedulerConfiguration(
         String schedulerAlgorithm,
         PreemptionConfig preemptionConfig,
@@ -15,6 +21,7 @@ public record SchedulerConfiguration(
         boolean rejectJobRegistration,
         boolean pauseEvalBroker,
         ApiQueue.Reservation reservation,
+        @Omitted ApiQueue.@Nullable Policy queuePolicy,
         long createIndex,
         long modifyIndex) {
     /** The types of jobs that may preempt others. */
@@ -37,6 +44,7 @@ public record SchedulerConfiguration(
     public static SchedulerConfiguration of(StateView view, long modifyIndex) {
         SchedulerConfig config = view.config();
         var preemption = config.preemption();
+        QueueSettings queue = QueueSettings.of(view);
         return new SchedulerConfiguration(
                 config.algorithm().name().toLowerCase(Locale.ROOT),
                 new PreemptionConfig(
@@ -44,7 +52,8 @@ public record SchedulerConfiguration(
                 config.memoryOversubscription(),
                 config.rejectsJobs(),
                 config.pausesPlanning(),
-                ApiQueue.Reservation.of(QueueSettings.of(view).region()),
+                ApiQueue.Reservation.of(queue.region()),
+                view.follows(ApplyRule.QUEUE_HAS_A_POLICY) ? ApiQueue.Policy.of(queue.policy()) : null,
                 Indexes.of(Tables.SCHEDULER_CONFIGURED.stored(view, "")).createIndex(),
                 modifyIndex);
     }

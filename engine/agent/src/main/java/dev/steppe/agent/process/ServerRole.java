@@ -59,7 +59,10 @@ final class ServerRole implements AutoCloseable {
                     .withExclusiveRaftLoop();
             server = RegionServer.open(
                     serverOf(config, own, directory, clusterId),
-                    own.expiry().tuning().withStateMaxBytes(RestoreRoom.ownBudgetBytes()),
+                    own.expiry()
+                            .tuning()
+                            .withStateMaxBytes(RestoreRoom.ownBudgetBytes())
+                            .withQueuePolicy(own.queuePolicy()),
                     world.with(network, views)
                             .with(new TaskVariableReader(keys(config, own)))
                             .withDeclaredNamespaces());

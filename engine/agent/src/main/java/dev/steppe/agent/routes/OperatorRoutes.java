@@ -141,6 +141,7 @@ final class OperatorRoutes {
                                 Field.flag("RejectJobRegistration"),
                                 Field.flag("PauseEvalBroker"),
                                 QueueSettingsJson.RESERVATION_FIELD,
+                                QueueSettingsJson.POLICY_FIELD,
                                 Field.computed("CreateIndex"),
                                 Field.computed("ModifyIndex"))
                         .with("cas"),
@@ -296,7 +297,7 @@ final class OperatorRoutes {
                 body.path("RejectJobRegistration").asBoolean(),
                 body.path("PauseEvalBroker").asBoolean());
         Command.SetSchedulerConfig command = new Command.SetSchedulerConfig(config);
-        List<Write> reservation = QueueSettingsJson.ofRegion(body, state.view());
+        List<Write> ofQueue = QueueSettingsJson.ofRegion(body, state.view());
         if (!call.region().commitsTogether()) {
             return wanted == Command.ANY_INDEX || wanted == schedulerIndex(state)
                     ? call.region().propose(command).thenApply(done -> updated(true, done.index()))
@@ -304,7 +305,7 @@ final class OperatorRoutes {
         }
         Write row = Tables.SCHEDULER_CONFIGURED.put("", Opaque.NONE, wanted == 1 ? 0 : wanted);
         return call.region()
-                .attempt(new Command.WithKeyValues(command, QueueSettingsJson.together(row, reservation)))
+                .attempt(new Command.WithKeyValues(command, QueueSettingsJson.together(row, ofQueue)))
                 .thenApply(attempt -> updated(
                         attempt.isWritten(), attempt.isWritten() ? attempt.index() : schedulerIndex(attempt.state())));
     }

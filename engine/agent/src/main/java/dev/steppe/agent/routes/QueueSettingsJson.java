@@ -10,8 +10,10 @@ import dev.steppe.jobspec.Times;
 import dev.steppe.keyvalue.KeyValueTable;
 import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.state.StateView;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -24,10 +26,51 @@ final class QueueSettingsJson {
     static final String WEIGHT = "Weight";
     static final Field RESERVATION_FIELD = Field.object(RESERVATION, Field.text("After"), Field.flag("ByPriority"));
 
+    private static final String POLICY = "QueuePolicy";
+    private static final String SMALL_FIRST = "SmallFirst";
+    private static final String SHARE_HALF_LIFE = "ShareHalfLife";
+    static final Field POLICY_FIELD = Field.object(POLICY, Field.text(SMALL_FIRST), Field.text(SHARE_HALF_LIFE));
+
     private QueueSettingsJson() {}
 
-    /** The write for the region's setting in {@code body}, if that changes it. */
+    /** The writes for the region's settings that {@code body} names. */
     static List<Write> ofRegion(JsonNode body, StateView view) {
+        return Stream.concat(reservationOf(body, view).stream(), policyOf(body, view).stream())
+                .toList();
+    }
+
+    private static List<Write> policyOf(JsonNode body, StateView view) {
+        if (!body.hasNonNull(POLICY)) {
+            return List.of();
+        }
+        QueuePolicy stored = QueueSettings.of(view).policy();
+        QueuePolicy policy = stored.toBuilder()
+                .smallFirst(timeOf(body.path(POLICY), SMALL_FIRST, stored.smallFirstMs()))
+                .shareHalfLife(timeOf(body.path(POLICY), SHARE_HALF_LIFE, stored.shareHalfLifeMs()))
+                .build();
+        if (view.follows(ApplyRule.QUEUE_HAS_A_POLICY)) {
+            return List.of(QueueSettings.POLICY.put("", policy, Command.ANY_INDEX));
+        } else if (policy.equals(QueuePolicy.NONE)) {
+            return List.of();
+        }
+        throw Description.refusal(POLICY + " needs all servers of the region at this release, without max_level:"
+                + " upgrade the others, then try again");
+    }
+
+    private static Duration timeOf(JsonNode policy, String field, long storedMs) {
+        if (!policy.hasNonNull(field)) {
+            return Duration.ofMillis(storedMs);
+        }
+        String text = policy.path(field).asText();
+        long timeMs = text.equals(ApiQueue.Policy.OFF) ? 0 : Times.durationMs(text);
+        if (timeMs < 0 || timeMs > QueuePolicy.TIME_MAX_MS) {
+            throw Description.refusal(POLICY + "." + field + " must be a duration such as 24h, of at most 8760h, or "
+                    + ApiQueue.Policy.OFF);
+        }
+        return Duration.ofMillis(timeMs);
+    }
+
+    private static List<Write> reservationOf(JsonNode body, StateView view) {
         if (!body.hasNonNull(RESERVATION)) {
             return List.of();
         }

@@ -211,8 +211,9 @@ public final class RouteNotes {
                             + " field changes nothing. `NodeIdentityTTL` only causes a warning."),
             entry(
                     "PUT /v1/operator/scheduler/configuration",
-                    "A reservation is written `\"Reservation\": {\"After\": \"10m\", \"ByPriority\": true}`;"
-                            + " omitting the field changes nothing."),
+                    "A reservation is written `\"Reservation\": {\"After\": \"10m\", \"ByPriority\": true}`, and"
+                            + " a policy `\"QueuePolicy\": {\"SmallFirst\": \"off\", \"ShareHalfLife\": \"24h\"}`."
+                            + " Omitting either, or a time of the policy, changes nothing."),
             entry(
                     "PUT /v1/operator/autopilot/configuration",
                     "An added server votes after `ServerStabilizationTime`. Redundancy zones and upgrade"

@@ -8,10 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.agent.config.AgentConfigReader.Reading;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -130,6 +132,19 @@ final class AgentConfigReaderTest {
                                 .server())
                         .reservation());
         assertRefused("after", reserving("soon"));
+    }
+
+    @Test
+    void takesWhatABlockOfTheQueueOmitsFromANewRegion() throws Exception {
+        assertNull(server(Map.of()).queuePolicy());
+        String content = SERVER.replace(
+                "id = 2", "id = 2\nreservation { by_priority = false }\nqueue_policy { small_first = \"2h\" }");
+        AgentConfig.Server server = Objects.requireNonNull(
+                read(content, Map.of(), Map.of()).config().server());
+        assertEquals(new ReservationConfig(ReservationConfig.DEFAULT.afterMs(), false), server.reservation());
+        assertEquals(
+                QueuePolicy.DEFAULT.toBuilder().smallFirst(Duration.ofHours(2)).build(), server.queuePolicy());
+        assertRefused("small_first", content.replace("2h", "9000h"));
     }
 
     private static String reserving(String after) {

@@ -1,0 +1,54 @@
+package dev.steppe.agent.config;
+
+import dev.steppe.jobspec.Times;
+import dev.steppe.model.config.QueuePolicy;
+import dev.steppe.model.config.ReservationConfig;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the blocks {@code server.reservation} and {@code server.queue_policy}. What a block omits is as in a new region.
+ */
+final class QueueSections {
+    private static final String AFTER = "after";
+    private static final String BY_PRIORITY = "by_priority";
+    private static final String SMALL_FIRST = "small_first";
+    private static final String SHARE_HALF_LIFE = "share_half_life";
+    private static final String NEVER = "never";
+    private static final String OFF = "off";
+
+    private QueueSections() {}
+
+    /** Null if the block sets nothing. */
+    static @Nullable ReservationConfig reservation(ConfigSection section) {
+        boolean isSet = section.isUnread(AFTER) || section.isUnread(BY_PRIORITY);
+        boolean byPriority = section.flag(BY_PRIORITY, ReservationConfig.DEFAULT.byPriority());
+        long afterMs = timeMs(section, AFTER, ReservationConfig.DEFAULT.afterMs(), NEVER, ReservationConfig.NEVER);
+        return isSet ? new ReservationConfig(afterMs, byPriority) : null;
+    }
+
+    /** Null if the block sets nothing. */
+    static @Nullable QueuePolicy policy(ConfigSection section) {
+        boolean isSet = section.isUnread(SMALL_FIRST) || section.isUnread(SHARE_HALF_LIFE);
+        long smallFirstMs = timeMs(section, SMALL_FIRST, QueuePolicy.DEFAULT.smallFirstMs(), OFF, 0);
+        long halfLifeMs = timeMs(section, SHARE_HALF_LIFE, QueuePolicy.DEFAULT.shareHalfLifeMs(), OFF, 0);
+        QueuePolicy.Builder policy = QueuePolicy.builder()
+                .smallFirst(Duration.ofMillis(smallFirstMs))
+                .shareHalfLife(Duration.ofMillis(halfLifeMs));
+        return isSet ? policy.build() : null;
+    }
+
+    /** A duration, or {@code word}, which stands for {@code wordMs}. */
+    private static long timeMs(ConfigSection section, String name, long defaultMs, String word, long wordMs) {
+        String text = section.text(name, defaultMs == wordMs ? word : Duration.ofMillis(defaultMs).toHours() + "h");
+        if (text.equals(word)) {
+            return wordMs;
+        }
+        long timeMs = Times.durationMs(text);
+        if (timeMs < 0 || timeMs > QueuePolicy.TIME_MAX_MS) {
+            section.problem(name, "must be a duration such as \"10m\", of at most 8760h, or \"" + word + "\"");
+            return defaultMs;
+        }
+        return timeMs;
+    }
+}
