@@ -58,7 +58,7 @@ final class ArchitectureTest extends ArchitectureContract {
                 rank             | DETERMINISTIC | model.* capacity rank.fragment rank.score state state.proposal state.table
                 rank.preempt     | DETERMINISTIC | model.* capacity rank rank.score state state.proposal state.table
                 planner          | DETERMINISTIC | model.* capacity feasible keyvalue rank rank.preempt rank.score reconcile state state.proposal state.table
-                queue            | DETERMINISTIC | model.* capacity feasible keyvalue planner rank.preempt rank.score state state.table
+                queue            | DETERMINISTIC | model.* capacity command feasible keyvalue planner rank.preempt rank.score state state.table
                 rebalance        | DETERMINISTIC | model.* capacity command feasible fsm keyvalue planner rank state
                 offline          | DETERMINISTIC | model.* capacity command feasible fsm keyvalue planner rank rank.score state
                 api              | IO            | model.* feasible offline rank raft.api rebalance runtime transport.tls

@@ -21,6 +21,7 @@ import java.util.TreeMap;
  *   <li>{@code queue/pool/NAME}: {@code ReservationConfig}. Owned by the pool.
  *   <li>{@code queue/weight/NAME}: the namespace's weight in the queue.
  *   <li>{@code queue/policy}: {@code QueuePolicy}.
+ *   <li>{@code queue-use/NAME}: {@code StoredUse} of the namespace.
  *   <li>{@code node-pool/NAME}: {@code NodePoolDetails}. Owned by the pool.
  *   <li>{@code volume/NAMESPACE/ID}: {@code VolumeDetails}. Owned by the volume.
  *   <li>{@code variable/NAMESPACE/PATH}: variable, encrypted by the agent.
@@ -169,6 +170,7 @@ public final class Tables {
             QueueSettings.OF_POOLS,
             QueueSettings.WEIGHTS,
             QueueSettings.POLICY,
+            StoredUse.TABLE,
             Quota.TABLE,
             Quota.ASSIGNMENTS,
             SERVER_ADDRESSES,

@@ -214,8 +214,8 @@ final class EvaluationDispatcher {
         if (nowMs >= broker.nextDeadlineMs()) {
             broker.advance(nowMs);
         }
-        // The queue plans only some reservations in a cycle, so new claims without a new view may not be the last.
-        int claimedCount = show(current, broker.dispatch(nowMs)) && viewCount == 0 ? 1 : 0;
+        boolean isNews = show(current, broker.dispatch(nowMs)) && viewCount == 0;
+        int claimedCount = isNews || broker.hasBacklog() ? 1 : 0;
         while (!uncommittedQueues.isEmpty()
                 && uncommittedQueues.getFirst().view().isCommitted()) {
             committedQueue = uncommittedQueues.removeFirst().queue();
@@ -389,6 +389,11 @@ final class EvaluationDispatcher {
 
     private int flush() {
         int count = 0;
+        Command pastUse = broker.takeWrites(nowMs);
+        if (pastUse != null) {
+            proposals.proposeRepeatedly(pastUse);
+            count++;
+        }
         // Follow-ups first: an evaluation must not be concluded as failed without its follow-up in the log.
         for (int from = 0; from < followUps.size(); from += ROWS_MAX) {
             int to = Math.min(followUps.size(), from + ROWS_MAX);

@@ -156,7 +156,7 @@ final class ClaimFilter {
         long endMs = runMs == 0 ? Long.MAX_VALUE : claims.endMs(runMs);
         NodeAmounts need = needOn(ordinal, group);
         NodeAmounts free = freeFor(need, ordinal).minus(ahead);
-        return NodeClaim.spare(free, claim.reservations(), binds, endMs).covers(need) ? null : Claim.RESERVED;
+        return NodeClaim.spare(free, claim.reservations(), bindsOn(claim), endMs).covers(need) ? null : Claim.RESERVED;
     }
 
     /** What the jobs ahead leave of {@code free} to allocations without a time limit. */
@@ -167,7 +167,11 @@ final class ClaimFilter {
             return future == null ? free : free.minus(future.claimedOn(ordinal));
         }
         NodeAmounts left = free.minus(granted(claim, false));
-        return left.min(NodeClaim.spare(left, claim.reservations(), binds, Long.MAX_VALUE));
+        return left.min(NodeClaim.spare(left, claim.reservations(), bindsOn(claim), Long.MAX_VALUE));
+    }
+
+    private Predicate<Precedence> bindsOn(NodeClaim claim) {
+        return claims.hasShares() ? Promise.binding(claim.reservations(), job, position) : binds;
     }
 
     /** An allocation was placed on the node. */

@@ -1,5 +1,6 @@
 package dev.steppe.planner;
 
+import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.placement.Allocation;
@@ -24,6 +25,7 @@ public final class Claims {
     private final boolean hasShares;
     private final List<QuotaClaim> quotaClaims;
     private final @Nullable FutureView future;
+    private final QueueOrder order;
 
     /**
      * Claims in the view at {@code viewIndex}, at log time {@code nowMs}.
@@ -43,6 +45,17 @@ public final class Claims {
         this.hasShares = hasShares;
         this.quotaClaims = quotaClaims;
         future = null;
+        order = QueueOrder.BY_AGE;
+    }
+
+    private Claims(Claims other, QueueOrder order) {
+        viewIndex = other.viewIndex;
+        nowMs = other.nowMs;
+        byOrdinal = other.byOrdinal;
+        hasShares = other.hasShares;
+        quotaClaims = other.quotaClaims;
+        future = other.future;
+        this.order = order;
     }
 
     /** The claims under which a job plans its reservation. */
@@ -53,11 +66,22 @@ public final class Claims {
         hasShares = false;
         quotaClaims = List.of();
         this.future = future;
+        order = QueueOrder.BY_AGE;
     }
 
     /** No claims in the view at {@code viewIndex}. */
     public static Claims none(long viewIndex) {
         return new Claims(viewIndex, 0, new NodeClaim[0], false, List.of());
+    }
+
+    /** The same claims in a queue with this order. */
+    public Claims inOrder(QueueOrder newOrder) {
+        return new Claims(this, newOrder);
+    }
+
+    /** The position of {@code job}, which waits since log time {@code sinceMs}; Long.MAX_VALUE = not yet. */
+    public QueuePosition positionOf(QueuePosition byAge, Job job, long sinceMs) {
+        return order.positionOf(byAge, job, nowMs - sinceMs);
     }
 
     /** The view whose ordinals these claims use. */
@@ -72,12 +96,22 @@ public final class Claims {
 
     /** What the jobs ahead of {@code job}, which is at {@code position}, claim of the quota. */
     public Usage onQuota(String quota, JobKey job, QueuePosition position) {
-        return QuotaClaim.against(job, position, quota, quotaClaims);
+        return onQuota(quota, job, position, Long.MAX_VALUE);
+    }
+
+    /** The same if the job ends within {@code runMs}, and so may backfill; see {@link QuotaClaim#runMsOf}. */
+    public Usage onQuota(String quota, JobKey job, QueuePosition position, long runMs) {
+        return QuotaClaim.against(job, position, endMs(runMs), quota, quotaClaims);
     }
 
     /** The same for the limits of the region. */
     public NamedAmounts onLimits(JobKey job, QueuePosition position) {
-        return onQuota(QuotaClaim.LIMITS, job, position).amounts();
+        return onLimits(job, position, Long.MAX_VALUE);
+    }
+
+    /** The same if the job ends within {@code runMs}. */
+    public NamedAmounts onLimits(JobKey job, QueuePosition position, long runMs) {
+        return onQuota(QuotaClaim.LIMITS, job, position, runMs).amounts();
     }
 
     /** Whether shares keep the job off every granted node, because it has no grant of its own. */

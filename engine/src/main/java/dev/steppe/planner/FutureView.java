@@ -6,7 +6,7 @@ import java.util.Map;
 
 /**
  * A later state of a view, in which a waiting job is planned to find out what it should reserve. The plan ignores
- * quotas: the planner would count what it stops or evicts a second time.
+ * quotas and limits: the planner would count what it stops or evicts a second time.
  *
  * @param ended the allocations that are gone by then
  * @param claimed for each node that the job may use, by ordinal, what jobs ahead of it will have taken

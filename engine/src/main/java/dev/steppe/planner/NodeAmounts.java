@@ -1,5 +1,9 @@
 package dev.steppe.planner;
 
+import dev.steppe.keyvalue.RegionLimits;
+import dev.steppe.model.quota.LimitStatus;
+import java.util.ArrayList;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.TaskGroup;
@@ -85,18 +89,76 @@ public record NodeAmounts(
                 thousandths += instance.healthy() ? Usage.WHOLE_DEVICE : 0;
             }
         }
-        NodeAmounts left =
-                new NodeAmounts(0, 0, 0, node.equipment().cores().ids().size(), thousandths, List.of(), node.amounts());
+        List<Integer> cores = node.equipment().cores().ids();
+        long coreCount = cores.size();
+        NamedAmounts named = node.amounts();
         for (Held parts : held) {
-            left = left.minus(of(Resources.NONE, parts));
+            // A part that has failed or is gone was not counted above.
+            for (Integer core : parts.cores()) {
+                coreCount -= cores.contains(core) ? 1 : 0;
+            }
+            for (Held.Device device : parts.devices()) {
+                long each = device.thousandths() == 0 ? Usage.WHOLE_DEVICE : device.thousandths();
+                thousandths -= each * healthyCount(device, node);
+            }
+            named = named.minus(parts.amounts());
         }
-        return left;
+        return new NodeAmounts(0, 0, 0, coreCount, thousandths, List.of(), named);
+    }
+
+    private static int healthyCount(Held.Device device, Node node) {
+        int count = 0;
+        for (DeviceGroup group : node.equipment().devices()) {
+            if (group.id().equals(device.group())) {
+                for (DeviceGroup.Instance instance : group.instances()) {
+                    count += instance.healthy() && device.instances().contains(instance.id()) ? 1 : 0;
+                }
+            }
+        }
+        return count;
+    }
+
+    /** What the node has for allocations. */
+    public static NodeAmounts capacityOf(Node node) {
+        return of(node.capacity(), Held.NONE).plus(partsOf(node, List.of()));
+    }
+
+    /** Amounts of the region's limits as further dimensions, whose names no amount of a node can have. */
+    public static NodeAmounts ofLimits(NamedAmounts limits) {
+        NamedAmounts named = NamedAmounts.NONE;
+        for (int i = 0; i < limits.size(); i++) {
+            named = named.plus(NamedAmounts.of("limit " + limits.nameAt(i), limits.amountAt(i)));
+        }
+        return named.isEmpty() ? NONE : new NodeAmounts(0, 0, 0, 0, 0, List.of(), named);
+    }
+
+    /** All limits of the region, as {@link #ofLimits} names them. */
+    public static NodeAmounts limitsIn(StateView view) {
+        NamedAmounts limits = NamedAmounts.NONE;
+        for (LimitStatus limit : RegionLimits.statusIn(view)) {
+            limits = limits.plus(NamedAmounts.of(limit.name(), limit.amount()));
+        }
+        return ofLimits(limits);
     }
 
     /** What no live allocation of the node has. */
     public static NodeAmounts freeOn(int ordinal, StateView view) {
+        List<Held> held = new ArrayList<>();
+        for (AllocationCursor live = view.liveCursorOn(ordinal); live.next(); ) {
+            if (!live.held().isNone()) {
+                held.add(live.held());
+            }
+        }
         return of(view.freeCpuMhz(ordinal), view.freeMemoryMb(ordinal), view.freeDiskMb(ordinal))
-                .plus(partsOf(view.nodeAt(ordinal).node(), new ProposedState(view).heldOn(ordinal)));
+                .plus(partsOf(view.nodeAt(ordinal).node(), held));
+    }
+
+    /** False only if {@link #freeOn} does not cover these amounts. Reads no allocation, and allocates nothing. */
+    public boolean mayBeFreeOn(int ordinal, StateView view) {
+        return cpuMhz <= Math.max(0, view.freeCpuMhz(ordinal))
+                && memoryMb <= Math.max(0, view.freeMemoryMb(ordinal))
+                && diskMb <= Math.max(0, view.freeDiskMb(ordinal))
+                && (named.isEmpty() || view.freeAmounts(ordinal).covers(named));
     }
 
     /** The needs of a group with the CPU of its reserved cores on this node. */
@@ -140,12 +202,83 @@ public record NodeAmounts(
     }
 
     /** How many allocations that each have this {@code need} it covers, up to {@code countMax}. */
-    int fittingCount(NodeAmounts need, int countMax) {
-        int count = 0;
-        for (NodeAmounts left = this; count < countMax && left.covers(need); left = left.minus(need)) {
-            count++;
+    public int fittingCount(NodeAmounts need, int countMax) {
+        if (!covers(need)) {
+            return 0;
         }
-        return count;
+        long count = need.staticPorts.isEmpty() ? countMax : Math.min(1, countMax);
+        count = atMost(count, cpuMhz, need.cpuMhz);
+        count = atMost(count, memoryMb, need.memoryMb);
+        count = atMost(count, diskMb, need.diskMb);
+        count = atMost(count, coreCount, need.coreCount);
+        count = atMost(count, deviceThousandths, need.deviceThousandths);
+        for (int i = 0; !isUnbounded() && i < need.named.size(); i++) {
+            count = atMost(count, named.get(need.named.nameAt(i)), need.named.amountAt(i));
+        }
+        return (int) count;
+    }
+
+    private static long atMost(long count, long left, long need) {
+        return need <= 0 ? count : Math.min(count, left / need);
+    }
+
+    /** The largest fraction that these amounts are of a dimension that {@code capacity} has; at least 0. */
+    public double dominantFraction(NodeAmounts capacity) {
+        double most = Math.max(fraction(cpuMhz, capacity.cpuMhz), fraction(memoryMb, capacity.memoryMb));
+        most = Math.max(most, fraction(diskMb, capacity.diskMb));
+        most = Math.max(most, fraction(coreCount, capacity.coreCount));
+        most = Math.max(most, fraction(deviceThousandths, capacity.deviceThousandths));
+        for (int i = 0; i < named.size(); i++) {
+            most = Math.max(most, fraction(named.amountAt(i), capacity.named.get(named.nameAt(i))));
+        }
+        return most;
+    }
+
+    private static double fraction(long amount, long capacity) {
+        return amount <= 0 || capacity <= 0 ? 0 : (double) amount / capacity;
+    }
+
+    /** The sum of cores, devices and named amounts, by which an index keeps similar needs together. */
+    public long partSum() {
+        long sum = coreCount + deviceThousandths;
+        for (int i = 0; i < named.size(); i++) {
+            sum += named.amountAt(i);
+        }
+        return sum;
+    }
+
+    /** Each amount rounded down to a power of two. */
+    NodeAmounts roundedDown() {
+        NamedAmounts rounded = NamedAmounts.NONE;
+        for (int i = 0; i < named.size(); i++) {
+            rounded = rounded.plus(NamedAmounts.of(named.nameAt(i), Long.highestOneBit(named.amountAt(i))));
+        }
+        return new NodeAmounts(
+                Long.highestOneBit(cpuMhz),
+                Long.highestOneBit(memoryMb),
+                Long.highestOneBit(diskMb),
+                Long.highestOneBit(coreCount),
+                Long.highestOneBit(deviceThousandths),
+                staticPorts,
+                rounded);
+    }
+
+    public NodeAmounts withoutPorts() {
+        return staticPorts.isEmpty()
+                ? this
+                : new NodeAmounts(cpuMhz, memoryMb, diskMb, coreCount, deviceThousandths, List.of(), named);
+    }
+
+    /** The larger value in each dimension, without ports; neither may be {@link #ALL}. */
+    public NodeAmounts max(NodeAmounts other) {
+        return new NodeAmounts(
+                Math.max(cpuMhz, other.cpuMhz),
+                Math.max(memoryMb, other.memoryMb),
+                Math.max(diskMb, other.diskMb),
+                Math.max(coreCount, other.coreCount),
+                Math.max(deviceThousandths, other.deviceThousandths),
+                List.of(),
+                named.max(other.named));
     }
 
     public NodeAmounts plus(NodeAmounts other) {
@@ -157,7 +290,7 @@ public record NodeAmounts(
         return plus(other, -1);
     }
 
-    /** The needs of {@code count} allocations; 1 and up. */
+    /** The needs of {@code count} allocations, which may be negative. */
     public NodeAmounts times(int count) {
         return count == 1 ? this : NONE.plus(this, count);
     }
@@ -174,7 +307,11 @@ public record NodeAmounts(
                 isUnbounded() ? other.named : other.isUnbounded() ? named : named.min(other.named));
     }
 
+    @SuppressWarnings("ReferenceEquality") // Only saves an object.
     private NodeAmounts plus(NodeAmounts other, int factor) {
+        if (other == NONE) {
+            return this;
+        }
         return new NodeAmounts(
                 cpuMhz + factor * other.cpuMhz,
                 memoryMb + factor * other.memoryMb,

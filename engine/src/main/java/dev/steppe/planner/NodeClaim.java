@@ -8,7 +8,7 @@ import java.util.function.Predicate;
  * The amounts of one node that waiting jobs claim.
  *
  * @param grants free capacity that is promised to woken jobs, until their planners have answered
- * @param reservations in the order of their positions
+ * @param reservations in {@link Precedence#ORDER}
  */
 public record NodeClaim(List<Grant> grants, List<Reservation> reservations) {
     /** Takes ordered copies. */
@@ -29,10 +29,8 @@ public record NodeClaim(List<Grant> grants, List<Reservation> reservations) {
      * @param startMs log time at which the job is expected to start; {@link #UNKNOWN} if it waits for an allocation
      *     without a time limit
      */
-    public record Reservation(Precedence precedence, NodeAmounts amounts, NodeAmounts awaited, long startMs) {
-        /** No start is expected, so no allocation is sure to end before it. */
-        public static final long UNKNOWN = 0;
-    }
+    public record Reservation(Precedence precedence, NodeAmounts amounts, NodeAmounts awaited, long startMs)
+            implements Promise {}
 
     /**
      * How much of {@code free} an allocation may take without delaying the reservations that hold against it;

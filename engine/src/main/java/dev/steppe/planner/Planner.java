@@ -347,6 +347,7 @@ public final class Planner {
         private @Nullable JobVersion submitted; // takes the place of the current version
         private Claims allClaims = Claims.NONE;
         private QueuePosition position = QueuePosition.LAST;
+        private long runMs = Long.MAX_VALUE; // within which the job ends, as far as claims ask
         private @Nullable ClaimFilter claims;
         private @Nullable GroupOrder groupOrder; // null unless the job is a gang
         private @Nullable ChangedNodes changed; // null unless only they are reconciled
@@ -375,10 +376,11 @@ public final class Planner {
         private void yieldTo(Claims all, @Nullable JobVersion job, QueuePosition position) {
             allClaims = all;
             this.position = position;
+            runMs = job == null || all.isEmpty() ? Long.MAX_VALUE : QuotaClaim.runMsOf(job.spec());
             claims = ClaimFilter.of(all, job, position, search(), proposal, grantedNodes);
             all.ended().forEach(search()::stop);
             if (quota != null) {
-                Usage claimed = all.onQuota(quota.quota(), evaluation.job(), position);
+                Usage claimed = all.onQuota(quota.quota(), evaluation.job(), position, runMs);
                 quota = all.future() != null ? null : quota.behind(claimed, evaluation.type() == JobType.BATCH);
             }
         }
@@ -663,11 +665,11 @@ public final class Planner {
         }
 
         private @Nullable LimitBudget limitsFor(TaskGroup group) {
-            if (group.limits().isEmpty() || !view.follows(ApplyRule.AMOUNTS_HAVE_NAMES)) {
+            if (group.limits().isEmpty() || !view.follows(ApplyRule.AMOUNTS_HAVE_NAMES) || allClaims.future() != null) {
                 return null;
             }
             if (regionLimits == null) {
-                NamedAmounts claimed = allClaims.onLimits(evaluation.job(), position);
+                NamedAmounts claimed = allClaims.onLimits(evaluation.job(), position, runMs);
                 regionLimits = new LimitBudget(proposal, inFlight.limitUsage().plus(claimed));
             }
             return regionLimits;

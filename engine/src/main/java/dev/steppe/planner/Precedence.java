@@ -11,15 +11,38 @@ import org.jspecify.annotations.Nullable;
  *
  * @param byAge whether the claim also holds against jobs that are only younger
  * @param yieldsTo the namespaces whose turn comes no later than that of the job; null if no namespace has a weight
+ * @param turn with weights, the number of a reservation: of two that hold against each other, the earlier one wins
  */
 public record Precedence(
         JobKey job,
         QueuePosition position,
         boolean byAge,
-        @Nullable SortedSet<String> yieldsTo) {
-    /** By position, then by job. */
-    public static final Comparator<Precedence> ORDER =
-            Comparator.comparing(Precedence::position).thenComparing(Precedence::job);
+        @Nullable SortedSet<String> yieldsTo,
+        long turn) {
+    /** The {@link #turn} of a grant, and of every claim while no namespace has a weight. */
+    public static final long NO_TURN = 0;
+
+    /** By priority, by turn, by position, then by job. */
+    public static final Comparator<Precedence> ORDER = Comparator.comparingInt(
+                    (Precedence precedence) -> -precedence.position.priority())
+            .thenComparingLong(Precedence::turn)
+            .thenComparing(Precedence::position)
+            .thenComparing(Precedence::job);
+
+    /** Without a turn. */
+    public Precedence(JobKey job, QueuePosition position, boolean byAge, @Nullable SortedSet<String> yieldsTo) {
+        this(job, position, byAge, yieldsTo, NO_TURN);
+    }
+
+    /** Whether {@code other} was reserved earlier, and holds against this job. */
+    public boolean givesWayTo(Precedence other) {
+        return other.turn < turn && other.binds(job, position);
+    }
+
+    /** Whether a job with the precedence {@code other} must plan its reservation beside this claim. */
+    public boolean isAheadOf(Precedence other) {
+        return isAheadOf(other.job, other.position) && !givesWayTo(other);
+    }
 
     /** Whether the claim holds against a job of {@code namespace} at {@code other}, and so against all behind that. */
     public boolean binds(String namespace, QueuePosition other) {

@@ -5,16 +5,23 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.state.StateView;
 
 /**
- * The order of jobs that compete for capacity, shares aside: higher priority first, then the older job.
+ * The order of jobs that compete for capacity, shares aside: higher priority first, then the smaller
+ * size, then the older job.
  *
+ * @param size 0 for a job that is ordered by age; see {@link QueueOrder}
  * @param firstEvalId an evaluation id of the entry from which the job's age counts
  */
-public record QueuePosition(int priority, long firstEvalId) implements Comparable<QueuePosition> {
+public record QueuePosition(int priority, double size, long firstEvalId) implements Comparable<QueuePosition> {
     /** Behind every job. */
     public static final QueuePosition LAST = lastOf(Integer.MIN_VALUE);
 
+    /** A position by age. */
+    public QueuePosition(int priority, long firstEvalId) {
+        this(priority, 0, firstEvalId);
+    }
+
     /**
-     * The position of the job of {@code evaluation}. It is as old as the submission of its current version, or as its
+     * The position by age of the job of {@code evaluation}. It is as old as the submission of its current version, or as its
      * wait if that began earlier.
      */
     public static QueuePosition of(Evaluation evaluation, StateView view) {
@@ -29,7 +36,7 @@ public record QueuePosition(int priority, long firstEvalId) implements Comparabl
 
     /** Behind every job of this priority, and before every job of a lower one. */
     public static QueuePosition lastOf(int priority) {
-        return new QueuePosition(priority, Long.MAX_VALUE);
+        return new QueuePosition(priority, Double.MAX_VALUE, Long.MAX_VALUE);
     }
 
     /** Whether this position is served before {@code other}. */
@@ -39,8 +46,10 @@ public record QueuePosition(int priority, long firstEvalId) implements Comparabl
 
     @Override
     public int compareTo(QueuePosition other) {
-        return priority == other.priority
-                ? Long.compare(firstEvalId, other.firstEvalId)
-                : Integer.compare(other.priority, priority);
+        if (priority != other.priority) {
+            return Integer.compare(other.priority, priority);
+        }
+        int bySize = Double.compare(size, other.size);
+        return bySize == 0 ? Long.compare(firstEvalId, other.firstEvalId) : bySize;
     }
 }

@@ -1,19 +1,39 @@
 package dev.steppe.planner;
 
-import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Usage;
-import java.util.Collection;
-
+import java.util.function.Predicate;
+import java.util.List;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Job;
 /** The part of a quota that the queue has granted to a waiting job, or that the job has reserved. */
-public record QuotaClaim(String quota, Precedence precedence, Usage amounts) {
+public record QuotaClaim(String quota, Precedence precedence, Usage amounts, long startMs) implements Promise {
     /** In place of a quota: the named amounts of the claim are of the region's limits. */
     public static final String LIMITS = "";
 
-    /** The sum of the claims on {@code quota} that hold against {@code job}, which is at {@code position}. */
-    public static Usage against(JobKey job, QueuePosition position, String quota, Collection<QuotaClaim> claims) {
+    /** A claim that no job may backfill. */
+    public QuotaClaim(String quota, Precedence precedence, Usage amounts) {
+        this(quota, precedence, amounts, UNKNOWN);
+    }
+
+    /** The longest time limit of the job's groups; Long.MAX_VALUE if one has none. */
+    public static long runMsOf(Job job) {
+        long runMs = 0;
+        for (int i = 0; i < job.groups().size(); i++) {
+            long limitMs = job.groups().get(i).policies().maxRunDurationMs();
+            runMs = Math.max(runMs, limitMs == 0 ? Long.MAX_VALUE : limitMs);
+        }
+        return runMs;
+    }
+
+    /** The sum of the claims on {@code quota} that hold against {@code job}, which ends by {@code endMs}. */
+    static Usage against(JobKey job, QueuePosition position, long endMs, String quota, List<QuotaClaim> claims) {
         Usage sum = Usage.NONE;
+        if (claims.isEmpty()) {
+            return sum;
+        }
+        Predicate<Precedence> binds = Promise.binding(claims, job, position);
         for (QuotaClaim claim : claims) {
-            if (claim.quota.equals(quota) && claim.precedence.binds(job, position)) {
+            if (claim.quota.equals(quota) && endMs > claim.startMs && binds.test(claim.precedence)) {
                 sum = sum.plus(claim.amounts);
             }
         }

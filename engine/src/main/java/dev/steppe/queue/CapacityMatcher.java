@@ -1,66 +1,75 @@
 package dev.steppe.queue;
 
-import dev.steppe.feasible.GroupFeasibility;
-import dev.steppe.feasible.PluginChecks;
-import dev.steppe.keyvalue.QueueSettings;
-import dev.steppe.model.job.JobKey;
-import dev.steppe.model.job.JobType;
-import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.node.NodeRow;
-import dev.steppe.model.placement.Allocation;
-import dev.steppe.planner.Claims;
-import dev.steppe.planner.QueuePosition;
 import dev.steppe.planner.UnsettledNodes;
-import dev.steppe.rank.preempt.EvictionIndex;
-import dev.steppe.rank.preempt.GangChanges;
-import dev.steppe.state.AllocationChanges;
-import dev.steppe.state.AllocationCursor;
-import dev.steppe.state.StateView;
-import java.util.Comparator;
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.PriorityQueue;
-import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.BooleanSupplier;
-import java.util.function.LongConsumer;
+import dev.steppe.state.StateView;
+import java.util.Set;
+import dev.steppe.keyvalue.RegionLimits;
+import dev.steppe.keyvalue.QueueSettings;
+import dev.steppe.planner.QueuePosition;
+import dev.steppe.planner.QueueOrder;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
+import dev.steppe.feasible.PluginChecks;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-
+import dev.steppe.model.node.NodeRow;
+import dev.steppe.planner.NodeAmounts;
+import dev.steppe.model.job.NamedAmounts;
+import java.util.Map;
+import java.util.function.LongConsumer;
+import java.util.List;
+import java.util.LinkedHashSet;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.feasible.GroupFeasibility;
+import dev.steppe.rank.preempt.GangChanges;
+import dev.steppe.rank.preempt.EvictionIndex;
+import java.util.Comparator;
+import dev.steppe.planner.Claims;
+import java.util.BitSet;
+import java.util.ArrayList;
+import dev.steppe.state.AllocationCursor;
+import dev.steppe.state.AllocationChanges;
+import dev.steppe.model.placement.Allocation;
 /**
- * Matches the capacity of nodes with the demands of waiters. It lasts only while the settings stay the same and nodes
- * keep their ordinals; a new one begins by offering every node. Owned by {@link JobQueue}.
+ * Keeps the index of the waiters and the {@link Calendar} up to date with the views, and has reservations planned and
+ * capacity granted. It lasts only while the settings stay the same and nodes keep their ordinals; a new one begins by
+ * offering every node. Owned by {@link JobQueue}.
+ *
+ * <p>A view only notes what has changed. {@link #match} then acts in a fixed order: jobs that have waited for long
+ * enough move ahead, {@link ReservationTracker} corrects the reservations, and {@link Offers} grants what they leave.
+ * So freed capacity is reserved before a later job can get it.
  */
 final class CapacityMatcher {
+    /** So many jobs lose the rank of their size in one duty cycle, the oldest first. */
+    private static final int PROMOTIONS_MAX = 64;
+
     private final Map<JobKey, Waiter> waiters;
     private final LongConsumer wake;
-    private final WaiterIndex index = new WaiterIndex();
-    private final EvictionIndex evictions;
+    private final QueueOrder order;
+    private final QueueParts parts;
     private final ClaimTable claims;
-    private final DemandReader reader;
+    private final WaiterIndex index;
+    private final Offers offers;
     private final ReservationTracker reservations;
-    private final @Nullable Shares shares;
-    private final QuotaHeadroom quotas;
-    private final LimitHeadroom limits;
+    /** Demands that have become the first of their shapes since the last match. */
+    private final List<Demand> entered = new ArrayList<>();
+    /** Waiters whose position depends on their size, by the start of their wait. */
+    private final TreeSet<Waiter> bySize = new TreeSet<>(
+            Comparator.comparingLong((Waiter waiter) -> waiter.sinceMs).thenComparingLong(waiter -> waiter.evalId));
     /** Waiters that mount volumes, which become free without a change of the node that they could use. */
     private final TreeSet<Waiter> mounting = new TreeSet<>(Waiter.ORDER);
-    /** Waiters that need every node at once or within a quota, and so may fit when a node is lost. */
+    /** Waiters that need every node at once or within an account, and so may fit when a node is lost. */
     private final TreeSet<Waiter> everywhere = new TreeSet<>(Waiter.ORDER);
-
-    /** Nodes whose next demand must wait until the jobs ahead of it under its quota have seen the other nodes. */
-    private final PriorityQueue<Turn> turns = new PriorityQueue<>(Turn.ORDER);
-
-    /** Waiters under a quota whose rolling update has allocations left to replace. */
+    /** Waiters with accounts whose rolling update has allocations left to replace. */
     private final TreeSet<Waiter> updating = new TreeSet<>(Waiter.ORDER);
 
     private final TreeSet<Waiter> toWake = new TreeSet<>(Waiter.ORDER); // once their planners have answered
     /** Whether a new allocation may make its node feasible for another job. */
     private final boolean seesNeighbours;
 
-    private StateView view;
+    private long nowMs;
     private boolean hasPreemptor;
 
     /** What follows any view of the same history, and so outlasts a matcher. */
@@ -70,70 +79,72 @@ final class CapacityMatcher {
         }
     }
 
-    /** {@code waiters} is read only; the owner reports each change of it. */
-    CapacityMatcher(
-            StateView view, Map<JobKey, Waiter> waiters, LongConsumer wake, PluginChecks checks, Indexes indexes) {
-        evictions = indexes.evictions();
-        this.view = view;
-        this.waiters = waiters;
-        this.wake = wake;
-        seesNeighbours = checks.seeNeighbours();
+    /**
+     * What a matcher gets from its queue.
+     *
+     * @param waiters read only; the queue reports each change of it
+     * @param pastUse null if it does not count
+     */
+    record Context(
+            Map<JobKey, Waiter> waiters,
+            LongConsumer wake,
+            PluginChecks checks,
+            Indexes indexes,
+            @Nullable PastUse pastUse) {}
+
+    CapacityMatcher(StateView view, Context context, long nowMs) {
+        this.nowMs = nowMs;
+        waiters = context.waiters();
+        wake = context.wake();
+        seesNeighbours = context.checks().seeNeighbours();
         QueueSettings settings = QueueSettings.of(view);
-        boolean hasShares = !settings.weights().isEmpty();
+        order = QueueOrder.of(settings.policy(), view);
+        Shares shares = settings.weights().isEmpty() ? null : new Shares(settings.weights(), context.pastUse(), view);
+        Calendar calendar = new Calendar(view, context.indexes().evictions());
+        Accounts accounts = new Accounts(calendar, shares != null);
+        DemandReader reader = new DemandReader(
+                view, accounts, context.checks(), context.indexes().unsettled());
         claims = new ClaimTable(view.index());
-        reader = new DemandReader(view, hasShares, checks, indexes.unsettled());
-        shares = hasShares ? new Shares(settings.weights(), view) : null;
-        quotas = new QuotaHeadroom(view, hasShares, evictions);
-        limits = new LimitHeadroom(view);
-        reservations = new ReservationTracker(settings, new FuturePlan.Sources(claims, quotas, reader, shares), view);
+        parts = new QueueParts(calendar, claims, accounts, reader, shares);
+        index = new WaiterIndex(parts);
+        offers = new Offers(parts, index, wake, this::wakeUpdatesOn);
+        reservations = new ReservationTracker(settings, parts);
+        waiters.values().forEach(waiter -> waiter.position = positionOf(waiter));
         for (Waiter waiter : waiters.values().stream().sorted(Waiter.ORDER).toList()) {
             waiter.grants.clear();
+            waiter.refusedRound = -1;
             read(waiter);
             waiter.demands.forEach(index::add);
         }
         claims.offer(0, view.nodeCount());
     }
 
-    /** A node whose next demand is at {@code position} or behind it. */
-    private record Turn(QueuePosition position, NodeOffering offering) {
-        static final Comparator<Turn> ORDER = Comparator.comparing(Turn::position)
-                .thenComparingInt(turn -> turn.offering().ordinal());
+    QueueOrder order() {
+        return order;
     }
 
     void onView(StateView before, StateView after) {
-        view = after;
+        parts.calendar().onView(after);
+        nowMs = Math.max(nowMs, after.logTimeMs());
         boolean haveNodesChanged = before.nodeHash() != after.nodeHash();
-        if (haveNodesChanged) {
-            after.journal().forEachNode(ordinal -> {
-                if (FreedNodes.isNewOrChanged(before, after, ordinal)) {
-                    claims.freed(ordinal, after.index());
-                }
-            });
-        }
+        Shares shares = parts.shares();
         if (shares != null) {
             shares.onView(before, after, haveNodesChanged);
         }
-        quotas.onView(after);
-        limits.onView(after);
-        reservations.onView(after, haveNodesChanged);
         Set<Waiter> affected = new LinkedHashSet<>();
         if (haveNodesChanged) {
+            after.journal().forEachNode(ordinal -> onNode(ordinal, before));
             affected.addAll(everywhere);
         }
+        followLimits(after);
+        reservations.onView(after);
         boolean areVolumesFreed = !mounting.isEmpty()
                 && !after.sharesSettingsWith(before)
                 && !after.volumes().equals(before.volumes());
         for (AllocationChanges change = new AllocationChanges(before, after); change.next(); ) {
             AllocationCursor now = change.now();
-            NodeRow node = after.node(now.nodeId());
             boolean hasFreed = FreedNodes.hasFreed(change);
-            quotas.onChange(now, hasFreed, before);
-            if (hasFreed) {
-                limits.onFreed(now);
-            }
-            if (node != null) {
-                onChange(change, node, now.createIndex() > before.index(), hasFreed);
-            }
+            onAllocation(change, now.createIndex() > before.index(), hasFreed);
             if (now.isTerminal() && hasFreed) {
                 // The end of a sibling may satisfy distinct_property on other nodes.
                 Waiter sibling = waiters.get(now.job());
@@ -144,10 +155,7 @@ final class CapacityMatcher {
             }
         }
         if (hasPreemptor) {
-            GangChanges.forEachExposed(before, after, row -> {
-                quotas.onChange(row, true, before);
-                claims.freed(Objects.requireNonNull(after.node(row.nodeId())).ordinal(), after.index());
-            });
+            GangChanges.forEachExposed(before, after, this::onExposed);
         }
         if (areVolumesFreed) {
             affected.addAll(mounting);
@@ -155,8 +163,75 @@ final class CapacityMatcher {
         affected.forEach(this::reread);
     }
 
+    private void onNode(int ordinal, StateView before) {
+        if (FreedNodes.isNewOrChanged(before, parts.view(), ordinal)) {
+            parts.calendar().onNode(ordinal);
+            claims.freed(ordinal, parts.view().index());
+            reservations.onNode(ordinal);
+        }
+    }
+
+    private void followLimits(StateView view) {
+        for (String key : view.journal().keys()) {
+            String name = RegionLimits.TABLE.keyOf(key);
+            if (name != null) {
+                parts.accounts().onLimit(name);
+                reservations.onGrowth();
+                Shares shares = parts.shares();
+                if (shares != null) {
+                    shares.onLimit();
+                }
+            }
+        }
+    }
+
+    private void onAllocation(AllocationChanges change, boolean isNew, boolean hasFreed) {
+        StateView view = parts.view();
+        AllocationCursor now = change.now();
+        NamedAmounts limits = now.held().limits();
+        // A stopped allocation keeps its limits until its end is reported.
+        boolean mayFreeAccounts = hasFreed || (!limits.isEmpty() && now.isTerminal());
+        if (!isNew && !mayFreeAccounts && !FreedNodes.isRevived(change)) {
+            return;
+        }
+        NodeRow node = view.node(now.nodeId());
+        int ordinal = node == null ? -1 : node.ordinal();
+        List<AccountId> accounts = AccountId.of(now.job().namespace(), limits, view);
+        parts.calendar().onAllocation(now, ordinal, accounts);
+        parts.accounts().onAllocation(accounts, mayFreeAccounts);
+        if (node == null) {
+            return;
+        }
+        if ((hasFreed || (isNew && seesNeighbours)) && node.isReady()) {
+            claims.freed(ordinal, view.index());
+        }
+        Shares shares = parts.shares();
+        if (shares != null) {
+            shares.onChange(change, ordinal);
+        }
+        reservations.onAllocation(now, ordinal, isNew, hasFreed);
+        Waiter waiter = isNew ? waiters.get(now.job()) : null;
+        ClaimTable.Grant grant = waiter == null ? null : claims.consume(waiter, ordinal, now.group());
+        if (grant != null) {
+            offers.count(grant.demand, ordinal, -1); // The view counts the allocation from now on.
+        }
+    }
+
+    /** The allocation may have become evictable. */
+    private void onExposed(AllocationCursor row) {
+        StateView view = parts.view();
+        int ordinal = Objects.requireNonNull(view.node(row.nodeId())).ordinal();
+        parts.accounts().onAllocation(AccountId.of(row.job().namespace(), row.held().limits(), view), true);
+        parts.calendar().onNode(ordinal);
+        claims.freed(ordinal, view.index());
+    }
+
     /** An update needs no grant to pass over a closed node, or to take what it frees on a reserved one. */
     private void wakeUpdatesOn(int ordinal) {
+        StateView view = parts.view();
+        if (view.nodeAt(ordinal).isReady() && claims.reservationsOn(ordinal).isEmpty()) {
+            return;
+        }
         for (AllocationCursor live = view.liveCursorOn(ordinal); live.next(); ) {
             Waiter waiter = waiters.get(live.job());
             JobVersion job = waiter == null ? null : view.job(live.job());
@@ -167,34 +242,35 @@ final class CapacityMatcher {
         }
     }
 
-    private void onChange(AllocationChanges change, NodeRow node, boolean isNew, boolean hasFreed) {
-        AllocationCursor now = change.now();
-        if ((hasFreed || (isNew && seesNeighbours)) && node.isReady()) {
-            claims.freed(node.ordinal(), view.index());
+    /** The waiter is new, or its planner has answered. */
+    void enter(Waiter waiter, long newNowMs) {
+        nowMs = Math.max(nowMs, newNowMs);
+        withdraw(waiter);
+        QueuePosition position = positionOf(waiter);
+        if (!position.equals(waiter.position)) {
+            boolean isToWake = toWake.remove(waiter);
+            reservations.remove(waiter);
+            waiter.position = position;
+            if (isToWake) {
+                toWake.add(waiter);
+            }
         }
-        if (shares != null) {
-            shares.onChange(change, node.ordinal());
-        }
-        if (isNew || hasFreed) {
-            reservations.onChange(now, node.ordinal(), isNew);
-        }
-        Waiter waiter = isNew ? waiters.get(now.job()) : null;
-        ClaimTable.Grant grant = waiter == null ? null : claims.consume(waiter, node.ordinal(), now.group());
-        if (grant != null) {
-            count(grant.demand, node.ordinal(), -1); // The view counts the allocation from now on.
+        read(waiter);
+        for (Demand demand : waiter.demands) {
+            if (!index.add(demand)) {
+                continue;
+            }
+            if (demand.needs == null || waiter.replaces() || updating.contains(waiter) || demand.isOnEveryNode()) {
+                offerNodesFor(demand);
+            } else {
+                entered.add(demand);
+            }
         }
     }
 
-    /** The waiter is new, or its planner has answered. */
-    void enter(Waiter waiter) {
-        withdraw(waiter);
-        read(waiter);
-        for (Demand demand : waiter.demands) {
-            boolean mayUpdate = waiter.replaces() || updating.contains(waiter) || demand.isOnEveryNode();
-            if (index.add(demand) && (mayUpdate || quotas.admits(demand, null)) && limits.admits(demand)) {
-                nodesFor(demand).forEach(ordinal -> claims.offer(ordinal, ordinal + 1));
-            }
-        }
+    private QueuePosition positionOf(Waiter waiter) {
+        JobVersion job = order.smallFirstMs() == 0 ? null : parts.view().job(waiter.job);
+        return order.positionOf(waiter.byAge, job == null ? null : job.spec(), nowMs - waiter.sinceMs);
     }
 
     void leave(Waiter waiter) {
@@ -204,71 +280,43 @@ final class CapacityMatcher {
     }
 
     /** Settles reservations and offers; jobs down to {@code lowestArrival} in priority are being planned. */
-    void match(int lowestArrival, long nowMs) {
+    void match(int lowestArrival, long newNowMs) {
+        nowMs = Math.max(nowMs, newNowMs);
+        Shares shares = parts.shares();
+        if (shares != null) {
+            shares.at(nowMs);
+        }
+        for (int count = 0; count < PROMOTIONS_MAX && isPromotionDue(); count++) {
+            Waiter waiter = Objects.requireNonNull(bySize.pollFirst());
+            if (!waiter.isWoken) { // Else it gets its new position when its planner has answered.
+                reread(waiter);
+            }
+        }
         reservations.notePriority(lowestArrival);
         reservations.settle(nowMs);
-        int toOrdinal = quotas.takeGrowth() ? offerToQuotas(0) : 0;
-        for (int ordinal = claims.nextOffered(); ordinal >= 0; ordinal = claims.nextOffered()) {
-            if (ordinal + 1 == toOrdinal) {
-                toOrdinal = offerToQuotas(toOrdinal);
-            }
-            boolean isReady = view.nodeAt(ordinal).isReady();
-            if (!isReady || !claims.reservationsOn(ordinal).isEmpty()) {
-                wakeUpdatesOn(ordinal);
-            }
-            if (isReady) {
-                offer(new NodeOffering(view, ordinal, claims, reader, quotas, limits, nowMs));
-            }
-        }
-        List<Demand> refused = limits.takeRefused();
-        if (!refused.isEmpty()) {
-            refused.stream()
-                    .map(index::firstLike)
-                    .filter(Objects::nonNull)
-                    .sorted(Demand.ORDER)
-                    .toList()
-                    .forEach(demand -> offerWithinLimits(demand, nowMs));
-        }
-        while (!turns.isEmpty()) {
-            offer(turns.poll().offering());
-        }
+        offers.serve(entered, nowMs);
+        entered.clear();
         if (!updating.isEmpty() || !toWake.isEmpty()) { // An idle duty cycle allocates nothing.
             wakeWithoutGrants();
         }
     }
 
-    /** Offers nodes as long as the limits have room for a demand of this shape. */
-    private void offerWithinLimits(Demand sample, long nowMs) {
-        BooleanSupplier isWanted = () -> {
-            Demand first = index.firstLike(sample);
-            return first != null && limits.admits(first);
-        };
-        if (isWanted.getAsBoolean()) {
-            nodesFor(sample)
-                    .filter(ordinal -> view.nodeAt(ordinal).isReady())
-                    .takeWhile(ordinal -> isWanted.getAsBoolean())
-                    .forEach(ordinal -> offer(new NodeOffering(view, ordinal, claims, reader, quotas, limits, nowMs)));
-        }
+    private boolean isPromotionDue() {
+        return !bySize.isEmpty() && nowMs - bySize.first().sinceMs >= order.smallFirstMs();
     }
 
-    /** Offers ever more nodes while a quota has room for a waiter; returns the ordinal behind the last. */
-    private int offerToQuotas(int fromOrdinal) {
-        boolean isWanted = hasAdmitted(Objects::nonNull, QueuePosition.LAST);
-        int toOrdinal = isWanted ? Math.min(view.nodeCount(), 2 * fromOrdinal + 2) : fromOrdinal;
-        claims.offer(fromOrdinal, toOrdinal);
-        return toOrdinal;
-    }
-
-    private boolean hasAdmitted(Predicate<@Nullable String> isQuota, QueuePosition limit) {
-        return index.partitions().stream()
-                .anyMatch(name -> isQuota.test(view.quotaOf(name)) && index.hasAdmitted(name, limit, quotas));
+    /** Whether the last match has left work to the next duty cycle. */
+    boolean hasBacklog() {
+        return isPromotionDue() || reservations.hasBacklog();
     }
 
     private void wakeWithoutGrants() {
-        // A missing allocation holds up replacements only while the quota has room for it.
-        updating.stream()
-                .filter(waiter -> !waiter.isWoken && quotas.isNewlyShortFor(waiter))
-                .forEach(toWake::add);
+        // A missing allocation holds up replacements only while its accounts have room for it.
+        for (Waiter waiter : updating) {
+            if (!waiter.isWoken && waiter.accounts.stream().anyMatch(account -> account.isNewlyShortFor(waiter))) {
+                toWake.add(waiter);
+            }
+        }
         for (Waiter waiter : List.copyOf(toWake)) {
             if (!waiter.isWoken && toWake.remove(waiter)) {
                 wake.accept(waiter.evalId);
@@ -277,126 +325,73 @@ final class CapacityMatcher {
     }
 
     boolean haveClaimsChanged() {
-        return claims.hasChanged() || quotas.hasChanged();
+        return claims.hasChanged() || parts.accounts().hasChanged();
     }
 
-    Claims claims(long nowMs) {
-        return new Claims(
-                view.index(), nowMs, claims.snapshot(view), shares != null, limits.claimsWith(quotas.snapshot()));
+    Claims claims(long atMs) {
+        StateView view = parts.view();
+        Accounts accounts = parts.accounts();
+        return new Claims(view.index(), atMs, claims.snapshot(view), accounts.hasShares(), accounts.snapshot())
+                .inOrder(order);
     }
 
+    /** See {@link WaiterIndex#visitedCount}. */
     long visitedCount() {
         return index.visitedCount();
     }
 
-    private void offer(NodeOffering offering) {
-        for (Demand demand = first(offering); demand != null; demand = first(offering)) {
-            QueuePosition position = demand.waiter.position;
-            if (offering.countGrants(holder -> !outranks(position, holder.position))) {
-                continue;
-            }
-            if (mayOvertake(demand)) {
-                turns.add(new Turn(position, offering));
-                return;
-            }
-            // With shares, each allocation may change whose turn it is.
-            do {
-                grant(offering, demand);
-            } while (demand.ungrantedCount > 0 && shares == null && offering.accepts(demand));
-            if (demand.ungrantedCount == 0) {
-                index.remove(demand);
-            }
-            if (!demand.waiter.isWoken) {
-                wake.accept(demand.waiter.evalId);
-            }
-        }
+    /** See {@link PlanningBudget#spentUnits}. */
+    long planningUnits() {
+        return reservations.spentUnits();
     }
 
-    /** A grant does not hold against a job ahead, unless the shares have decided between the two. */
-    private boolean outranks(QueuePosition position, QueuePosition holder) {
-        return shares == null ? position.isBefore(holder) : position.priority() > holder.priority();
-    }
-
-    /** Whether a job ahead of the demand might take the same quota on a node that is still to be offered. */
-    private boolean mayOvertake(Demand demand) {
-        String quota = view.quotaOf(demand.waiter.job.namespace());
-        QueuePosition position = demand.waiter.position;
-        return quota != null
-                && (claims.hasOffers()
-                        || (!turns.isEmpty() && turns.peek().position().isBefore(position)))
-                && hasAdmitted(quota::equals, position);
-    }
-
-    private void grant(NodeOffering offering, Demand demand) {
-        claims.grant(offering.ordinal(), demand);
-        offering.take(demand);
-        demand.ungrantedCount--;
-        count(demand, offering.ordinal(), 1);
-    }
-
-    /** Counts a granted allocation towards the share and the quota of its namespace; -1 takes it back. */
-    private void count(Demand demand, int ordinal, int sign) {
-        if (shares != null) {
-            shares.grant(demand, ordinal, sign);
-        }
-        quotas.grant(demand, view.nodeAt(ordinal).node(), sign);
-        limits.grant(demand, sign);
-    }
-
-    /** The demand that is served next on the node; null if none can use it. */
-    private @Nullable Demand first(NodeOffering offering) {
-        Demand best = null;
-        for (String partition : index.partitions()) {
-            Demand next = index.first(partition, offering);
-            best = best == null || (next != null && isBefore(next, best)) ? next : best;
-        }
-        return best;
-    }
-
-    /** By priority, then by share of the nodes that both can use, then by age. */
-    private boolean isBefore(Demand left, Demand right) {
-        int order = shares == null || left.waiter.position.priority() != right.waiter.position.priority()
-                ? 0
-                : shares.common(shares.arenaOf(left, reader), shares.arenaOf(right, reader))
-                        .compare(left.waiter.job.namespace(), right.waiter.job.namespace());
-        return (order == 0 ? Waiter.ORDER.compare(left.waiter, right.waiter) : order) < 0;
-    }
-
-    /**
-     * The nodes that may suit a demand. Its planner may have worked on an older view, or was kept from nodes whose
-     * claims have ended since.
-     */
-    private IntStream nodesFor(Demand demand) {
+    /** For a demand that may also use the nodes of its own allocations, and that closed nodes may concern. */
+    private void offerNodesFor(Demand demand) {
+        StateView view = parts.view();
         Demand.Needs needs = demand.needs;
         if (needs == null) {
-            return IntStream.range(0, view.nodeCount());
+            claims.offer(0, view.nodeCount());
+            return;
         }
         ReclaimRule reclaim = demand.lane.reclaim();
+        NodeAmounts need = demand.shape.size().amounts();
         Predicate<AllocationCursor> isReplaced = live -> live.job().equals(reclaim.replaced());
-        GroupFeasibility feasibility = reader.feasibility(needs, view);
-        return reader.openNodes(needs, feasibility, view).stream().filter(ordinal -> {
-            boolean mayFit = (demand.shape.amounts().slotsOn(ordinal, view) > 0
-                            && view.freeAmounts(ordinal).covers(needs.parts().amounts()))
-                    || (reclaim.priority() != 0 && evictions.mayEvictOn(ordinal, reclaim.priority(), view))
+        GroupFeasibility feasibility = parts.reader().feasibility(needs, view);
+        BitSet open = parts.reader().openNodes(needs, feasibility, view);
+        for (int ordinal = open.nextSetBit(0); ordinal >= 0; ordinal = open.nextSetBit(ordinal + 1)) {
+            boolean mayFit = need.mayBeFreeOn(ordinal, view)
+                    || parts.calendar().hasRoom(ordinal, reclaim.priority(), need)
                     || (reclaim.replaced() != null && view.liveCursorOn(ordinal).hasLive(isReplaced));
-            return mayFit && feasibility.meetsRequirements(ordinal);
-        });
+            if (mayFit && feasibility.meetsRequirements(ordinal)) {
+                claims.offer(ordinal);
+            }
+        }
     }
 
     private void read(Waiter waiter) {
-        waiter.demands = reader.demandsOf(waiter, view);
+        waiter.demands = parts.reader().demandsOf(waiter, parts.view());
+        waiter.accounts = waiter.demands.size() == 1
+                ? waiter.demands.get(0).lane.accounts()
+                : waiter.demands.stream()
+                        .flatMap(demand -> demand.lane.accounts().stream())
+                        .distinct()
+                        .toList();
+        boolean hasAccounts = !waiter.accounts.isEmpty();
         for (Demand demand : waiter.demands) {
             demand.ungrantedCount = demand.count;
             hasPreemptor |= demand.lane.reclaim().priority() != 0;
             if (demand.needs != null && demand.needs.mountsVolumes()) {
                 mounting.add(waiter);
             }
-            if (demand.isOnEveryNode() && (demand.isAllAtOnce() || quotas.limits(waiter))) {
+            if (demand.isOnEveryNode() && (demand.isAllAtOnce() || hasAccounts)) {
                 everywhere.add(waiter);
             }
         }
-        if (quotas.limits(waiter) && isUpdating(waiter)) {
+        if (hasAccounts && isUpdating(waiter)) {
             updating.add(waiter);
+        }
+        if (!waiter.position.equals(waiter.byAge)) {
+            bySize.add(waiter);
         }
         reservations.notePriority(waiter.position.priority());
         reservations.update(waiter);
@@ -408,26 +403,33 @@ final class CapacityMatcher {
         } else {
             waiter.failedUnder = null;
             waiter.failedIndex = -1;
-            enter(waiter);
+            enter(waiter, nowMs);
         }
     }
 
     /** Takes back its grants, and takes its demands out of the index. */
     private void withdraw(Waiter waiter) {
+        Shares shares = parts.shares();
         if (shares != null) {
-            waiter.grants.forEach(
-                    grant -> Objects.requireNonNull(shares).grant(grant.demand, grant.ordinal, -grant.count));
+            waiter.grants.forEach(grant -> shares.grant(grant.demand, grant.ordinal, -grant.count));
         }
         claims.revokeGrants(waiter);
-        quotas.revokeGrants(waiter);
-        limits.revokeGrants(waiter);
-        waiter.demands.stream().filter(demand -> demand.ungrantedCount > 0).forEach(index::remove);
+        for (Account account : waiter.accounts) {
+            account.revokeGrants(waiter);
+        }
+        for (Demand demand : waiter.demands) {
+            if (demand.ungrantedCount > 0) {
+                index.remove(demand);
+            }
+        }
+        bySize.remove(waiter);
         mounting.remove(waiter);
         everywhere.remove(waiter);
         updating.remove(waiter);
     }
 
     private boolean isUpdating(Waiter waiter) {
+        StateView view = parts.view();
         JobVersion version = view.job(waiter.job);
         return version != null
                 && version.spec().type() == JobType.SERVICE
@@ -436,7 +438,7 @@ final class CapacityMatcher {
 
     private boolean mayMountVolumes(AllocationCursor allocation) {
         Allocation.Origin origin = allocation.origin();
-        JobVersion version = view.jobVersion(allocation.job(), origin.jobCreateIndex(), origin.jobVersion());
+        JobVersion version = parts.view().jobVersion(allocation.job(), origin.jobCreateIndex(), origin.jobVersion());
         return version == null
                 || version.spec().group(allocation.group()).stream()
                         .anyMatch(group -> !group.needs().volumes().isEmpty());

@@ -1,5 +1,8 @@
 package dev.steppe.queue;
 
+import dev.steppe.planner.Promise;
+import java.util.function.Predicate;
+import java.util.Objects;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.planner.Claims;
 import dev.steppe.planner.NodeAmounts;
@@ -22,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClaimTable {
     private static final NodeClaim[] NO_CLAIMS = new NodeClaim[0];
+    private static final Comparator<Reservation> RESERVATION_ORDER =
+            Comparator.comparing(Reservation::precedence, Precedence.ORDER);
 
     private final Int2ObjectHashMap<List<Grant>> grants = new Int2ObjectHashMap<>(); // look-up only
     private final Int2ObjectHashMap<List<Reservation>> reservations = new Int2ObjectHashMap<>(); // look-up only
@@ -71,8 +76,16 @@ final class ClaimTable {
         return Math.max(firstIndex, ordinal < freedIndexes.length ? freedIndexes[ordinal] : 0);
     }
 
+    void offer(int ordinal) {
+        offered.set(ordinal);
+    }
+
     void offer(int fromOrdinal, int toOrdinal) {
         offered.set(fromOrdinal, toOrdinal);
+    }
+
+    boolean isOffered(int ordinal) {
+        return offered.get(ordinal);
     }
 
     boolean hasOffers() {
@@ -107,9 +120,43 @@ final class ClaimTable {
                 return true;
             }
         }
-        return then.reservations().stream()
-                .anyMatch(earlier -> earlier.precedence().binds(waiter.job, waiter.position)
-                        && !reservationsOn(ordinal).contains(earlier));
+        List<Reservation> now = reservationsOn(ordinal);
+        Predicate<Precedence> bound = Promise.binding(then.reservations(), waiter.job, waiter.position);
+        Predicate<Precedence> binds = Promise.binding(now, waiter.job, waiter.position);
+        for (Reservation earlier : then.reservations()) {
+            if (bound.test(earlier.precedence()) && !(binds.test(earlier.precedence()) && isStill(earlier, now))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isStill(Reservation earlier, List<Reservation> now) {
+        for (Reservation reservation : now) {
+            if (isAsStrict(reservation, earlier)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether {@code later} keeps from the node all that {@code earlier} did. */
+    private static boolean isAsStrict(Reservation later, Reservation earlier) {
+        return later.startMs() <= earlier.startMs()
+                && later.precedence().equals(earlier.precedence())
+                && later.amounts().equals(earlier.amounts())
+                && later.awaited().equals(earlier.awaited());
+    }
+
+    /** Whether both nodes are granted to the same demands, equally often. */
+    boolean hasEqualGrants(int ordinal, int otherOrdinal) {
+        List<Grant> own = grantsOn(ordinal);
+        List<Grant> other = grantsOn(otherOrdinal);
+        boolean isEqual = own.size() == other.size();
+        for (int i = 0; isEqual && i < own.size(); i++) {
+            isEqual = own.get(i).demand.equals(other.get(i).demand) && own.get(i).count == other.get(i).count;
+        }
+        return isEqual;
     }
 
     private int grantedTo(JobKey job, int ordinal) {
@@ -158,35 +205,55 @@ final class ClaimTable {
             if (onNode.isEmpty()) {
                 grants.remove(grant.ordinal);
             }
-            touch(grant.ordinal);
+            changed.set(grant.ordinal);
+            // The planner may have chosen other parts than the queue has counted, or have replaced an allocation.
+            Demand.Needs needs = grant.demand.needs;
+            if (grant.count > 0 || needs == null || !needs.parts().isEverywhere() || !grant.demand.lane.reclaim().isNone()) {
+                offered.set(grant.ordinal);
+            }
         }
         waiter.grants.clear();
     }
 
-    /** In the order of their positions; never written again. */
+    /** In {@link Precedence#ORDER}; never written again. */
     List<Reservation> reservationsOn(int ordinal) {
         return reservations.getOrDefault(ordinal, List.of());
     }
 
-    /** What the jobs ahead of the waiter have reserved of the node. */
-    NodeAmounts reservedBefore(Waiter waiter, int ordinal) {
-        return reservationsOn(ordinal).stream()
-                .filter(reservation -> reservation.precedence().isAheadOf(waiter.job, waiter.position))
-                .map(Reservation::amounts)
-                .reduce(NodeAmounts.NONE, NodeAmounts::plus);
+    /** What the holders ahead of {@code precedence} have reserved of the node. */
+    NodeAmounts reservedBefore(Precedence precedence, int ordinal) {
+        NodeAmounts sum = NodeAmounts.NONE;
+        List<Reservation> all = reservationsOn(ordinal);
+        for (int i = 0; i < all.size(); i++) {
+            sum = all.get(i).precedence().isAheadOf(precedence) ? sum.plus(all.get(i).amounts()) : sum;
+        }
+        return sum;
     }
 
     /** Sets what {@code job} holds of the node; null = nothing. */
-    void reserve(int ordinal, JobKey job, @Nullable Reservation reservation) {
-        List<Reservation> after = Stream.concat(
-                        reservationsOn(ordinal).stream()
-                                .filter(other -> !other.precedence().job().equals(job)),
-                        Stream.ofNullable(reservation))
-                .sorted(Comparator.comparing(Reservation::precedence, Precedence.ORDER))
-                .toList();
-        if (!after.equals(reservationsOn(ordinal))) {
-            reservations.compute(ordinal, (int unused, List<Reservation> before) -> after.isEmpty() ? null : after);
-            touch(ordinal);
+    void reserve(int ordinal, JobKey job, @Nullable Reservation next) {
+        List<Reservation> after = new ArrayList<>(reservationsOn(ordinal));
+        Reservation before = null;
+        for (int i = after.size() - 1; i >= 0; i--) {
+            before = after.get(i).precedence().job().equals(job) ? after.remove(i) : before;
+        }
+        if (Objects.equals(before, next)) {
+            return;
+        }
+        // With a turn, a new reservation frees its job from those that come after it.
+        boolean mayAdmitMore = next == null || (before == null ? !after.isEmpty() : !isAsStrict(next, before));
+        if (next != null) {
+            after.add(next);
+            after.sort(RESERVATION_ORDER);
+        }
+        if (after.isEmpty()) {
+            reservations.remove(ordinal);
+        } else {
+            reservations.put(ordinal, List.copyOf(after));
+        }
+        changed.set(ordinal);
+        if (mayAdmitMore) {
+            offered.set(ordinal);
         }
     }
 
@@ -216,10 +283,5 @@ final class ClaimTable {
         }
         List<Reservation> reserved = reservationsOn(ordinal);
         return granted.isEmpty() && reserved.isEmpty() ? null : new NodeClaim(granted, reserved);
-    }
-
-    private void touch(int ordinal) {
-        offered.set(ordinal);
-        changed.set(ordinal);
     }
 }

@@ -1,5 +1,6 @@
 package dev.steppe.queue;
 
+import dev.steppe.model.node.Node;
 import dev.steppe.capacity.GroupUsage;
 import dev.steppe.feasible.PlacementConstraints;
 import dev.steppe.model.job.Job;
@@ -61,19 +62,19 @@ final class Demand {
         this.count = count;
     }
 
-    /** The least that one allocation takes from a quota. */
-    Usage leastUsage() {
-        return needs == null ? Usage.NONE : needs.usage().least();
+    /** What one allocation on {@code node} takes from the account; null = the least on any node. */
+    Usage partOf(AccountId account, @Nullable Node node) {
+        if (needs == null) {
+            return Usage.NONE;
+        }
+        return account.partOf(
+                node == null ? needs.usage().least() : needs.usage().on(node),
+                shape.size().limits());
     }
 
-    /** The same for all its allocations. */
-    Usage usage() {
-        return leastUsage().times(count);
-    }
-
-    /** What one allocation needs of the region's limits. */
-    NamedAmounts limits() {
-        return needs == null ? NamedAmounts.NONE : needs.parts().limits();
+    /** What one allocation adds to the share of its namespace. */
+    NodeAmounts shareAmounts() {
+        return shape.size().amounts().plus(NodeAmounts.ofLimits(shape.size().limits()));
     }
 
     boolean isOnEveryNode() {

@@ -1,5 +1,9 @@
 package dev.steppe.queue;
 
+import dev.steppe.planner.QuotaClaim;
+import java.util.Map;
+import dev.steppe.model.job.JobType;
+import java.util.HashMap;
 import dev.steppe.base.InvariantBroken;
 import dev.steppe.capacity.GroupAmounts;
 import dev.steppe.capacity.GroupResources;
@@ -41,7 +45,8 @@ final class DemandReader {
 
     private final FeasibilityMemo memo;
     private final GroupRequestCache requests;
-    private final boolean hasShares;
+    private final Map<RequirementKey, RequirementKey> keys = new HashMap<>(); // equal keys compare by identity
+    private final Accounts accounts;
     private final PluginChecks checks;
     private final UnsettledNodes.Cache unsettled;
     private @Nullable Planner planner;
@@ -51,14 +56,15 @@ final class DemandReader {
             FeasibilityMemo.Requirements requirements,
             GroupResources resources,
             List<NamedAmounts> amounts,
-            int count) {}
+            int count,
+            long runMs) {}
 
     /** A reader for views at the level of {@code view}. */
-    DemandReader(StateView view, boolean hasShares, PluginChecks checks, UnsettledNodes.Cache unsettled) {
+    DemandReader(StateView view, Accounts accounts, PluginChecks checks, UnsettledNodes.Cache unsettled) {
         this.unsettled = unsettled;
         memo = new FeasibilityMemo(REQUIREMENT_SETS_MAX, checks);
         requests = new GroupRequestCache(new FeasibleNodeReader(ConditionParser.in(view::follows)));
-        this.hasShares = hasShares;
+        this.accounts = accounts;
         this.checks = checks;
     }
 
@@ -66,7 +72,8 @@ final class DemandReader {
     List<Demand> demandsOf(Waiter waiter, StateView view) {
         Shortfall shortfall = waiter.shortfall == null ? recover(waiter.row, view) : waiter.shortfall;
         waiter.shortfall = shortfall;
-        String partition = hasShares || view.quotaOf(waiter.job.namespace()) != null ? waiter.job.namespace() : "";
+        String namespace = waiter.job.namespace();
+        String partition = accounts.hasShares() || view.quotaOf(namespace) != null ? namespace : "";
         List<Demand> demands = guarded(
                 List.of(),
                 () -> IntStream.range(0, shortfall.groups().size())
@@ -75,8 +82,10 @@ final class DemandReader {
         if (!demands.isEmpty()) {
             return demands;
         }
-        WaiterIndex.LaneKey lane = new WaiterIndex.LaneKey(partition, null, 0, ReclaimRule.NONE);
-        WaiterIndex.ShapeKey shape = new WaiterIndex.ShapeKey(Size.of(Resources.NONE, Size.UNLIMITED), waiter.job);
+        WaiterIndex.LaneKey lane = new WaiterIndex.LaneKey(
+                partition, RequirementKey.UNKNOWN, 0, ReclaimRule.NONE, accounts.of(namespace, NamedAmounts.NONE));
+        Size size = new Size(NodeAmounts.NONE, NamedAmounts.NONE, Size.UNLIMITED);
+        WaiterIndex.ShapeKey shape = new WaiterIndex.ShapeKey(size, waiter.job);
         return List.of(new Demand(waiter, 0, null, lane, shape, 1));
     }
 
@@ -87,6 +96,22 @@ final class DemandReader {
     /** See {@link Shortfall#openNodes}. */
     BitSet openNodes(Demand.Needs needs, GroupFeasibility feasibility, StateView view) {
         return Shortfall.openNodes(needs.version(), needs.group(), feasibility, unsettled, view);
+    }
+
+    /**
+     * Whether amounts and requirements alone tell where the waiter fits: batch work of one group that needs no port,
+     * core, device or volume, and has no rule about other allocations.
+     */
+    boolean isPlain(Waiter waiter) {
+        Demand.Needs needs = waiter.demands.get(0).needs;
+        return needs != null
+                && waiter.demands.size() == 1
+                && needs.job().type() == JobType.BATCH
+                && needs.parts().isEverywhere()
+                && !needs.isOnePerNode()
+                && !needs.mountsVolumes()
+                && !waiter.replaces()
+                && checks.isEmpty();
     }
 
     /** What a planner would place for the waiter in a later state of {@code view}. */
@@ -140,12 +165,22 @@ final class DemandReader {
                 shortfall.replaces() ? waiter.job : null);
         long runMs = group.policies().maxRunDurationMs();
         // Jobs that run on every node ignore reservations, as if they ended at once.
-        Size size = Size.of(group.resources(), job.type().isOnEveryNode() ? 0 : runMs == 0 ? Size.UNLIMITED : runMs);
+        Size size = new Size(
+                needs.amounts().withoutPorts(),
+                parts.limits(),
+                job.type().isOnEveryNode() ? 0 : runMs == 0 ? Size.UNLIMITED : runMs);
         int coreCount = usage.resources().coreCount();
-        WaiterIndex.LaneKey lane =
-                new WaiterIndex.LaneKey(partition, memo.requirements(job, group), coreCount, reclaim);
+        List<Account> drawnOn = accounts.of(waiter.job.namespace(), parts.limits());
+        WaiterIndex.LaneKey lane = new WaiterIndex.LaneKey(partition, keyOf(job, group), coreCount, reclaim, drawnOn);
         WaiterIndex.ShapeKey shape = new WaiterIndex.ShapeKey(size, distinction(needs, shortfall, view));
         return new Demand(waiter, number, needs, lane, shape, unplaced.count());
+    }
+
+    private RequirementKey keyOf(Job job, TaskGroup group) {
+        if (keys.size() == REQUIREMENT_SETS_MAX) {
+            keys.clear();
+        }
+        return keys.computeIfAbsent(new RequirementKey(memo.requirements(job, group)), key -> key);
     }
 
     /** What else decides whether the allocations can be placed; null = nothing. */
@@ -161,9 +196,10 @@ final class DemandReader {
             return List.of(job.key(), needs.group().name());
         }
         if (!job.allAtOnce()) {
-            return needs.parts().everywhere().held().hasAmounts()
-                    ? List.of(needs.usage(), needs.parts().limits())
-                    : hasQuota ? needs.usage() : null;
+            boolean hasAccounts = hasQuota || !needs.parts().limits().isEmpty();
+            return hasAccounts || !needs.parts().amounts().isEmpty()
+                    ? List.of(needs.usage(), QuotaClaim.runMsOf(job))
+                    : null;
         }
         return shortfall.groups().stream()
                 .map(each -> new GangMember(
@@ -172,7 +208,8 @@ final class DemandReader {
                         List.of(
                                 GroupAmounts.ofNode(each.group(), view.level()),
                                 GroupAmounts.ofLimits(each.group(), view.level())),
-                        each.count()))
+                        each.count(),
+                        each.group().policies().maxRunDurationMs()))
                 .toList();
     }
 }

@@ -1,51 +1,82 @@
 package dev.steppe.queue;
 
-import dev.steppe.model.placement.Usage;
-import dev.steppe.model.quota.QuotaBudget;
-import dev.steppe.planner.NodeAmounts;
-import dev.steppe.planner.NodeClaim.Reservation;
-import dev.steppe.planner.Precedence;
-import dev.steppe.queue.FuturePlan.Slot;
-import dev.steppe.queue.NodeOutlook.Horizon;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
+import dev.steppe.state.StateView;
+import java.util.Set;
+import dev.steppe.planner.Promise;
+import dev.steppe.planner.Precedence;
+import java.util.Objects;
+import dev.steppe.planner.NodeAmounts;
+import java.util.NavigableMap;
+import java.util.Map;
+import java.util.List;
 import java.util.function.IntConsumer;
-import java.util.stream.Stream;
-
+import java.util.HashMap;
+import java.util.Collections;
+import java.util.ArrayList;
+import dev.steppe.planner.NodeClaim.Reservation;
+import dev.steppe.queue.FuturePlan.Slot;
 /**
- * What one waiter has reserved of nodes and of its quota. It writes these claims, and keeps them true as allocations
- * begin and end. Owned by {@link ReservationTracker}.
+ * What one waiter has reserved of nodes and accounts. It writes these claims, and keeps them true as allocations begin
+ * and end. Owned by {@link ReservationTracker}.
+ *
+ * <p>A waiter holds nodes only if its accounts will have room when the nodes have. Otherwise it holds the accounts
+ * alone: a job that waits for its own quota must not keep nodes from others.
  */
 final class Hold {
-    /** The key of the slots that hold no node, because the quota has no room for them yet. */
-    private static final int NO_NODE = Integer.MAX_VALUE;
+    /** The cost of writing one claim; see {@link PlanningBudget}. */
+    static final int UNITS_PER_CLAIM = 4;
+
+    /** A promise that lies in the past, and equals no other. */
+    private static final long FORGOTTEN = -1;
 
     private final Waiter waiter;
-    private final FuturePlan.Sources sources;
+    private final QueueParts parts;
     private final IntConsumer onChange;
-    private final TreeMap<Integer, List<Slot>> slots = new TreeMap<>();
-    private final Map<Integer, Long> startsMs = new HashMap<>(); // look-up only
+    private final AccountHold accounts;
+    private NavigableMap<Integer, Part> byNode = Collections.emptyNavigableMap();
     private Precedence precedence;
-    private Usage usage = Usage.NONE;
     private int plannedCount;
     private int count;
-    private boolean evicts; // An evicting waiter frees quota only as it starts, so it holds nodes without any.
+    private boolean isAllAtOnce;
+    /** When the nodes have room for its first allocation, and for its last, as planned. */
+    private long firstMs;
+
+    private long lastMs;
+    /** The start that its nodes were promised if it is all-at-once. */
+    private long promisedMs = Promise.UNKNOWN;
+
+    /** The slots on one node. */
+    private static final class Part {
+        private final List<Slot> slots = new ArrayList<>(1);
+        private NodeAmounts all = NodeAmounts.NONE;
+        private long promisedMs = Promise.UNKNOWN;
+
+        void sum() {
+            all = slots.isEmpty() ? NodeAmounts.NONE : slots.get(0).amounts();
+            for (int i = 1; i < slots.size(); i++) {
+                all = all.plus(slots.get(i).amounts());
+            }
+        }
+    }
 
     /** {@code onChange} gets the nodes on which all claims have to be written again. */
-    Hold(Waiter waiter, FuturePlan.Sources sources, IntConsumer onChange) {
+    Hold(Waiter waiter, QueueParts parts, IntConsumer onChange) {
         this.waiter = waiter;
-        this.sources = sources;
+        this.parts = parts;
         this.onChange = onChange;
-        precedence = new Precedence(waiter.job, waiter.position, false, null);
+        accounts = new AccountHold(waiter);
+        precedence = new Precedence(waiter.job, waiter.position, false, null, Long.MAX_VALUE);
+    }
+
+    /** Before its first plan, that of a job which has no turn yet. */
+    Precedence precedence() {
+        return precedence;
     }
 
     /** The ordinals of its nodes. */
     Set<Integer> nodes() {
-        return slots.headMap(NO_NODE).keySet();
+        return byNode.keySet();
     }
 
     /** How many allocations it is for. */
@@ -53,136 +84,242 @@ final class Hold {
         return count;
     }
 
-    /** Whether so many slots are used up or lost that the waiter should plan again. */
-    boolean isSpent() {
-        return plannedCount > 0 && 2 * count <= plannedCount;
+    /** Whether it holds no node, because an account lacks room. */
+    boolean awaitsAccount() {
+        return accounts.isAwaiting();
     }
 
-    /** Replaces all slots. An all-at-once job holds nodes for all slots or none, and starts on all at once. */
-    void take(List<Slot> planned, Horizon horizon) {
-        Map<Integer, List<Slot>> former = new TreeMap<>(slots.headMap(NO_NODE));
-        usage = usageOf(planned.stream());
-        slots.clear();
-        evicts = horizon.reach() == NodeOutlook.Reach.EVICTABLE;
-        QuotaBudget budget = evicts ? null : sources.quotas().leftFor(waiter);
-        Usage admitted = Usage.NONE;
+    /** Whether so many slots are used up or lost that the waiter should plan again. */
+    boolean isSpent() {
+        return plannedCount > 0 && (isAllAtOnce ? count < plannedCount : 2 * count <= plannedCount);
+    }
+
+    /** Whether its claims can be in the way of a job of the namespace. */
+    boolean concerns(String namespace) {
+        return !awaitsAccount()
+                || waiter.accounts.stream().anyMatch(account -> account.id.isOpenTo(namespace, parts.view()));
+    }
+
+    /** About what its slots add to the share of its namespace. */
+    NodeAmounts shareAmounts() {
+        return waiter.demands.get(0).shareAmounts().times(count);
+    }
+
+    /** The same for what the waiter needs to make any progress. */
+    NodeAmounts turnAmounts() {
+        return isAllAtOnce ? shareAmounts() : waiter.demands.get(0).shareAmounts();
+    }
+
+    /** The waiter has placed something, so its next start may be later than the last. */
+    void forgetPromises() {
+        promisedMs = Promise.UNKNOWN;
+        byNode.values().forEach(part -> part.promisedMs = FORGOTTEN);
+        accounts.forgetPromise();
+    }
+
+    /** Replaces all slots, and returns the cost. An all-at-once job starts on all its nodes at once. */
+    long take(List<Slot> planned, Horizon horizon) {
+        NavigableMap<Integer, Part> former = byNode;
+        isAllAtOnce = !planned.isEmpty() && waiter.isAllAtOnce();
+        byNode = new TreeMap<>();
         for (Slot slot : planned) {
-            admitted = waiter.isAllAtOnce() ? usage : admitted.plus(slot.usage());
-            int key = budget == null || budget.shortage(admitted) == null ? slot.ordinal() : NO_NODE;
-            slots.computeIfAbsent(key, unused -> new ArrayList<>()).add(slot);
+            byNode.computeIfAbsent(slot.ordinal(), unused -> new Part()).slots.add(slot);
         }
-        Map<Integer, Long> expectedMs = new TreeMap<>();
-        for (int ordinal : nodes()) {
-            NodeAmounts first = firstOn(ordinal).plus(sources.claims().reservedBefore(waiter, ordinal));
-            expectedMs.put(ordinal, new NodeOutlook(ordinal, horizon).startMs(first));
-        }
-        long lastMs = waiter.isAllAtOnce() ? expectedMs.values().stream().reduce(0L, Math::max) : 0;
-        expectedMs.replaceAll((ordinal, startMs) -> promised(ordinal, Math.max(lastMs, startMs), horizon.nowMs()));
-        startsMs.clear();
-        startsMs.putAll(expectedMs);
+        readStarts(horizon);
         count = planned.size();
-        waiter.heldNodes = nodes();
-        nodes().forEach(ordinal -> former.putIfAbsent(ordinal, List.of()));
-        former.keySet().forEach(ordinal -> claim(ordinal, horizon));
-        former.entrySet().removeIf(node -> node.getValue().equals(slotsOn(node.getKey())));
-        former.keySet().forEach(onChange::accept);
         plannedCount = count;
-        sources.quotas().reserve(waiter, precedence, usage);
+        accounts.take(planned, precedence, firstMs, horizon);
+        if (awaitsAccount()) {
+            byNode = Collections.emptyNavigableMap();
+        }
+        promisedMs = isAllAtOnce ? promised(promisedMs, lastMs, horizon.nowMs()) : Promise.UNKNOWN;
+        long claimCount = 0;
+        Map<Integer, Integer> heldCounts = new HashMap<>(); // look-up only
+        for (Map.Entry<Integer, Part> node : byNode.entrySet()) {
+            Part part = node.getValue();
+            Part before = former.get(node.getKey());
+            boolean isSame = before != null && before.all.equals(part.all);
+            part.promisedMs = before == null ? Promise.UNKNOWN : before.promisedMs;
+            heldCounts.put(node.getKey(), part.slots.size());
+            if (!isSame || !isAllAtOnce || part.promisedMs != promisedMs) {
+                write(node.getKey(), part, horizon);
+                claimCount++;
+            }
+            if (!isSame) {
+                onChangeForOthers(node.getKey(), 1);
+            }
+        }
+        for (int ordinal : former.keySet()) {
+            if (!byNode.containsKey(ordinal)) {
+                parts.claims().reserve(ordinal, waiter.job, null);
+                onChangeForOthers(ordinal, 0);
+                claimCount++;
+            }
+        }
+        waiter.heldCounts = planned.isEmpty() ? waiter.heldCounts : heldCounts;
+        return planned.size() + UNITS_PER_CLAIM * claimCount;
+    }
+
+    private void onChangeForOthers(int ordinal, int ownCount) {
+        if (parts.claims().reservationsOn(ordinal).size() > ownCount) {
+            onChange.accept(ordinal);
+        }
+    }
+
+    private void readStarts(Horizon horizon) {
+        firstMs = Ending.SOME_TIME;
+        lastMs = 0;
+        byNode.forEach((ordinal, part) -> {
+            part.sum();
+            NodeAmounts ahead = parts.claims().reservedBefore(precedence, ordinal);
+            long allMs = horizon.startMs(ordinal, part.all.plus(ahead));
+            boolean isOne = isAllAtOnce || part.slots.size() == 1;
+            firstMs = Math.min(firstMs, isOne ? allMs : horizon.startMs(ordinal, firstOf(part).plus(ahead)));
+            lastMs = Math.max(lastMs, allMs);
+        });
+        firstMs = isAllAtOnce ? lastMs : firstMs;
     }
 
     void setPrecedence(Precedence newPrecedence) {
         if (!newPrecedence.equals(precedence)) {
             precedence = newPrecedence;
-            sources.quotas().reserve(waiter, precedence, usage);
-            nodes().forEach(onChange::accept);
+            accounts.setPrecedence(precedence);
+            byNode.keySet().forEach(onChange::accept);
         }
     }
 
     /** The waiter has placed an allocation, which may use up a slot. */
     void onPlaced(int ordinal, String group) {
-        if (slots.isEmpty() || waiter.allocationCount() > 2 * count) {
+        if (count == 0 || waiter.allocationCount() > 2 * count) {
             return; // Its further allocations take the slots over.
         }
-        int key = slots.containsKey(ordinal) ? ordinal : slots.lastKey();
-        List<Slot> there = slotsOn(key);
-        there.stream().filter(slot -> slot.group().equals(group)).findFirst().ifPresent(slot -> drop(key, slot));
-        if (key != NO_NODE) {
-            onChange.accept(key);
-            if (there.isEmpty()) {
-                sources.claims().reserve(key, waiter.job, null);
-            }
-        }
-    }
-
-    /** Whether it holds nodes for more allocations than the quota has room for, or for fewer. */
-    boolean differsFromQuota() {
-        QuotaBudget budget = slots.isEmpty() || evicts ? null : sources.quotas().leftFor(waiter);
-        if (budget == null) {
-            return false;
-        }
-        Usage held = usageOf(slots.headMap(NO_NODE).values().stream().flatMap(List::stream));
-        List<Slot> next = slots.get(NO_NODE);
-        Usage more = next == null || waiter.isAllAtOnce()
-                ? usage
-                : held.plus(next.get(0).usage());
-        return (!nodes().isEmpty() && budget.shortage(held) != null) || (next != null && budget.shortage(more) == null);
-    }
-
-    /** Writes the claim on the node, without the slots that can no longer come free there. */
-    void claim(int ordinal, Horizon horizon) {
-        NodeOutlook outlook = new NodeOutlook(ordinal, horizon);
-        NodeAmounts ahead = sources.claims().reservedBefore(waiter, ordinal);
-        while (slots.containsKey(ordinal) && outlook.startMs(ahead.plus(allOn(ordinal))) == NodeOutlook.NEVER) {
-            drop(ordinal, slotsOn(ordinal).get(0));
-        }
-        if (!slots.containsKey(ordinal)) {
-            sources.claims().reserve(ordinal, waiter.job, null);
+        if (byNode.isEmpty()) {
+            count--;
             return;
         }
-        NodeAmounts all = allOn(ordinal);
-        NodeAmounts first = firstOn(ordinal);
-        // A later job must delay neither the first allocation nor the last.
-        NodeAmounts forAll = outlook.awaited(ahead.plus(all));
-        NodeAmounts forFirst = first.equals(all) ? forAll : outlook.awaited(ahead.plus(first));
-        NodeAmounts awaited = forAll.min(forFirst.plus(all).minus(first));
-        long startMs = startsMs.getOrDefault(ordinal, Reservation.UNKNOWN);
-        sources.claims().reserve(ordinal, waiter.job, new Reservation(precedence, all, awaited, startMs));
+        int key = byNode.containsKey(ordinal) ? ordinal : byNode.lastKey();
+        Part part = Objects.requireNonNull(byNode.get(key));
+        for (Slot slot : part.slots) {
+            if (slot.group().equals(group)) {
+                drop(key, part, slot);
+                break;
+            }
+        }
+        onChange.accept(key);
     }
 
-    private void drop(int key, Slot dropped) {
-        List<Slot> there = slotsOn(key);
-        there.remove(dropped);
-        if (there.isEmpty()) {
-            slots.remove(key);
+    /** See {@link AccountHold#follow}. */
+    boolean followAccounts(Horizon horizon) {
+        return accounts.follow(precedence, firstMs, horizon);
+    }
+
+    /**
+     * Writes the claim on the node, without the slots that can no longer come free there. Returns whether the node is
+     * free later than planned.
+     */
+    boolean claim(int ordinal, Horizon horizon) {
+        Part part = Objects.requireNonNull(byNode.get(ordinal));
+        NodeAmounts ahead = parts.claims().reservedBefore(precedence, ordinal);
+        long allMs = horizon.startMs(ordinal, ahead.plus(part.all));
+        while (allMs == Ending.NEVER) {
+            drop(ordinal, part, part.slots.get(0));
+            if (part.slots.isEmpty()) {
+                return true;
+            }
+            allMs = horizon.startMs(ordinal, ahead.plus(part.all));
+        }
+        write(ordinal, part, horizon);
+        boolean hasSlipped = allMs > Math.max(lastMs, horizon.nowMs());
+        lastMs = hasSlipped || byNode.size() == 1 ? allMs : lastMs;
+        if (byNode.size() == 1 && (isAllAtOnce || count == 1) && firstMs != allMs) {
+            firstMs = allMs;
+            waiter.accounts.forEach(parts.accounts()::onReservable);
+        }
+        return hasSlipped;
+    }
+
+    /** Whether its slots on the node can come free within this horizon. */
+    boolean canFit(int ordinal, Horizon horizon) {
+        Part part = byNode.get(ordinal);
+        return part == null
+                || horizon.startMs(ordinal, part.all.plus(parts.claims().reservedBefore(precedence, ordinal)))
+                        < Ending.NEVER;
+    }
+
+    private void write(int ordinal, Part part, Horizon horizon) {
+        NodeOutlook outlook = horizon.outlook(ordinal);
+        NodeAmounts ahead = parts.claims().reservedBefore(precedence, ordinal);
+        NodeAmounts first = firstOf(part);
+        long startMs = outlook.startMs(ahead.plus(first), horizon.nowMs());
+        part.promisedMs = isAllAtOnce ? promisedMs : promised(part.promisedMs, startMs, horizon.nowMs());
+        // A later job must delay neither the first allocation nor the last.
+        NodeAmounts awaited = awaited(outlook, ahead.plus(first), startMs, horizon);
+        if (!first.equals(part.all)) {
+            NodeAmounts all = ahead.plus(part.all);
+            NodeAmounts forAll = awaited(outlook, all, outlook.startMs(all, horizon.nowMs()), horizon);
+            awaited = forAll.min(awaited.plus(part.all).minus(first));
+        }
+        parts.claims().reserve(ordinal, waiter.job, new Reservation(precedence, part.all, awaited, part.promisedMs));
+    }
+
+    private NodeAmounts awaited(NodeOutlook outlook, NodeAmounts need, long startMs, Horizon horizon) {
+        long knownMs = Math.max(promisedMs, startMs < Ending.SOME_TIME ? startMs : horizon.nowMs());
+        return outlook.awaited(need, knownMs, horizon::isOfRival);
+    }
+
+    /** Whether a new plan may be better, now that the node has freed something. */
+    boolean mayGainFrom(int ordinal, Horizon horizon) {
+        if (count == 0) {
+            return false;
+        }
+        Part own = byNode.get(ordinal);
+        // A gang with a known start may start sooner, or can leave this node to others.
+        if (own != null && isAllAtOnce && lastMs < Ending.SOME_TIME) {
+            return true;
+        }
+        StateView view = parts.view();
+        if (!view.nodeAt(ordinal).isReady() || (own != null && byNode.size() == 1)) {
+            return false;
+        }
+        NodeAmounts taken = parts.claims().reservedBefore(precedence, ordinal);
+        taken = own == null ? taken : taken.plus(own.all);
+        for (Demand demand : waiter.demands) {
+            Demand.Needs needs = Objects.requireNonNull(demand.needs);
+            long startMs = horizon.startMs(ordinal, needs.amounts().on(ordinal, view).plus(taken));
+            // A single allocation that fits now gets a grant.
+            boolean isGranted = count == 1
+                    && startMs <= horizon.nowMs()
+                    && parts.claims().reservationsOn(ordinal).isEmpty();
+            if (startMs < lastMs
+                    && !isGranted
+                    && parts.reader().feasibility(needs, view).meetsRequirements(ordinal)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void drop(int ordinal, Part part, Slot dropped) {
+        part.slots.remove(dropped);
+        part.sum();
+        if (part.slots.isEmpty()) {
+            byNode.remove(ordinal);
+            parts.claims().reserve(ordinal, waiter.job, null);
         }
         count--;
-        usage = usage.minus(dropped.usage());
-        sources.quotas().reserve(waiter, precedence, usage);
-    }
-
-    private List<Slot> slotsOn(int key) {
-        return slots.getOrDefault(key, List.of());
-    }
-
-    private NodeAmounts allOn(int ordinal) {
-        return slotsOn(ordinal).stream().map(Slot::amounts).reduce(NodeAmounts.NONE, NodeAmounts::plus);
+        accounts.drop(dropped);
     }
 
     /** What the waiter needs of the node to start there. */
-    private NodeAmounts firstOn(int ordinal) {
-        return waiter.isAllAtOnce() ? allOn(ordinal) : slotsOn(ordinal).get(0).amounts();
-    }
-
-    private static Usage usageOf(Stream<Slot> some) {
-        return some.map(Slot::usage).reduce(Usage.NONE, Usage::plus);
+    private NodeAmounts firstOf(Part part) {
+        return isAllAtOnce ? part.all : part.slots.get(0).amounts();
     }
 
     /** A start that is still ahead never moves back, so that backfill cannot delay the waiter again and again. */
-    private long promised(int ordinal, long startMs, long nowMs) {
-        if (startMs >= NodeOutlook.SOME_TIME) {
-            return Reservation.UNKNOWN;
+    static long promised(long beforeMs, long startMs, long nowMs) {
+        if (startMs >= Ending.SOME_TIME) {
+            return Promise.UNKNOWN;
         }
-        long beforeMs = startsMs.getOrDefault(ordinal, 0L);
         return beforeMs > nowMs ? Math.min(beforeMs, startMs) : startMs;
     }
 }

@@ -1,5 +1,10 @@
 package dev.steppe.queue;
 
+import dev.steppe.model.config.QueuePolicy;
+import dev.steppe.planner.QueueOrder;
+import java.util.List;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.command.Command;
 import dev.steppe.base.Invariant;
 import dev.steppe.feasible.PluginChecks;
 import dev.steppe.keyvalue.QueueSettings;
@@ -29,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The cost of an offer does not grow with the queue, except for these waiters if they are ahead of the winner: those
  * with constraints on unique attributes or with taken ports or devices, once for each set of requirements; updates that
  * may replace their own allocations; gangs of distinct sizes; and those that wait for a volume, each of which costs a
- * planning attempt. Removing a node, or changing a reservation setting, weight or quota, rebuilds the index.
+ * planning attempt. Removing a node, or changing a setting of the queue or a quota, rebuilds the index.
  */
 public final class JobQueue {
     private final LongConsumer wake;
@@ -39,6 +44,8 @@ public final class JobQueue {
     private @Nullable CapacityMatcher matcher;
     private CapacityMatcher.@Nullable Indexes indexes;
     private @Nullable QueueView published;
+    private @Nullable PastUse pastUse; // null while it does not count
+    private QueuePolicy policy = QueuePolicy.NONE;
     private int lowestArrival = Integer.MAX_VALUE;
     private long idleRowCount;
 
@@ -57,6 +64,24 @@ public final class JobQueue {
         view = newView;
         indexes = null;
         matcher = null;
+        pastUse = null;
+        if (newView != null) {
+            readSettings(newView);
+        }
+    }
+
+    /** Returns whether past use was read anew. */
+    private boolean readSettings(StateView current) {
+        QueueSettings settings = QueueSettings.of(current);
+        policy = settings.policy();
+        if (PastUse.halfLifeMsOf(settings) == (pastUse == null ? 0 : pastUse.halfLifeMs())) {
+            return false;
+        }
+        pastUse = PastUse.storedIn(current, settings);
+        if (pastUse != null) {
+            pastUse.read(current);
+        }
+        return true;
     }
 
     /** Follows the view that comes directly after the last one. Call it before reporting the view's evaluations. */
@@ -66,7 +91,29 @@ public final class JobQueue {
         idleRowCount = matcher != null && waiters.isEmpty()
                 ? idleRowCount + after.journal().rowCount()
                 : 0;
-        if (matcher == null || isIdle(after) || changesRules(before, after) || FreedNodes.isRenumbered(before, after)) {
+        boolean haveSettingsChanged = before.level() != after.level();
+        boolean haveQuotasChanged = false;
+        boolean haveLimitsChanged = false;
+        List<String> keys = after.journal().keys();
+        for (int i = 0; i < keys.size(); i++) {
+            haveSettingsChanged |= QueueSettings.isStoredUnder(keys.get(i));
+            haveQuotasChanged |= Quota.isStoredUnder(keys.get(i));
+            haveLimitsChanged |= keys.get(i).startsWith(RegionLimits.TABLE.prefix());
+        }
+        boolean isPastUseRead = haveSettingsChanged && readSettings(after);
+        if (pastUse != null && !isPastUseRead) {
+            pastUse.onView(before, after, haveLimitsChanged);
+        }
+        if (matcher == null) {
+            return;
+        }
+        boolean maySizesChange = haveLimitsChanged || before.nodeHash() != after.nodeHash();
+        if (isIdle(after)
+                || haveSettingsChanged
+                || haveQuotasChanged
+                || changesRules(before, after)
+                || FreedNodes.isRenumbered(before, after)
+                || (maySizesChange && !QueueOrder.of(policy, after).equals(matcher.order()))) {
             matcher = null;
         } else {
             matcher.onView(before, after);
@@ -99,7 +146,7 @@ public final class JobQueue {
         waiter.isWoken = false;
         waiter.isOutdated = false;
         if (matcher != null) {
-            matcher.enter(waiter);
+            matcher.enter(waiter, nowMs);
         }
     }
 
@@ -135,9 +182,28 @@ public final class JobQueue {
             return null;
         }
         Waiter waiter = waiters.get(evaluation.job());
-        return waiter == null
-                ? QueuePosition.of(evaluation, Objects.requireNonNull(view))
-                : new QueuePosition(evaluation.priority(), waiter.position.firstEvalId());
+        if (waiter != null) {
+            return new QueuePosition(evaluation.priority(), waiter.position.size(), waiter.position.firstEvalId());
+        }
+        StateView current = Objects.requireNonNull(view);
+        QueuePosition byAge = QueuePosition.of(evaluation, current);
+        JobVersion job = policy.smallFirstMs() == 0 ? null : current.job(evaluation.job());
+        return matcher == null || job == null ? byAge : matcher.order().positionOf(byAge, job.spec(), 0);
+    }
+
+    /** Whether the job waits, woken or not. */
+    public boolean contains(JobKey job) {
+        return waiters.containsKey(job);
+    }
+
+    /** Whether {@link #dispatch} has left work that it would do at once if it were called again. */
+    public boolean hasBacklog() {
+        return matcher != null && !waiters.isEmpty() && matcher.hasBacklog();
+    }
+
+    /** What has to be stored now of the namespaces' past use; null if nothing. */
+    public @Nullable Command takeWrites(long nowMs) {
+        return pastUse == null ? null : pastUse.takeWrites(nowMs);
     }
 
     /** Hands out what has become free, and wakes the jobs that get it. Returns what planners must use from now on. */
@@ -151,7 +217,8 @@ public final class JobQueue {
         StateView current = Objects.requireNonNull(view);
         if (matcher == null) {
             indexes = indexes == null ? new CapacityMatcher.Indexes() : indexes;
-            matcher = new CapacityMatcher(current, waiters, wake, checks, indexes);
+            matcher = new CapacityMatcher(
+                    current, new CapacityMatcher.Context(waiters, wake, checks, indexes, pastUse), nowMs);
             published = null;
         }
         matcher.match(lowestArrival, nowMs);
@@ -167,12 +234,7 @@ public final class JobQueue {
     }
 
     private static boolean changesRules(StateView before, StateView after) {
-        return before.level() != after.level()
-                || !before.config().preemption().equals(after.config().preemption())
-                || after.journal().keys().stream()
-                        .anyMatch(key -> QueueSettings.isStoredUnder(key)
-                                || Quota.isStoredUnder(key)
-                                || RegionLimits.TABLE.keyOf(key) != null)
+        return !before.config().preemption().equals(after.config().preemption())
                 || (after.hasQuotas() && mayChangeOversubscription(before, after));
     }
 

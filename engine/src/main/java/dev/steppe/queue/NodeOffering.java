@@ -1,142 +1,191 @@
 package dev.steppe.queue;
 
-import dev.steppe.feasible.GroupFeasibility;
-import dev.steppe.model.config.ApplyRule;
-import dev.steppe.model.placement.Allocation;
-import dev.steppe.planner.NodeAmounts;
-import dev.steppe.planner.NodeClaim;
-import dev.steppe.planner.QueuePosition;
-import dev.steppe.planner.Shortfall;
-import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
-import dev.steppe.state.table.NodeColumns;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
+import dev.steppe.planner.Shortfall;
+import dev.steppe.planner.QueuePosition;
+import dev.steppe.planner.Promise;
 import java.util.function.Predicate;
-
+import dev.steppe.planner.Precedence;
+import org.jspecify.annotations.Nullable;
+import dev.steppe.state.table.NodeColumns;
+import dev.steppe.planner.NodeClaim;
+import dev.steppe.planner.NodeAmounts;
+import java.util.List;
+import dev.steppe.feasible.GroupFeasibility;
+import java.util.ArrayList;
 /** One ready node while its capacity is offered to the queue: what is left of it, and which demands can use that. */
-final class NodeOffering {
+final class NodeOffering implements Supply {
+    private final QueueParts parts;
+    private final FleetRoom fleet;
     private final StateView view;
     private final int ordinal;
-    private final ClaimTable claims;
-    private final DemandReader reader;
-    private final QuotaHeadroom quotas;
-    private final LimitHeadroom limits;
     private final long nowMs;
     private final List<NodeClaim.Reservation> reservations;
-    private final Map<ReclaimRule, NodeRoom> rooms = new LinkedHashMap<>();
+    private final List<NodeRoom> rooms = new ArrayList<>(1);
+    private final List<Spare> spares = new ArrayList<>(0);
     private final List<ClaimTable.Grant> uncounted;
-    private final List<Demand.Needs> taken = new ArrayList<>();
-    /** What is neither used nor granted; counted only if the node has reservations. */
+    private final List<Demand.Needs> taken = new ArrayList<>(0);
+    /** What is neither used nor granted. */
     private NodeAmounts free;
 
-    NodeOffering(
-            StateView view,
-            int ordinal,
-            ClaimTable claims,
-            DemandReader reader,
-            QuotaHeadroom quotas,
-            LimitHeadroom limits,
-            long nowMs) {
-        this.limits = limits;
-        this.view = view;
+    private @Nullable RequirementKey lastRequirements;
+    private Suitability lastSuitability = Suitability.MAYBE;
+
+    /** What the reservations with these bits leave. */
+    private record Spare(long reservationBits, NodeAmounts amounts) {}
+
+    NodeOffering(int ordinal, QueueParts parts, FleetRoom fleet, long nowMs) {
         this.ordinal = ordinal;
-        this.claims = claims;
-        this.reader = reader;
-        this.quotas = quotas;
+        this.parts = parts;
+        this.fleet = fleet;
         this.nowMs = nowMs;
-        reservations = claims.reservationsOn(ordinal);
-        free = reservations.isEmpty() ? NodeAmounts.NONE : NodeAmounts.freeOn(ordinal, view);
-        uncounted = new ArrayList<>(claims.grantsOn(ordinal));
+        view = parts.view();
+        reservations = parts.claims().reservationsOn(ordinal);
+        free = parts.calendar().free(ordinal);
+        uncounted = new ArrayList<>(parts.claims().grantsOn(ordinal));
     }
 
-    /** Takes what was granted before to the waiters that {@code holds} accepts; returns whether there was any. */
-    boolean countGrants(Predicate<Waiter> holds) {
+    /** Takes what was granted before, as far as that holds against {@code waiter}; returns whether there was any. */
+    boolean countGrantsBefore(Waiter waiter) {
+        if (uncounted.isEmpty()) {
+            return false;
+        }
         int takenBefore = taken.size();
         for (ClaimTable.Grant grant : uncounted) {
-            for (int i = 0; i < grant.count && holds.test(grant.demand.waiter); i++) {
+            for (int i = 0; i < grant.count && holdsAgainst(grant, waiter); i++) {
                 take(grant.demand);
             }
         }
-        uncounted.removeIf(grant -> holds.test(grant.demand.waiter));
+        uncounted.removeIf(grant -> holdsAgainst(grant, waiter));
         return taken.size() > takenBefore;
+    }
+
+    /** A grant does not hold against a job ahead, unless the shares have decided between the two. */
+    private boolean holdsAgainst(ClaimTable.Grant grant, Waiter waiter) {
+        QueuePosition holder = grant.demand.waiter.position;
+        return parts.shares() == null
+                ? !waiter.position.isBefore(holder)
+                : waiter.position.priority() <= holder.priority();
     }
 
     int ordinal() {
         return ordinal;
     }
 
-    int nodeClass() {
+    @Override
+    public int nodeClass() {
         return view.nodes().page(ordinal >>> NodeColumns.PAGE_SHIFT).nodeClass()[ordinal & (NodeColumns.PAGE_ROWS - 1)];
     }
 
-    GroupFeasibility feasibility(Demand.Needs needs) {
-        return reader.feasibility(needs, view);
+    boolean isReserved() {
+        return !reservations.isEmpty();
     }
 
     /** What is free or can be reclaimed, and is not granted. */
     NodeRoom room(ReclaimRule reclaim) {
-        NodeRoom room = rooms.get(reclaim);
-        if (room == null) {
-            List<Allocation> gone = reclaim.isNone()
-                    ? List.of()
-                    : view.liveCursorOn(ordinal).records(live -> reclaim.covers(live, view));
-            if (reclaim.priority() != 0 && view.follows(ApplyRule.EVICTIONS_FREE_AT_ONCE)) {
-                gone.addAll(view.shuttingDownOn(ordinal));
+        for (int i = 0; i < rooms.size(); i++) {
+            if (rooms.get(i).reclaim().equals(reclaim)) {
+                return rooms.get(i);
             }
-            room = new NodeRoom(view, ordinal, gone);
-            taken.forEach(room::take);
-            rooms.put(reclaim, room);
         }
+        NodeRoom room = new NodeRoom(parts.calendar(), ordinal, reclaim);
+        taken.forEach(room::take);
+        rooms.add(room);
         return room;
     }
 
-    /** What the reservations of the node leave to a job at {@code position}. Jobs behind it get no more. */
-    NodeAmounts spare(String partition, ReclaimRule reclaim, QueuePosition position, long runMs) {
+    @Override
+    public boolean mayTake(ReclaimRule reclaim, @Nullable String namespace, QueuePosition position, Size least) {
+        return room(reclaim).left().covers(least.amounts())
+                && spareAtMost(reclaim, namespace, position, least).covers(least.amounts());
+    }
+
+    /** The most that the reservations leave to a demand from {@code position} on. */
+    private NodeAmounts spareAtMost(
+            ReclaimRule reclaim, @Nullable String namespace, QueuePosition position, Size least) {
+        long bits = reservations.isEmpty() || least.runMs() == 0 || reclaim.replaced() != null
+                ? 0
+                : Promise.surelyBinding(reservations, namespace, position, Ending.after(nowMs, least.runMs()));
+        if (bits == 0) {
+            return NodeAmounts.ALL;
+        }
+        for (int i = 0; i < spares.size(); i++) {
+            if (spares.get(i).reservationBits == bits) {
+                return spares.get(i).amounts;
+            }
+        }
+        List<NodeClaim.Reservation> binding = new ArrayList<>();
+        for (long rest = bits; rest != 0; rest &= rest - 1) {
+            binding.add(reservations.get(Long.numberOfTrailingZeros(rest)));
+        }
+        NodeAmounts spare = NodeClaim.spare(free, binding, any -> true, Long.MAX_VALUE);
+        spares.add(new Spare(bits, spare));
+        return spare;
+    }
+
+    /** What the reservations of the node leave to the demand. */
+    private NodeAmounts spare(Demand demand) {
+        long runMs = demand.shape.size().runMs();
         if (reservations.isEmpty() || runMs == 0) {
             return NodeAmounts.ALL;
         }
-        NodeAmounts usable = free;
-        for (AllocationCursor live = view.liveCursorOn(ordinal); reclaim.replaced() != null && live.next(); ) {
-            usable = live.job().equals(reclaim.replaced())
-                    ? usable.plus(NodeAmounts.of(live.resources(), live.held()))
-                    : usable;
+        Waiter waiter = demand.waiter;
+        NodeAmounts usable =
+                waiter.replaces() ? room(new ReclaimRule(0, waiter.job)).left() : free;
+        Predicate<Precedence> binds = Promise.binding(reservations, waiter.job, waiter.position);
+        return NodeClaim.spare(usable, reservations, binds, Ending.after(nowMs, runMs));
+    }
+
+    @Override
+    public Suitability suitabilityFor(Demand sample, QueuePosition first, Size least) {
+        Demand.Needs needs = sample.needs;
+        if (needs == null) {
+            return Suitability.MAYBE;
         }
-        long endMs = nowMs + Math.min(runMs, Long.MAX_VALUE - nowMs);
-        return NodeClaim.spare(usable, reservations, precedence -> precedence.binds(partition, position), endMs);
+        WaiterIndex.LaneKey lane = sample.lane;
+        if (!lane.requirements().equals(lastRequirements)) {
+            GroupFeasibility feasibility = parts.reader().feasibility(needs, view);
+            lastRequirements = lane.requirements();
+            lastSuitability = feasibility.meetsRequirements(ordinal)
+                    ? Suitability.MAYBE
+                    : feasibility.nextClass(nodeClass()) == nodeClass() ? Suitability.NOT_NOW : Suitability.NEVER;
+        }
+        if (lastSuitability != Suitability.MAYBE || needs.parts().isEverywhere()) {
+            return lastSuitability;
+        }
+        return room(lane.reclaim()).hasParts(needs)
+                        && spareAtMost(lane.reclaim(), lane.partition(), first, least)
+                                .coversPartsOf(needs.amounts())
+                ? Suitability.MAYBE
+                : Suitability.NOT_NOW;
     }
 
-    /** Whether the reservations of the node, and the quota, leave this much to a job at {@code position}. */
-    boolean isUnreserved(String partition, ReclaimRule reclaim, QueuePosition position, Size amounts) {
-        return (reservations.isEmpty()
-                        || spare(partition, reclaim, position, amounts.runMs())
-                                .covers(NodeAmounts.of(amounts.cpuMhz(), amounts.memoryMb(), amounts.diskMb())))
-                && quotas.isUnclaimed(partition, reclaim, position, amounts);
-    }
-
-    /** Whether one more allocation of a demand whose requirements the node meets is worth a planner's attempt. */
-    boolean accepts(Demand demand) {
-        boolean mayRetry = !quotas.isContended(demand.waiter);
-        if (!claims.isNewTo(demand.waiter, ordinal, mayRetry)
-                && !quotas.isNewTo(demand.waiter, mayRetry)
-                && !limits.isNewTo(demand)) {
+    /** For a demand whose requirements the node meets. */
+    @Override
+    public boolean takes(Demand demand) {
+        Waiter waiter = demand.waiter;
+        if (fleet.hasRefused(waiter) || !isNewTo(waiter)) {
             return false;
         }
         Demand.Needs needs = demand.needs;
         if (needs == null) {
             return true;
         }
-        WaiterIndex.LaneKey lane = demand.lane;
-        long runMs = demand.shape.amounts().runMs();
-        return room(lane.reclaim()).fits(needs)
-                && spare(lane.partition(), lane.reclaim(), demand.waiter.position, runMs)
-                        .covers(needs.amounts().on(ordinal, view))
-                && quotas.admits(demand, view.nodeAt(ordinal).node())
-                && limits.admits(demand)
-                && (!needs.isOnePerNode() || acceptsSibling(demand, needs))
-                && (!demand.isAllAtOnce() || !demand.waiter.grants.isEmpty() || mayAllFit(demand));
+        return room(demand.lane.reclaim()).fits(needs)
+                && spare(demand).covers(needs.amounts().on(ordinal, view))
+                && parts.accounts().admit(demand, view.nodeAt(ordinal).node(), nowMs)
+                && (!needs.isOnePerNode() || takesSibling(demand, needs))
+                && (!demand.isAllAtOnce() || !waiter.grants.isEmpty() || fleet.mayHold(waiter, nowMs));
+    }
+
+    /** Whether the node or an account may have more than the waiter's planner found. */
+    private boolean isNewTo(Waiter waiter) {
+        if (waiter.failedUnder == null) {
+            return true;
+        }
+        boolean mayRetry = !parts.accounts().isContended(waiter);
+        return parts.claims().isNewTo(waiter, ordinal, mayRetry)
+                || parts.accounts().areNewTo(waiter, mayRetry, nowMs);
     }
 
     /** One allocation of the demand was granted. */
@@ -144,27 +193,15 @@ final class NodeOffering {
         Demand.Needs needs = demand.needs;
         if (needs != null) {
             taken.add(needs);
-            rooms.values().forEach(room -> room.take(needs));
-            free = reservations.isEmpty() ? free : free.minus(needs.amounts().on(ordinal, view));
+            rooms.forEach(room -> room.take(needs));
+            free = free.minus(needs.amounts().on(ordinal, view));
+            spares.clear();
         }
     }
 
-    /** Whether the free amounts of the fleet are enough for each group of an all-at-once job, taken by itself. */
-    private boolean mayAllFit(Demand demand) {
-        return !demand.lane.reclaim().isNone() || demand.waiter.demands.stream().allMatch(this::fleetHasRoomFor);
-    }
-
-    private boolean fleetHasRoomFor(Demand demand) {
-        long slotCount = 0;
-        for (int node = 0; node < view.nodeCount() && slotCount < demand.count; node++) {
-            slotCount += demand.shape.amounts().slotsOn(node, view);
-        }
-        return slotCount >= demand.count;
-    }
-
-    private boolean acceptsSibling(Demand demand, Demand.Needs needs) {
+    private boolean takesSibling(Demand demand, Demand.Needs needs) {
         int grantedCount = 0;
-        for (ClaimTable.Grant grant : claims.grantsOn(ordinal)) {
+        for (ClaimTable.Grant grant : parts.claims().grantsOn(ordinal)) {
             grantedCount += grant.demand.equals(demand) ? Math.max(1, grant.count) : 0;
         }
         if (demand.isOnEveryNode()) {
@@ -172,6 +209,7 @@ final class NodeOffering {
         }
         // Which volume an allocation mounts, and which sibling it replaces, only the reconciler knows.
         boolean isUnknown = needs.mountsVolumes() || demand.waiter.replaces();
-        return grantedCount == 0 && (isUnknown || feasibility(needs).reason(ordinal) == null);
+        return grantedCount == 0
+                && (isUnknown || parts.reader().feasibility(needs, view).reason(ordinal) == null);
     }
 }

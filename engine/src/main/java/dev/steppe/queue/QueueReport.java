@@ -1,5 +1,7 @@
 package dev.steppe.queue;
 
+import dev.steppe.planner.NodeAmounts;
+import dev.steppe.planner.Claims;
 import dev.steppe.capacity.GroupAmounts;
 import dev.steppe.capacity.GroupResources;
 import dev.steppe.feasible.PluginChecks;
@@ -112,8 +114,17 @@ public final class QueueReport {
         return new QueueReport(view).placeOf(new Entry(null, job, positionOf(job, view)));
     }
 
-    /** The position from which {@code job} competes for claimed nodes if it is submitted now. */
-    public static QueuePosition positionOf(Job job, StateView view) {
+    /** The position from which {@code job} competes for these claims if it is submitted now. */
+    public static QueuePosition positionOf(Job job, StateView view, Claims claims) {
+        Evaluation row = blockedOf(job.key(), view);
+        Blockage.Since since = row == null ? Blockage.Since.UNKNOWN : row.blockage().since();
+        long sinceMs = since.evalId() == 0 ? Long.MAX_VALUE : since.logTimeMs();
+        QueuePosition byAge = row == null ? new QueuePosition(job.priority(), Long.MAX_VALUE) : positionOf(job, view);
+        return claims.positionOf(byAge, job, sinceMs);
+    }
+
+    /** The same by age alone. */
+    private static QueuePosition positionOf(Job job, StateView view) {
         Evaluation row = blockedOf(job.key(), view);
         return row == null
                 ? QueuePosition.lastOf(job.priority())
@@ -184,7 +195,7 @@ public final class QueueReport {
         if (weights.isEmpty()) {
             return entries;
         }
-        shares = shares == null ? new Shares(weights, view) : shares;
+        shares = shares == null ? new Shares(weights, PastUse.storedIn(view, QueueSettings.of(view)), view) : shares;
         String pool = entries.get(0).pool();
         IntPredicate isInPool = node -> pool.equals(view.nodeAt(node).node().nodePool()) || pool.equals(Job.ALL_POOL);
         return inTurns(entries, shares.arenaOf(() -> isInPool));
@@ -209,7 +220,9 @@ public final class QueueReport {
             ordered.add(entry);
             groupsOf(entry)
                     .forEach(waiting -> arena.assume(
-                            entry.key().namespace(), Usage.of(waiting.group()).times(waiting.count())));
+                            entry.key().namespace(), NodeAmounts.of(waiting.group())
+                                    .plus(NodeAmounts.ofLimits(waiting.group().limits()))
+                                    .times(waiting.count())));
             if (!next.isEmpty()) {
                 turns.add(next);
             }

@@ -1,429 +1,622 @@
 package dev.steppe.queue;
 
-import static dev.steppe.model.config.ReservationConfig.OFF;
-
-import dev.steppe.keyvalue.QueueSettings;
-import dev.steppe.model.config.ReservationConfig;
-import dev.steppe.model.job.Job;
-import dev.steppe.model.job.JobKey;
-import dev.steppe.model.job.JobType;
-import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.placement.Usage;
-import dev.steppe.planner.NodeClaim;
-import dev.steppe.planner.PlannerConfig;
-import dev.steppe.planner.Precedence;
-import dev.steppe.queue.NodeOutlook.Horizon;
-import dev.steppe.queue.NodeOutlook.Reach;
-import dev.steppe.state.AllocationCursor;
-import dev.steppe.state.StateView;
-import java.util.ArrayList;
-import java.util.BitSet;
-import java.util.Comparator;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-
+import dev.steppe.state.StateView;
+import java.util.SortedSet;
+import java.util.Set;
+import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.keyvalue.QueueSettings;
+import dev.steppe.planner.QueuePosition;
+import dev.steppe.planner.Precedence;
+import dev.steppe.planner.PlannerConfig;
+import java.util.Objects;
+import dev.steppe.planner.NodeClaim;
+import dev.steppe.planner.NodeAmounts;
+import java.util.Map;
+import java.util.List;
+import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.JobKey;
+import java.util.HashSet;
+import java.util.HashMap;
+import dev.steppe.model.rollout.Deployment;
+import java.util.Comparator;
+import java.util.BitSet;
+import java.util.ArrayList;
+import dev.steppe.state.AllocationCursor;
+import dev.steppe.queue.PlanningBudget.Option;
+import dev.steppe.queue.Horizon.Reach;
+import static dev.steppe.model.config.ReservationConfig.OFF;
 /**
- * Decides which waiters reserve, against whom, and when they plan again
- * ({@code engine/docs/jobs/queue.md#reservations}). Owned by {@link JobQueue}.
+ * Decides which waiters reserve, and when they plan again ({@code engine/docs/jobs/queue.md#reservations}). Owned by
+ * {@link CapacityMatcher}.
  *
- * <p>Waiters with the same requirements form a line, of which only the first few reserve. The work therefore does not
- * grow with the queue, and jobs that wait for one kind of node do not keep the others from reserving.
+ * <p>The goal is that a large job starts no later than it was promised, at a cost that follows the changes and not the
+ * queue. {@link HolderChoice} names the few holders, {@link FuturePlan} finds their slots in the {@link Calendar}, and
+ * each {@link Hold} keeps its claims true as allocations begin and end. A holder <em>must</em> plan again when it has
+ * lost slots, or when an account has got or lost room. It <em>may</em> plan again when a node could be free sooner than
+ * its own. {@link PlanningBudget} pays for both, the first job first. Nothing is planned while nothing changes.
+ *
+ * <p>For example, a gang of six holds six nodes that are free by 10:00. Another node comes free at 8:00, so the gang
+ * plans again. If only one of its nodes was busy after 9:00, it now holds the free node and starts at 9:00. If it must
+ * wait until 10:00 anyway, it keeps the busy nodes and leaves the free one to any job.
  *
  * <p>A waiter counts on the end of other jobs' services last: from when it has waited for {@code After}, for ten times
- * as long but at least ten seconds, and again whenever a service is stopped. System jobs count only as victims. Cores
- * and devices are counted without regard to their model. A holder that outranks others, or has waited for
- * {@code After}, keeps its nodes until it gets one, even if others would raise its share more.
+ * as long but at most an hour, and again whenever a service is stopped. System jobs count only as victims. Cores and
+ * devices are counted without regard to their model.
  */
 final class ReservationTracker {
-    static final int HOLDERS_PER_LINE = 4;
-
-    /** Once they have waited for {@code After}. With fewer, small jobs pass the large ones behind them too often. */
-    static final int HOLDERS_WHEN_DUE = 16;
-    /** Of a namespace that is below its share, as long as it would still be with all that they hold. */
-    static final int HOLDERS_FOR_SHARE = 64;
-
-    static final long REVIEW_MS = 5_000;
-
-    /** Only a review finds out that a reserved part of a quota can no longer come free. */
-    static final long QUOTA_REVIEW_MS = 2_000;
     /** Services are waited for only this many times as long as {@code After}, unless one is stopped meanwhile. */
     static final int SERVICE_WAIT_FACTOR = 10;
-
-    /** Each plan reads the columns of the whole fleet. */
-    private static final int PLANS_PER_CYCLE = 16;
-
-    /** While all reservations may be missing: in a new queue, and when a job of a new lowest priority arrives. */
-    private static final int PLANS_AT_FIRST = 256;
+    /** Nothing says that a service will ever stop, and the held capacity is idle meanwhile. */
+    static final long SERVICE_WAIT_MAX_MS = 3_600_000;
+    /** Shares of different nodes can order holders in a circle, in which they would displace each other for ever. */
+    private static final int DISPLACEMENTS_MAX = 3;
+    /** So many unplaceable jobs try again in one choice of holders. */
+    private static final int RETRIES_MAX = 4;
 
     private final QueueSettings settings;
-    private final FuturePlan.Sources sources;
-    private final Map<WaiterIndex.LaneKey, Line> lines = new LinkedHashMap<>();
-    private final Map<JobKey, Member> members = new HashMap<>(); // look-up only, never iterated
-    private final TreeSet<Member> notYetDue = new TreeSet<>(
-            Comparator.comparingLong((Member member) -> member.dueMs).thenComparing(Member.ORDER));
-    private final Map<Integer, NodeOutlook.Contents> contents = new HashMap<>(); // look-up only
-    private final Map<String, Integer> waiterCounts = new TreeMap<>(); // by namespace
-    private final Set<Line> unsettled = new LinkedHashSet<>();
+    private final QueueParts parts;
+    private final Rivals rivals;
+    private final PlanningBudget budget = new PlanningBudget();
+    private final Map<Competitors.Key, Competitors> groups = new LinkedHashMap<>();
+    private final Map<JobKey, Candidate> candidates = new HashMap<>(); // look-up only, never iterated
+    private final TreeSet<Candidate> notYetDue = new TreeSet<>(
+            Comparator.comparingLong((Candidate candidate) -> candidate.dueMs).thenComparing(Candidate.ORDER));
+    private final TreeSet<Competitors> unsettled = new TreeSet<>(
+            Comparator.comparing((Competitors group) -> Objects.requireNonNull(group.unsettledBy))
+                    .thenComparingLong(group -> group.number));
+    /** Of all competitors, including those that the holders ahead have left nothing. */
+    private final Set<Candidate> holders = new LinkedHashSet<>();
+    /** Holders that may find earlier nodes. */
+    private final TreeSet<Candidate> movable = new TreeSet<>(Candidate.ORDER);
+    /** Candidates for which nothing can come free, in the order in which they try again. */
+    private final Set<Candidate> unplaceable = new LinkedHashSet<>();
+    /** The competitors of which a candidate does not reserve, because a holder waits for the account. */
+    private final Map<Account, Set<Competitors>> behindAccounts = new HashMap<>(); // look-up only
     /** Nodes whose claims have to be written again. */
     private final BitSet outdated = new BitSet();
+    /** Nodes that may be free sooner than before. */
+    private final BitSet sooner = new BitSet();
 
-    private StateView view;
     private int lowestPriority = Integer.MAX_VALUE;
-    private long reviewMs = Long.MAX_VALUE;
-    private long reviewedIndex;
+    private int retryCount; // of the first unplaceable candidates, which have not seen the latest change
+    private long lastNumber;
     private long serviceStopMs;
-    /** Whether the turns of the holders, or the room in their quotas, may have changed. */
-    private boolean needsCheck;
+    private long serviceWaitEndMs = Long.MAX_VALUE;
+    private long nowMs;
+    private boolean haveTurnsChanged;
+    private boolean hasGrown;
 
-    private int plansLeft = PLANS_AT_FIRST;
-
-    private static final class Line {
-        private final WaiterIndex.LaneKey key;
-        private final TreeSet<Member> candidates = new TreeSet<>(Member.ORDER);
-        /** Candidates for which nothing can come free, in the order in which they try again. */
-        private final Set<Member> unplaceable = new LinkedHashSet<>();
-
-        private List<Member> holders = new ArrayList<>();
-        private int memberCount;
-
-        Line(WaiterIndex.LaneKey key) {
-            this.key = key;
-        }
-    }
-
-    private static final class Member {
-        private static final Comparator<Member> ORDER = Comparator.comparing(member -> member.waiter, Waiter.ORDER);
-
-        private final Waiter waiter;
-        private final Line line;
-        private final Hold hold;
-        private final long dueMs;
-        private Reach reach = Reach.BATCH; // of its plan
-        private boolean isDue;
-        private boolean hasPlanned;
-        private int plannedFor; // how many allocations the waiter lacked then; -1 if it outranked nobody
-
-        Member(Waiter waiter, Line line, Hold hold, long dueMs) {
-            this.waiter = waiter;
-            this.line = line;
-            this.hold = hold;
-            this.dueMs = dueMs;
-        }
-
-        boolean outranks(int lowestPriority) {
-            return isDue || waiter.position.priority() > lowestPriority;
-        }
-    }
-
-    ReservationTracker(QueueSettings settings, FuturePlan.Sources sources, StateView view) {
+    ReservationTracker(QueueSettings settings, QueueParts parts) {
         this.settings = settings;
-        this.sources = sources;
-        this.view = view;
+        this.parts = parts;
+        rivals = new Rivals(parts);
     }
 
     /** The waiter is new, or has new demands. It keeps its hold while it still needs that much. */
     void update(Waiter waiter) {
         Demand first = waiter.demands.get(0);
-        Member member = members.get(waiter.job);
-        if (member != null && member.line.key.equals(first.lane)) {
-            if (waiter.allocationCount() < member.hold.count() || member.hold.isSpent()) {
-                reconsider(member);
+        Candidate known = candidates.get(waiter.job);
+        if (known == null || !known.lane.equals(first.lane) || !known.line.accounts.equals(waiter.accounts)) {
+            remove(waiter);
+            add(waiter, first.needs == null ? OFF : settings.reservationIn(first.needs.job().nodePool()));
+        } else if (known.isHolder) {
+            boolean hasProgressed = known.plannedFor != waiter.allocationCount();
+            if (waiter.allocationCount() < known.hold.count()
+                    || known.hold.isSpent()
+                    || !parts.reader().isPlain(waiter)
+                    || (hasProgressed && rivals.hasShares())) {
+                replan(known);
+            } else if (hasProgressed && !known.hold.awaitsAccount()) {
+                movable.add(known);
             }
-            return;
+        } else if (unplaceable.contains(known)) {
+            readmit(known);
         }
-        remove(waiter);
-        Job job = first.needs == null ? null : first.needs.job();
-        add(waiter, first.lane, job == null ? OFF : settings.reservationIn(job.nodePool()));
+    }
+
+    private void add(Waiter waiter, ReservationConfig config) {
+        if (config.equals(OFF) && !rivals.hasShares()) {
+            return; // With shares, a waiter that reserves nothing is still a rival.
+        }
+        boolean hasWait = config.afterMs() != ReservationConfig.NEVER;
+        Competitors group = groups.computeIfAbsent(
+                Competitors.Key.of(waiter.demands.get(0).lane), key -> new Competitors(key, ++lastNumber));
+        long dueMs = hasWait ? waiter.sinceMs + config.afterMs() : Long.MAX_VALUE;
+        Candidate candidate = new Candidate(waiter, group, new Hold(waiter, parts, outdated::set), dueMs);
+        candidates.put(waiter.job, candidate);
+        haveTurnsChanged |= rivals.add(candidate.namespace());
+        if (hasWait) {
+            notYetDue.add(candidate);
+        }
+        if (config.byPriority() && candidate.line.add(candidate)) {
+            unsettle(candidate);
+        }
     }
 
     void remove(Waiter waiter) {
-        Member member = members.remove(waiter.job);
-        if (member == null) {
+        Candidate candidate = candidates.remove(waiter.job);
+        if (candidate == null) {
             return;
         }
-        if (member.hold.count() > 0 || member.hold.isSpent()) { // Those that it left nothing are next.
-            lines.values()
-                    .forEach(other -> other.holders.stream()
-                            .filter(holder -> !holder.equals(member) && holder.hold.count() == 0)
-                            .findFirst()
-                            .ifPresent(this::reconsider));
+        Competitors group = candidate.competitors;
+        Candidate before = candidate.line.all.lower(candidate);
+        if (candidate.isHolder || (candidate.line.all.contains(candidate) && (before == null || before.isHolder))) {
+            unsettle(candidate);
         }
-        release(member);
-        Line line = member.line;
-        notYetDue.remove(member);
-        line.candidates.remove(member);
-        line.unplaceable.remove(member);
-        line.holders.remove(member);
-        waiterCounts.computeIfPresent(waiter.job.namespace(), (namespace, count) -> count == 1 ? null : count - 1);
-        if (--line.memberCount == 0) {
-            lines.remove(line.key);
+        group.leave(candidate);
+        release(candidate);
+        notYetDue.remove(candidate);
+        unplaceable.remove(candidate);
+        haveTurnsChanged |= rivals.remove(candidate.namespace());
+        if (group.lines().isEmpty()) {
+            groups.remove(group.key);
         }
-        unsettled.add(line);
     }
 
     /** A job of this priority wants capacity. Nodes are reserved by priority only once there is a job to keep off. */
     void notePriority(int priority) {
         if (priority < lowestPriority) {
             lowestPriority = priority;
-            plansLeft = PLANS_AT_FIRST;
-            unsettled.addAll(lines.values());
+            budget.beginAnew();
+            haveTurnsChanged = true;
         }
     }
 
-    void onView(StateView after, boolean haveNodesChanged) {
-        view = after;
-        needsCheck = true;
-        if (haveNodesChanged) {
-            contents.clear();
+    void onView(StateView view) {
+        budget.onRows(view.journal().rowCount());
+        rivals.forgetExtremes();
+        if (holders.isEmpty()) {
+            return;
+        }
+        // Only the planner knows what a paused or failed deployment means for the slots of its job.
+        for (long id : view.journal().deployments()) {
+            Deployment deployment = view.deployment(id);
+            Candidate candidate = deployment == null ? null : candidates.get(deployment.job());
+            if (candidate != null && candidate.isHolder) {
+                movable.add(candidate);
+            }
         }
     }
 
-    /** An allocation of the node is new, or has freed something. */
-    void onChange(AllocationCursor now, int ordinal, boolean isNew) {
-        contents.remove(ordinal);
+    /** The node is new, or has changed. */
+    void onNode(int ordinal) {
         outdated.set(ordinal);
-        Member member = isNew ? members.get(now.job()) : null;
-        if (member != null) {
-            member.hold.onPlaced(ordinal, now.group());
+        sooner.set(ordinal);
+        onGrowth();
+    }
+
+    /** There may be more than before when all batch work has ended. */
+    void onGrowth() {
+        hasGrown = true;
+        retryCount = unplaceable.size();
+    }
+
+    /** An allocation of the node is new, or may have freed something. */
+    void onAllocation(AllocationCursor now, int ordinal, boolean isNew, boolean hasFreed) {
+        outdated.set(ordinal);
+        rivals.onUse(now.job().namespace());
+        Candidate candidate = isNew ? candidates.get(now.job()) : null;
+        if (candidate != null) {
+            candidate.hold.onPlaced(ordinal, now.group());
         }
-        JobVersion job = now.isServerTerminal() ? view.job(now.job()) : null;
-        if (now.isServerTerminal()
-                && (job == null || (job.stopped() && job.spec().type() == JobType.SERVICE))) {
-            serviceStopMs = view.logTimeMs();
+        if (hasFreed) {
+            sooner.set(ordinal);
+            budget.onEnd();
+            retryCount = unplaceable.size(); // Rules about siblings and volumes may allow more by now.
+            haveTurnsChanged |= rivals.hasShares();
+            JobVersion job = parts.view().job(now.job());
+            hasGrown |= job == null || !job.spec().type().runsToCompletion();
+            if (now.isServerTerminal()
+                    && (job == null || (job.stopped() && job.spec().type() == JobType.SERVICE))) {
+                serviceStopMs = parts.view().logTimeMs();
+            }
         }
     }
 
-    /** Brings the claims up to date with the view, and lets as many waiters plan as one duty cycle allows. */
-    void settle(long nowMs) {
-        if (nowMs >= reviewMs && unsettled.isEmpty()) {
-            review(nowMs);
+    /** Brings the claims up to date with the view, and lets as many waiters plan as the budget allows. */
+    void settle(long newNowMs) {
+        nowMs = newNowMs;
+        budget.beginCycle(nowMs);
+        followTime();
+        if (rivals.hasChanges()) {
+            holders.forEach(this::followShares);
+            budget.spend(holders.size());
+            rivals.clearChanges();
         }
+        if (haveTurnsChanged && budget.allowsMore()) {
+            haveTurnsChanged = false;
+            groups.values().forEach(this::unsettle);
+            budget.spend(2L * groups.size());
+        }
+        correctClaims();
+        findMoves();
+        if (hasGrown) {
+            hasGrown = false;
+            moveEmptyHolders();
+        }
+        while (budget.allowsMore() && (chooseNext() || moveNext() || retryNext())) {
+            correctClaims();
+        }
+    }
+
+    /** Whether the last {@link #settle} has ended only because its duty cycle has. */
+    boolean hasBacklog() {
+        return budget.isCycleOver() && (!unsettled.isEmpty() || haveTurnsChanged || !movable.isEmpty());
+    }
+
+    long spentUnits() {
+        return budget.spentUnits();
+    }
+
+    private void followTime() {
         while (!notYetDue.isEmpty() && notYetDue.first().dueMs <= nowMs) {
-            Member member = notYetDue.pollFirst();
-            member.isDue = true;
-            readmit(member);
+            Candidate candidate = Objects.requireNonNull(notYetDue.pollFirst());
+            candidate.isDue = true;
+            readmit(candidate);
         }
-        if (needsCheck && reviewMs != Long.MAX_VALUE && (sources.shares() != null || view.hasQuotas())) {
-            holders().forEach(holder -> holder.hold.setPrecedence(precedenceOf(holder)));
-            holders().filter(holder -> holder.hold.differsFromQuota()).forEach(this::reconsider);
-        }
-        needsCheck = false;
-        rewrite(null, nowMs);
-        while (!unsettled.isEmpty() && plansLeft > 0) {
-            Line line = unsettled.iterator().next();
-            Member next = nextToPlan(line);
-            if (next == null) {
-                unsettled.remove(line);
-            } else {
-                plan(next, nowMs);
-                plansLeft--;
-            }
-            rewrite(next, nowMs);
-        }
-        plansLeft = PLANS_PER_CYCLE;
-    }
-
-    private void add(Waiter waiter, WaiterIndex.LaneKey key, ReservationConfig config) {
-        if (config.equals(OFF) && sources.shares() == null) {
-            return; // With shares, a waiter that reserves nothing is still a rival.
-        }
-        boolean hasWait = config.afterMs() != ReservationConfig.NEVER;
-        Line line = lines.computeIfAbsent(key, Line::new);
-        long dueMs = hasWait ? waiter.sinceMs + config.afterMs() : Long.MAX_VALUE;
-        Member member = new Member(waiter, line, new Hold(waiter, sources, outdated::set), dueMs);
-        members.put(waiter.job, member);
-        line.memberCount++;
-        needsCheck |= waiterCounts.merge(waiter.job.namespace(), 1, Integer::sum) == 1;
-        if (hasWait) {
-            notYetDue.add(member);
-        }
-        if (config.byPriority()) {
-            line.candidates.add(member);
-            unsettled.add(line);
-        }
-    }
-
-    /** Allocations have ended and begun, so other nodes may be better by now. */
-    private void review(long nowMs) {
-        boolean hasChanged = view.index() != reviewedIndex;
-        reviewedIndex = view.index();
-        reviewMs = lines.isEmpty() ? Long.MAX_VALUE : nowMs + (view.hasQuotas() ? QUOTA_REVIEW_MS : REVIEW_MS);
-        for (Line line : lines.values()) {
-            line.holders.forEach(this::reconsider);
-            line.unplaceable.stream()
-                    .limit(hasChanged ? PLANS_PER_CYCLE : 0)
-                    .toList()
-                    .forEach(this::readmit);
-        }
-    }
-
-    private void readmit(Member member) {
-        member.line.unplaceable.remove(member);
-        member.line.candidates.add(member);
-        reconsider(member);
-    }
-
-    private void reconsider(Member member) {
-        member.hasPlanned = false;
-        unsettled.add(member.line);
-    }
-
-    private void release(Member member) {
-        if (member.hold.count() > 0 || member.hold.isSpent()) {
-            member.hold.take(List.of(), horizonOf(member, false, view.logTimeMs()));
-        }
-        member.hasPlanned = false;
-    }
-
-    private Stream<Member> holders() {
-        return lines.values().stream().flatMap(line -> line.holders.stream());
-    }
-
-    /**
-     * Writes the claims on outdated nodes. A holder that has lost too much plans again, unless it is ahead of the
-     * {@code cause}: namespaces may each be ahead on their own nodes, and would displace each other for ever.
-     */
-    private void rewrite(@Nullable Member cause, long nowMs) {
-        for (int ordinal = outdated.nextSetBit(0); ordinal >= 0; ordinal = outdated.nextSetBit(ordinal + 1)) {
-            for (NodeClaim.Reservation reservation : sources.claims().reservationsOn(ordinal)) {
-                Member holder = Objects.requireNonNull(
-                        members.get(reservation.precedence().job()));
-                if (!holder.equals(cause)) {
-                    holder.hold.claim(ordinal, horizonOf(holder, false, nowMs));
-                }
-                if (holder.hold.isSpent() && (cause == null || Member.ORDER.compare(cause, holder) < 0)) {
-                    reconsider(holder);
+        if (nowMs > serviceWaitEndMs) {
+            serviceWaitEndMs = Long.MAX_VALUE;
+            for (Candidate holder : holders) {
+                if (holder.reach == Reach.SERVICES && nowMs > serviceWaitEndMs(holder)) {
+                    replan(holder);
+                } else if (holder.reach == Reach.SERVICES) {
+                    serviceWaitEndMs = Math.min(serviceWaitEndMs, serviceWaitEndMs(holder));
                 }
             }
         }
-        outdated.clear();
     }
 
-    /** Makes the first candidates of the line its holders; returns the first of them that has to plan. */
-    private @Nullable Member nextToPlan(Line line) {
-        List<Member> holders = new ArrayList<>();
-        Usage held = Usage.NONE;
-        Member next = null;
-        for (Member member : line.candidates) {
-            if ((sources.shares() == null && !member.outranks(lowestPriority))
-                    || (holders.size() >= (member.isDue ? HOLDERS_WHEN_DUE : HOLDERS_PER_LINE)
-                            && (holders.size() == HOLDERS_FOR_SHARE || !isBelowShare(member, held)))) {
+    private void followShares(Candidate holder) {
+        Precedence before = holder.hold.precedence();
+        SortedSet<String> yieldsTo = before.yieldsTo();
+        if (yieldsTo != null && holder.holdsAnything()) {
+            holder.hold.setPrecedence(new Precedence(
+                    before.job(),
+                    before.position(),
+                    before.byAge(),
+                    rivals.yieldsAfterChanges(holder, yieldsTo),
+                    before.turn()));
+        }
+    }
+
+    /** Writes the claims on the nodes and accounts that have changed. A holder that has lost too much plans again. */
+    private void correctClaims() {
+        for (int ordinal = outdated.nextSetBit(0); ordinal >= 0; ordinal = outdated.nextSetBit(0)) {
+            outdated.clear(ordinal);
+            for (NodeClaim.Reservation reservation : parts.claims().reservationsOn(ordinal)) {
+                Candidate holder = Objects.requireNonNull(
+                        candidates.get(reservation.precedence().job()));
+                boolean hasSlipped = holder.hold.claim(ordinal, horizonOf(holder, false));
+                budget.spend(Hold.UNITS_PER_CLAIM);
+                if (holder.hold.isSpent()) {
+                    displace(holder);
+                } else if (hasSlipped || (holder.gainsShare && !holder.hold.canFit(ordinal, horizonOf(holder, true)))) {
+                    movable.add(holder);
+                }
+            }
+        }
+        Accounts accounts = parts.accounts();
+        for (Account account = accounts.takeReservable(); account != null; account = accounts.takeReservable()) {
+            for (Account.Reserved reserved : List.copyOf(account.reserved())) {
+                Candidate holder = Objects.requireNonNull(candidates.get(reserved.waiter().job));
+                budget.spend(Hold.UNITS_PER_CLAIM);
+                if (!holder.needsPlan && !holder.hold.followAccounts(horizonOf(holder, false))) {
+                    displace(holder);
+                }
+            }
+        }
+    }
+
+    private void displace(Candidate holder) {
+        if (holder.needsPlan) {
+            return;
+        }
+        long index = parts.view().index();
+        holder.displacedCount = holder.displacedIndex == index ? holder.displacedCount + 1 : 1;
+        holder.displacedIndex = index;
+        if (holder.displacedCount <= DISPLACEMENTS_MAX) {
+            replan(holder);
+        } else {
+            empty(holder);
+        }
+    }
+
+    /** Finds the holders for which one of the changed nodes is free sooner than their own. */
+    private void findMoves() {
+        if (sooner.isEmpty() || !budget.allowsMore()) {
+            return;
+        }
+        for (Candidate holder : holders) {
+            if (holder.needsPlan || holder.hold.awaitsAccount() || movable.contains(holder)) {
+                continue;
+            }
+            Horizon horizon = horizonOf(holder, false);
+            for (int ordinal = sooner.nextSetBit(0); ordinal >= 0; ordinal = sooner.nextSetBit(ordinal + 1)) {
+                budget.spend(1);
+                if (holder.hold.mayGainFrom(ordinal, horizon)) {
+                    movable.add(holder);
+                    break;
+                }
+            }
+        }
+        sooner.clear();
+    }
+
+    /** Chooses the holders of the first unsettled competitors; false if there are none. */
+    private boolean chooseNext() {
+        Competitors group = unsettled.pollFirst();
+        if (group == null) {
+            return false;
+        }
+        group.unsettledBy = null;
+        HolderChoice choice = new HolderChoice(group, rivals, lowestPriority);
+        Candidate next = choice.next();
+        for (; next != null && (!next.needsPlan || budget.allowsMore()); next = choice.next()) {
+            if (next.needsPlan) {
+                plan(next);
+                correctClaims();
+            }
+        }
+        budget.spend(choice.units());
+        List<Candidate> chosen = choice.holders();
+        Set<Candidate> isChosen = new HashSet<>(chosen); // look-up only
+        List<Candidate> dropped = new ArrayList<>();
+        for (Candidate former : group.holders) {
+            // The candidates that displace it may turn out to be unplaceable.
+            boolean stays = next != null || (former.hold.awaitsAccount() && !former.needsPlan);
+            if (former.isHolder && !isChosen.contains(former)) {
+                (stays ? chosen : dropped).add(former);
+            }
+        }
+        group.holders = chosen;
+        dropped.forEach(this::release);
+        for (Account account : choice.awaited()) {
+            behindAccounts
+                    .computeIfAbsent(account, unused -> new LinkedHashSet<>())
+                    .add(group);
+        }
+        if (next != null) {
+            unsettle(next);
+        }
+        return true;
+    }
+
+    /** Lets the first movable holder plan again; false if there is none, or no credit for it. */
+    private boolean moveNext() {
+        for (Candidate holder : movable) {
+            boolean isFirst = holder.competitors.holders.indexOf(holder) == 0;
+            if (!holder.waiter.isWoken && budget.allows(isFirst ? Option.FIRST_MOVE : Option.MOVE)) {
+                boolean wasAwaiting = holder.hold.awaitsAccount();
+                long before = budget.spentUnits();
+                plan(holder);
+                budget.countAsOptional(budget.spentUnits() - before);
+                if (!holder.isHolder || wasAwaiting != holder.hold.awaitsAccount()) {
+                    holder.competitors.holders.removeIf(other -> !other.isHolder);
+                    unsettle(holder);
+                }
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Lets the next few unplaceable candidates try again; false if none is due, or there is no credit for it. */
+    private boolean retryNext() {
+        retryCount = Math.min(retryCount, unplaceable.size());
+        if (retryCount == 0 || !budget.allows(Option.RETRY)) {
+            return false;
+        }
+        long before = budget.spentUnits();
+        for (int count = 0; count < RETRIES_MAX && retryCount > 0; count++, retryCount--) {
+            readmit(unplaceable.iterator().next());
+        }
+        while (budget.allowsMore() && chooseNext()) {
+            correctClaims();
+        }
+        budget.countAsOptional(1 + budget.spentUnits() - before);
+        return true;
+    }
+
+    private void readmit(Candidate candidate) {
+        unplaceable.remove(candidate);
+        candidate.needsPlan = true;
+        if (candidate.line.add(candidate) || candidate.isHolder) {
+            unsettle(candidate);
+        }
+    }
+
+    private void replan(Candidate holder) {
+        holder.needsPlan = true;
+        unsettle(holder);
+    }
+
+    private void unsettle(Candidate cause) {
+        unsettle(cause.competitors, cause.waiter.position);
+    }
+
+    private void unsettle(Competitors group) {
+        QueuePosition first = null;
+        for (Competitors.Line line : group.lines()) {
+            QueuePosition position = line.all.isEmpty() ? null : line.all.first().waiter.position;
+            first = first == null || (position != null && position.isBefore(first)) ? position : first;
+        }
+        if (first != null) {
+            unsettle(group, first);
+        }
+    }
+
+    private void unsettle(Competitors group, QueuePosition position) {
+        QueuePosition before = group.unsettledBy;
+        if (before == null || position.isBefore(before)) {
+            if (before != null) {
+                unsettled.remove(group);
+            }
+            group.unsettledBy = position;
+            unsettled.add(group);
+        }
+    }
+
+    /** The candidate is no holder any more. The caller removes it from the holders of its competitors. */
+    private void release(Candidate candidate) {
+        candidate.isHolder = false;
+        candidate.needsPlan = true;
+        holders.remove(candidate);
+        movable.remove(candidate);
+        boolean hasHeld = candidate.holdsAnything() || candidate.hold.isSpent();
+        empty(candidate);
+        if (hasHeld) {
+            replanEmptyHolders(candidate.competitors, candidate);
+        }
+    }
+
+    private void empty(Candidate candidate) {
+        if (candidate.holdsAnything() || candidate.hold.isSpent()) {
+            take(candidate, List.of());
+        }
+    }
+
+    /** Something was given back, for which the holders behind have waited. The next competitor must not miss it. */
+    private void replanEmptyHolders(Competitors group, Candidate giver) {
+        for (Candidate holder : group.holders) {
+            if (holder.isHolder && !holder.holdsAnything() && !holder.equals(giver)) {
+                replan(holder);
                 break;
             }
-            holders.add(member);
-            if (next == null && !member.hasPlanned) {
-                next = member;
-            }
-            held = sources.shares() == null ? held : held.plus(member.waiter.usage());
         }
-        line.holders.removeAll(holders);
-        for (Member former : line.holders) {
-            if (next != null && former.hold.count() > 0) {
-                holders.add(former); // The candidates that displace it may turn out to be unplaceable.
-            } else {
-                release(former);
-            }
-        }
-        line.holders = holders;
-        return next;
+        moveEmptyHolders();
     }
 
-    private void plan(Member member, long nowMs) {
-        member.hasPlanned = true;
-        reviewMs = Math.min(reviewMs, nowMs + (view.hasQuotas() ? QUOTA_REVIEW_MS : REVIEW_MS));
-        boolean gainsShare = isBelowShare(member, Usage.NONE);
-        int count = turnCount(member, gainsShare);
+    private void moveEmptyHolders() {
+        for (Candidate holder : holders) {
+            if (!holder.holdsAnything() && !holder.needsPlan) {
+                movable.add(holder);
+            }
+        }
+        budget.spend(holders.size() / 4);
+    }
+
+    private void take(Candidate candidate, List<FuturePlan.Slot> slots) {
+        boolean wasAwaiting = candidate.hold.awaitsAccount();
+        budget.spend(candidate.hold.take(slots, horizonOf(candidate, false)));
+        if (wasAwaiting && !candidate.hold.awaitsAccount()) {
+            for (Account account : candidate.line.accounts) {
+                Set<Competitors> behind = behindAccounts.remove(account);
+                if (behind != null) {
+                    behind.forEach(this::unsettle);
+                }
+            }
+        }
+    }
+
+    private void plan(Candidate candidate) {
+        Waiter waiter = candidate.waiter;
+        Hold hold = candidate.hold;
+        candidate.needsPlan = false;
+        movable.remove(candidate);
+        boolean goesOn = candidate.holdsAnything() && candidate.plannedFor == waiter.allocationCount();
+        if (!goesOn) {
+            hold.forgetPromises();
+        }
+        hold.setPrecedence(precedenceOf(candidate, goesOn));
+        boolean gainsShare = rivals.isBelow(candidate, NodeAmounts.NONE);
+        int count = turnCount(candidate, gainsShare);
         // A waiter that gets nothing does not leave its nodes for a better share: it would start over again and again.
-        Set<Integer> kept = member.plannedFor == member.waiter.allocationCount() ? member.hold.nodes() : Set.of();
+        Set<Integer> kept = goesOn && candidate.hasOutranked ? hold.nodes() : Set.of();
+        long readBefore = parts.calendar().readCount();
         List<FuturePlan.Slot> slots = List.of();
         boolean isBehindOthers = false;
         for (Reach reach : Reach.values()) {
-            if (slots.isEmpty() && mayCountOn(reach, member, nowMs)) {
-                member.reach = reach;
-                FuturePlan gain = new FuturePlan(horizonOf(member, true, nowMs), sources);
-                FuturePlan any = new FuturePlan(horizonOf(member, false, nowMs), sources);
-                slots = gainsShare ? gain.slots(count) : slots;
-                boolean isBetter = slots.stream().anyMatch(slot -> kept.isEmpty() || kept.contains(slot.ordinal()));
-                slots = isBetter ? slots : any.slots(count);
+            if (!slots.isEmpty() || !mayCountOn(reach, candidate)) {
+                continue;
+            }
+            candidate.reach = reach;
+            if (gainsShare) {
+                FuturePlan gain = new FuturePlan(horizonOf(candidate, true), hold.precedence(), parts);
+                slots = gain.slots(count);
+                budget.spend(gain.units());
+            }
+            candidate.gainsShare = slots.stream().anyMatch(slot -> kept.isEmpty() || kept.contains(slot.ordinal()));
+            if (!candidate.gainsShare) {
+                FuturePlan any = new FuturePlan(horizonOf(candidate, false), hold.precedence(), parts);
+                slots = any.slots(count);
                 isBehindOthers = any.isBehindOthers();
+                budget.spend(any.units());
             }
         }
-        member.plannedFor = member.outranks(lowestPriority) ? member.waiter.allocationCount() : -1;
-        member.hold.setPrecedence(precedenceOf(member));
-        member.hold.take(slots, horizonOf(member, false, nowMs));
+        candidate.plannedFor = waiter.allocationCount();
+        candidate.hasOutranked = candidate.outranks(lowestPriority);
+        boolean hasHeld = candidate.holdsAnything();
+        take(candidate, slots);
+        if (hasHeld && slots.isEmpty()) {
+            replanEmptyHolders(candidate.competitors, candidate);
+        }
+        budget.spend(Hold.UNITS_PER_CLAIM * (parts.calendar().readCount() - readBefore));
         if (slots.isEmpty() && !isBehindOthers) {
-            member.line.candidates.remove(member);
-            member.line.unplaceable.add(member);
+            release(candidate);
+            candidate.line.remove(candidate);
+            unplaceable.add(candidate);
+            return;
+        }
+        candidate.isHolder = true;
+        holders.add(candidate);
+        if (candidate.reach == Reach.SERVICES) {
+            serviceWaitEndMs = Math.min(serviceWaitEndMs, serviceWaitEndMs(candidate));
         }
     }
 
-    private boolean mayCountOn(Reach reach, Member member, long nowMs) {
-        long afterMs = Math.max(1_000, member.dueMs - member.waiter.sinceMs);
+    /** A holder keeps its turn while it {@code goesOn} waiting for the same allocations. */
+    private Precedence precedenceOf(Candidate candidate, boolean goesOn) {
+        Waiter waiter = candidate.waiter;
+        Precedence before = candidate.hold.precedence();
+        long turn = goesOn ? before.turn() : rivals.hasShares() ? ++lastNumber : Precedence.NO_TURN;
+        // A holder of accounts alone has followed only the rivals for these.
+        SortedSet<String> yieldsTo =
+                goesOn && !candidate.hold.awaitsAccount() ? before.yieldsTo() : rivals.yieldsOf(candidate);
+        return new Precedence(waiter.job, waiter.position, candidate.isDue, yieldsTo, turn);
+    }
+
+    private boolean mayCountOn(Reach reach, Candidate candidate) {
         return reach == Reach.SERVICES
-                ? member.isDue && nowMs - Math.max(member.dueMs, serviceStopMs) <= SERVICE_WAIT_FACTOR * afterMs
-                : reach == Reach.BATCH || member.line.key.reclaim().priority() != 0;
+                ? candidate.isDue && nowMs <= serviceWaitEndMs(candidate)
+                : reach == Reach.BATCH || candidate.lane.reclaim().priority() != 0;
     }
 
-    private Horizon horizonOf(Member member, boolean gainsShare, long nowMs) {
-        Set<String> rivals = sources.shares() == null ? Set.of() : waiterCounts.keySet();
-        return new Horizon(member.waiter, member.reach, gainsShare, rivals, view, nowMs, contents);
+    /** For a candidate that is due. */
+    private long serviceWaitEndMs(Candidate candidate) {
+        long afterMs = Math.max(1_000, candidate.dueMs - candidate.waiter.sinceMs);
+        return Math.max(candidate.dueMs, serviceStopMs) + Math.min(SERVICE_WAIT_MAX_MS, SERVICE_WAIT_FACTOR * afterMs);
     }
 
-    /** Shares are compared without grants, which come and go while nothing is placed. */
-    private Precedence precedenceOf(Member member) {
-        Waiter waiter = member.waiter;
-        Shares shares = sources.shares();
-        SortedSet<String> yieldsTo = null;
-        if (shares != null) {
-            Shares.Arena arena = shares.arenaOf(waiter.demands.get(0), sources.reader());
-            long own = arena.share(waiter.job.namespace(), Usage.NONE);
-            yieldsTo = rivalsOf(member)
-                    .filter(rival -> arena.share(rival, Usage.NONE) <= own)
-                    .collect(Collectors.toCollection(TreeSet::new));
-        }
-        return new Precedence(waiter.job, waiter.position, member.isDue, yieldsTo);
+    private Horizon horizonOf(Candidate candidate, boolean gainsShare) {
+        return new Horizon(candidate.waiter, candidate.reach, gainsShare, rivals.namespaces(), parts.calendar(), nowMs);
     }
 
-    /** For how many allocations the member reserves: with shares, those that it gets before it is another's turn. */
-    private int turnCount(Member member, boolean isBelowShare) {
-        Demand first = member.waiter.demands.get(0);
-        int wantedCount = member.waiter.allocationCount();
+    /** For how many allocations it reserves: with shares, those that it gets before it is another's turn. */
+    private int turnCount(Candidate candidate, boolean isBelowShare) {
+        Demand first = candidate.waiter.demands.get(0);
+        int wantedCount = candidate.waiter.allocationCount();
         if (first.isAllAtOnce()) {
             return wantedCount;
         }
         int countMax = Math.min(wantedCount, PlannerConfig.DEFAULT.rowsMax());
-        Usage each = first.leastUsage();
-        return IntStream.range(1, isBelowShare ? countMax : 1)
-                .filter(count -> !isBelowShare(member, each.times(count)))
-                .findFirst()
-                .orElse(countMax);
-    }
-
-    /** The other namespaces that have waiters. */
-    private Stream<String> rivalsOf(Member member) {
-        return waiterCounts.keySet().stream().filter(namespace -> !namespace.equals(member.waiter.job.namespace()));
-    }
-
-    /** Whether a rival would still have the larger share if it lost {@code gain} to the member's namespace. */
-    private boolean isBelowShare(Member member, Usage gain) {
-        Shares shares = sources.shares();
-        if (shares == null) {
-            return false;
+        if (!isBelowShare) {
+            // It is another's turn, but it still holds against lower priorities.
+            return rivals.namespaces().size() > 1 && candidate.waiter.position.priority() <= lowestPriority ? 1 : countMax;
         }
-        Shares.Arena arena = shares.arenaOf(member.waiter.demands.get(0), sources.reader());
-        long own = arena.share(member.waiter.job.namespace(), gain);
-        return rivalsOf(member).anyMatch(rival -> arena.share(rival, gain.times(-1)) > own);
+        int low = 1;
+        int high = countMax;
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (rivals.isBelow(candidate, first.shareAmounts().times(middle))) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
     }
 }

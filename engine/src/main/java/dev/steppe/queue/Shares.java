@@ -1,54 +1,86 @@
 package dev.steppe.queue;
 
-import dev.steppe.keyvalue.QueueSettings;
-import dev.steppe.model.node.NodeStatus;
-import dev.steppe.model.placement.Usage;
-import dev.steppe.state.AllocationChanges;
-import dev.steppe.state.AllocationCursor;
-import dev.steppe.state.StateView;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.BitSet;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.SortedMap;
-import java.util.function.IntPredicate;
+import java.util.TreeMap;
 import java.util.function.Supplier;
-import org.agrona.collections.Int2ObjectHashMap;
+import dev.steppe.state.StateView;
+import java.util.SortedMap;
+import dev.steppe.keyvalue.QueueSettings;
 import org.jspecify.annotations.Nullable;
-
+import dev.steppe.model.node.NodeStatus;
+import dev.steppe.planner.NodeAmounts;
+import dev.steppe.model.node.Node;
+import java.util.Map;
+import java.util.List;
+import java.util.function.IntPredicate;
+import org.agrona.collections.Int2ObjectHashMap;
+import dev.steppe.model.placement.Held;
+import java.util.HashMap;
+import java.util.BitSet;
+import java.util.ArrayList;
+import dev.steppe.state.AllocationCursor;
+import dev.steppe.state.AllocationChanges;
 /**
- * Dominant-resource fairness between namespaces, measured on the nodes that they compete for
- * ({@code engine/docs/jobs/queue.md#shares}). Exists only while a namespace has a weight and jobs wait. Owned by
+ * Dominant-resource fairness between namespaces, measured on the nodes that they compete for and on the limits of the
+ * region ({@code engine/docs/jobs/queue.md#shares}). Exists only while a namespace has a weight and jobs wait. Owned by
  * {@link JobQueue}.
  */
 final class Shares {
-    /** Shares are integers; this many are a whole arena, for a namespace of weight 1. */
-    private static final long WHOLE = 1L << 60;
-    /** Sums are arrays: CPU, memory and devices of live allocations, then the same of grants. */
-    private static final int GRANTED = 3;
+    /** Shares are integers, so that equal fractions tie; this many are a whole arena, for a namespace of weight 1. */
+    private static final double WHOLE = 0x1p44;
+    /** In place of the ordinal of a node: the limits of the region, which belong to every arena. */
+    private static final int LIMITS = -1;
 
     private static final int ARENAS_MAX = 256;
 
     private final SortedMap<String, Integer> weights;
-    private final Map<String, Int2ObjectHashMap<long[]>> byNode = new HashMap<>(); // by namespace; only summed
+    private final @Nullable PastUse pastUse;
+    private final Map<String, Int2ObjectHashMap<Use>> byNode = new HashMap<>(); // by namespace; only summed
     /** By requirements, and by pairs of arenas. The order does not matter. */
     private final Map<Object, Choice> arenas = new HashMap<>();
 
     private final List<Arena> distinct = new ArrayList<>();
     private StateView view;
+    private NodeAmounts limits;
+    private long nowMs;
 
     /** Rules that select the same nodes share an arena. */
     private record Choice(Supplier<IntPredicate> rule, Arena arena) {}
+
+    /** What a namespace has of a node or an arena. */
+    private static final class Use {
+        private NodeAmounts live = NodeAmounts.NONE;
+        private NodeAmounts granted = NodeAmounts.NONE;
+
+        void add(NodeAmounts moreLive, NodeAmounts moreGranted) {
+            live = live.plus(moreLive);
+            granted = granted.plus(moreGranted);
+        }
+    }
+
+    /** A namespace in an arena, with its cached shares. */
+    private static final class Tenant {
+        private static final long OUTDATED = -1;
+
+        private final Use use = new Use();
+        private final int weight;
+        private long atMs = OUTDATED;
+        private double past;
+        private long share;
+        private long shareWithGrants;
+
+        Tenant(int weight) {
+            this.weight = weight;
+        }
+    }
 
     /** A set of nodes, and what namespaces use of it. Valid until the next view. */
     final class Arena {
         private final Supplier<IntPredicate> rule;
         private final BitSet nodes;
-        private final long[] capacity = new long[GRANTED];
-        private final Map<String, long[]> sums = new HashMap<>(); // a cache; the order does not matter
+        private final Map<String, Tenant> tenants = new HashMap<>(); // a cache; the order does not matter
+        private final Map<String, Integer> nodeCounts = new TreeMap<>(); // by pool
+        private NodeAmounts capacity = limits;
+        private int nodeCount;
 
         private Arena(Supplier<IntPredicate> rule, BitSet nodes) {
             this.rule = rule;
@@ -57,65 +89,114 @@ final class Shares {
             distinct.add(this);
         }
 
-        private void count(int ordinal, StateView in, int sign) {
-            if (nodes.get(ordinal)) {
-                add(capacity, 0, Usage.capacityOf(in.nodeAt(ordinal).node()).times(sign));
-                sums.forEach((namespace, sum) ->
-                        addUse(sum, ordinal, nodesOf(namespace).get(ordinal), sign));
-            }
+        private boolean contains(int ordinal) {
+            return ordinal == LIMITS || nodes.get(ordinal);
         }
 
-        private void addUse(long[] sum, int ordinal, long @Nullable [] used, int sign) {
-            if (used != null && nodes.get(ordinal)) {
-                Arrays.setAll(sum, i -> sum[i] + sign * used[i]);
+        private void count(int ordinal, StateView in, int sign) {
+            if (!nodes.get(ordinal)) {
+                return;
             }
+            Node node = in.nodeAt(ordinal).node();
+            nodeCounts.merge(node.nodePool(), sign, Integer::sum);
+            nodeCount += sign;
+            addCapacity(NodeAmounts.capacityOf(node).times(sign));
+            tenants.forEach((namespace, tenant) -> {
+                Use use = nodesOf(namespace).get(ordinal);
+                if (use != null) {
+                    tenant.use.add(use.live.times(sign), use.granted.times(sign));
+                }
+            });
+        }
+
+        private void addCapacity(NodeAmounts more) {
+            capacity = capacity.plus(more);
+            tenants.values().forEach(tenant -> tenant.atMs = Tenant.OUTDATED);
         }
 
         /** Negative if it is the turn of {@code left}. Grants count as used. */
         int compare(String left, String right) {
-            return Long.compare(share(left, 1, Usage.NONE), share(right, 1, Usage.NONE));
+            return Long.compare(tenantOf(left).shareWithGrants, tenantOf(right).shareWithGrants);
         }
 
-        /** The share of the namespace's live allocations and {@code more}. */
-        long share(String namespace, Usage more) {
-            return share(namespace, 0, more);
+        /** The share of the namespace without its grants, which come and go while nothing is placed. */
+        long share(String namespace) {
+            return tenantOf(namespace).share;
+        }
+
+        /** The same if it also had {@code more}, which may be negative. */
+        long share(String namespace, NodeAmounts more) {
+            Tenant tenant = tenantOf(namespace);
+            return more.equals(NodeAmounts.NONE) ? tenant.share : shareOf(tenant, more);
         }
 
         /** Counts {@code more} as granted, for a forecast. */
-        void assume(String namespace, Usage more) {
-            add(sumsOf(namespace), GRANTED, more);
+        void assume(String namespace, NodeAmounts more) {
+            Tenant tenant = tenantOf(namespace);
+            tenant.use.add(NodeAmounts.NONE, more);
+            tenant.atMs = Tenant.OUTDATED;
         }
 
-        /** The largest fraction of the CPU, memory or devices, divided by the weight. */
-        private long share(String namespace, int grantFactor, Usage more) {
-            long[] used = sumsOf(namespace).clone();
-            add(used, 0, more);
-            long dominant = 0;
-            for (int i = 0; i < GRANTED; i++) {
-                long amount = Math.min(4 * capacity[i], used[i] + grantFactor * used[GRANTED + i]);
-                dominant = amount <= 0 ? dominant : Math.max(dominant, amount * (WHOLE / capacity[i]));
+        /** The largest fraction of any dimension, plus the past use, divided by the weight. */
+        private long shareOf(Tenant tenant, NodeAmounts more) {
+            double present = tenant.use.live.plus(more).dominantFraction(capacity);
+            return Math.round((present + tenant.past) * WHOLE / tenant.weight);
+        }
+
+        private Tenant tenantOf(String namespace) {
+            Tenant tenant = tenants.get(namespace);
+            if (tenant == null) {
+                tenant = read(namespace);
+                tenants.put(namespace, tenant);
             }
-            return dominant / weights.getOrDefault(namespace, QueueSettings.DEFAULT_WEIGHT);
+            if (tenant.atMs != nowMs) {
+                tenant.atMs = nowMs;
+                tenant.past = pastOf(namespace);
+                tenant.share = shareOf(tenant, NodeAmounts.NONE);
+                tenant.shareWithGrants = shareOf(tenant, tenant.use.granted);
+            }
+            return tenant;
         }
 
-        private long[] sumsOf(String namespace) {
-            return sums.computeIfAbsent(namespace, unused -> {
-                long[] sum = new long[2 * GRANTED];
-                nodesOf(namespace).forEachInt((ordinal, used) -> addUse(sum, ordinal, used, 1));
-                return sum;
+        private Tenant read(String namespace) {
+            Tenant tenant = new Tenant(weights.getOrDefault(namespace, QueueSettings.DEFAULT_WEIGHT));
+            nodesOf(namespace).forEachInt((ordinal, use) -> {
+                if (contains(ordinal)) {
+                    tenant.use.add(use.live, use.granted);
+                }
             });
+            return tenant;
+        }
+
+        /** Each pool counts by its part of the nodes. */
+        private double pastOf(String namespace) {
+            double sum = 0;
+            if (pastUse != null && nodeCount > 0) {
+                for (Map.Entry<String, Integer> pool : nodeCounts.entrySet()) {
+                    sum += pastUse.of(namespace, pool.getKey(), nowMs) * pool.getValue() / nodeCount;
+                }
+            }
+            return sum;
         }
     }
 
-    /** Reads every live allocation. */
-    Shares(SortedMap<String, Integer> weights, StateView view) {
+    /** Reads every live allocation. {@code pastUse} is null if only the present counts. */
+    Shares(SortedMap<String, Integer> weights, @Nullable PastUse pastUse, StateView view) {
         this.weights = weights;
+        this.pastUse = pastUse;
         this.view = view;
+        limits = NodeAmounts.limitsIn(view);
+        at(view.logTimeMs());
         for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
             for (AllocationCursor live = view.liveCursorOn(ordinal); live.next(); ) {
-                add(live.job().namespace(), ordinal, 0, Usage.of(live.resources(), live.held()));
+                count(live, ordinal, 1);
             }
         }
+    }
+
+    /** Answers for this log time from now on. */
+    void at(long newNowMs) {
+        nowMs = pastUse == null ? 0 : newNowMs;
     }
 
     void onView(StateView before, StateView after, boolean haveNodesChanged) {
@@ -126,6 +207,13 @@ final class Shares {
         } else if (haveNodesChanged) {
             after.journal().forEachNode(ordinal -> follow(ordinal, before));
         }
+    }
+
+    /** A limit was written in the current view. */
+    void onLimit() {
+        NodeAmounts before = limits;
+        limits = NodeAmounts.limitsIn(view);
+        distinct.forEach(arena -> arena.addCapacity(limits.minus(before)));
     }
 
     private void follow(int ordinal, StateView before) {
@@ -142,12 +230,21 @@ final class Shares {
     }
 
     void onChange(AllocationChanges change, int ordinal) {
-        AllocationCursor now = change.now();
         AllocationCursor old = change.before();
-        boolean wasLive = old != null && !old.isTerminal();
-        if (wasLive == now.isTerminal()) {
-            Usage usage = Usage.of(now.resources(), now.held());
-            add(now.job().namespace(), ordinal, 0, usage.times(wasLive ? -1 : 1));
+        if (old != null && !old.isTerminal()) {
+            count(old, ordinal, -1);
+        }
+        if (!change.now().isTerminal()) {
+            count(change.now(), ordinal, 1);
+        }
+    }
+
+    private void count(AllocationCursor row, int ordinal, int sign) {
+        String namespace = row.job().namespace();
+        Held held = row.held();
+        add(namespace, ordinal, NodeAmounts.of(row.resources(), held).times(sign), NodeAmounts.NONE);
+        if (!held.limits().isEmpty()) {
+            add(namespace, LIMITS, NodeAmounts.ofLimits(held.limits()).times(sign), NodeAmounts.NONE);
         }
     }
 
@@ -156,18 +253,26 @@ final class Shares {
      * all-at-once job is not counted before it is placed: it must win all its nodes, or none.
      */
     void grant(Demand demand, int ordinal, int count) {
-        if (!demand.isAllAtOnce()) {
-            Usage granted = demand.leastUsage().times(count);
-            add(demand.waiter.job.namespace(), ordinal, GRANTED, granted);
+        if (demand.isAllAtOnce() || count == 0) {
+            return;
+        }
+        String namespace = demand.waiter.job.namespace();
+        Size size = demand.shape.size();
+        add(namespace, ordinal, NodeAmounts.NONE, size.amounts().times(count));
+        if (!size.limits().isEmpty()) {
+            add(namespace, LIMITS, NodeAmounts.NONE, NodeAmounts.ofLimits(size.limits()).times(count));
         }
     }
 
     /** The nodes that are up and meet the requirements of the demand. */
     Arena arenaOf(Demand demand, DemandReader reader) {
+        RequirementKey key = demand.lane.requirements();
+        Choice known = arenas.get(key);
+        if (known != null) {
+            return known.arena;
+        }
         Demand.Needs needs = demand.needs;
-        return cached(
-                Optional.ofNullable(demand.lane.requirements()),
-                () -> needs == null ? ordinal -> true : reader.feasibility(needs, view)::meetsRequirements);
+        return cached(key, () -> needs == null ? ordinal -> true : reader.feasibility(needs, view)::meetsRequirements);
     }
 
     /** The nodes that are up and that the {@code rule} for the current view accepts. */
@@ -196,23 +301,18 @@ final class Shares {
         return arenas.computeIfAbsent(key, unused -> new Choice(rule, arenaOf(rule))).arena;
     }
 
-    private Int2ObjectHashMap<long[]> nodesOf(String namespace) {
+    private Int2ObjectHashMap<Use> nodesOf(String namespace) {
         return byNode.computeIfAbsent(namespace, unused -> new Int2ObjectHashMap<>());
     }
 
-    private void add(String namespace, int ordinal, int offset, Usage usage) {
-        add(nodesOf(namespace).computeIfAbsent(ordinal, (int unused) -> new long[2 * GRANTED]), offset, usage);
+    private void add(String namespace, int ordinal, NodeAmounts live, NodeAmounts granted) {
+        nodesOf(namespace).computeIfAbsent(ordinal, (int unused) -> new Use()).add(live, granted);
         for (Arena arena : distinct) {
-            long[] sum = arena.nodes.get(ordinal) ? arena.sums.get(namespace) : null;
-            if (sum != null) {
-                add(sum, offset, usage);
+            Tenant tenant = arena.contains(ordinal) ? arena.tenants.get(namespace) : null;
+            if (tenant != null) {
+                tenant.use.add(live, granted);
+                tenant.atMs = Tenant.OUTDATED;
             }
         }
-    }
-
-    private static void add(long[] sum, int offset, Usage usage) {
-        sum[offset] += usage.cpuMhz();
-        sum[offset + 1] += usage.memoryMb();
-        sum[offset + 2] += usage.deviceThousandths();
     }
 }

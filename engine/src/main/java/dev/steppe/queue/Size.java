@@ -1,49 +1,39 @@
 package dev.steppe.queue;
 
-import dev.steppe.model.job.Resources;
-import dev.steppe.state.StateView;
-
+import dev.steppe.planner.NodeAmounts;
+import dev.steppe.model.job.NamedAmounts;
 /**
- * The amounts of one allocation and how long it may run, or the most that a node has room for.
+ * What one allocation needs and for how long: the key of the {@link WaiterIndex}.
  *
+ * @param amounts of its node, without ports
+ * @param limits of the region
  * @param runMs {@link #UNLIMITED} for an allocation without {@code MaxRunDuration}
  */
-record Size(int cpuMhz, int memoryMb, int diskMb, long runMs) {
+record Size(NodeAmounts amounts, NamedAmounts limits, long runMs) {
     static final long UNLIMITED = Long.MAX_VALUE;
 
-    private static final int MANTISSA_BITS = 10;
-    private static final int SCALE_BITS = 16;
+    /** Fits everywhere. */
+    static final Size NONE = new Size(NodeAmounts.NONE, NamedAmounts.NONE, 0);
 
-    static Size of(Resources resources, long runMs) {
-        return new Size(resources.cpuMhz(), resources.memoryMb(), resources.diskMb(), runMs);
-    }
+    /** Five scales fit into a long. Sizes that differ by less than 3 % may have the same code. */
+    private static final int SCALE_BITS = 12;
 
-    boolean covers(Size other) {
-        return cpuMhz >= other.cpuMhz && memoryMb >= other.memoryMb && diskMb >= other.diskMb && runMs >= other.runMs;
-    }
-
-    /** How many allocations of this size fit into the free amounts of the node. */
-    int slotsOn(int ordinal, StateView view) {
-        int count = Math.min(slots(view.freeCpuMhz(ordinal), cpuMhz), slots(view.freeMemoryMb(ordinal), memoryMb));
-        return count == 0 ? 0 : Math.min(count, slots(view.freeDiskMb(ordinal), diskMb));
-    }
-
-    private static int slots(int free, int amount) {
-        return free < amount ? 0 : amount == 0 ? Integer.MAX_VALUE : free / amount;
-    }
+    private static final int MANTISSA_BITS = 5;
 
     /** The smaller value in each dimension. */
     Size min(Size other) {
-        return new Size(
-                Math.min(cpuMhz, other.cpuMhz),
-                Math.min(memoryMb, other.memoryMb),
-                Math.min(diskMb, other.diskMb),
-                Math.min(runMs, other.runMs));
+        return new Size(amounts.min(other.amounts), limits.min(other.limits), Math.min(runMs, other.runMs));
     }
 
     /** The position on a Z-order curve over logarithmic scales: similar sizes share their leading bits. */
     long zOrder() {
-        long[] scales = {scale(cpuMhz), scale(memoryMb), scale(diskMb), scale(runMs)};
+        long parts = amounts.partSum();
+        for (int i = 0; i < limits.size(); i++) {
+            parts += limits.amountAt(i);
+        }
+        long[] scales = {
+            scale(parts), scale(amounts.cpuMhz()), scale(amounts.memoryMb()), scale(amounts.diskMb()), scale(runMs)
+        };
         long code = 0;
         for (int bit = SCALE_BITS - 1; bit >= 0; bit--) {
             for (long scale : scales) {

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the values
  */
 final class SizeTree<T> {
+    /** In place of the class of a node, in a search for several nodes. */
+    static final int ANY_CLASS = -1;
+
     private static final int LEAF = 2 * Long.SIZE;
 
     private @Nullable Entry<T> root;
@@ -23,7 +26,7 @@ final class SizeTree<T> {
 
     /** What a search does with the values that fit. */
     interface Visitor<T> {
-        /** Whether a value at {@code position} would be better than all that were found, and may have this size. */
+        /** Whether a value at {@code position} and of this size may fit, and be better than all that were found. */
         boolean wants(QueuePosition position, Size least);
 
         /** Returns false if no node of the class can ever take {@code value}; later searches for it skip the value. */
@@ -84,7 +87,7 @@ final class SizeTree<T> {
         }
 
         private boolean refuses(int nodeClass) {
-            return refusedClasses != null && refusedClasses.get(nodeClass);
+            return refusedClasses != null && nodeClass != ANY_CLASS && refusedClasses.get(nodeClass);
         }
     }
 
@@ -130,15 +133,15 @@ final class SizeTree<T> {
         }
     }
 
-    /** Visits the values that fit into {@code room} and that the visitor wants, promising ones first. */
-    void search(Size room, int nodeClass, Visitor<T> visitor) {
+    /** Visits the values that the visitor wants, promising ones first. */
+    void search(int nodeClass, Visitor<T> visitor) {
         if (root != null) {
-            search(root, room, nodeClass, visitor);
+            search(root, nodeClass, visitor);
         }
     }
 
-    private static <T> void search(Entry<T> entry, Size room, int nodeClass, Visitor<T> visitor) {
-        if (!room.covers(entry.least) || entry.refuses(nodeClass) || !visitor.wants(entry.first, entry.least)) {
+    private static <T> void search(Entry<T> entry, int nodeClass, Visitor<T> visitor) {
+        if (entry.refuses(nodeClass) || !visitor.wants(entry.first, entry.least)) {
             return;
         }
         boolean isRefused;
@@ -146,23 +149,15 @@ final class SizeTree<T> {
             isRefused = !visitor.visit(entry.value);
         } else {
             boolean isHighFirst = entry.child(true).first.isBefore(entry.child(false).first);
-            search(entry.child(isHighFirst), room, nodeClass, visitor);
-            search(entry.child(!isHighFirst), room, nodeClass, visitor);
+            search(entry.child(isHighFirst), nodeClass, visitor);
+            search(entry.child(!isHighFirst), nodeClass, visitor);
             isRefused =
                     entry.child(false).refuses(nodeClass) && entry.child(true).refuses(nodeClass);
         }
-        if (isRefused) {
+        if (isRefused && nodeClass != ANY_CLASS) {
             entry.refusedClasses = entry.refusedClasses == null ? new BitSet() : entry.refusedClasses;
             entry.refusedClasses.set(nodeClass);
         }
-    }
-
-    /** Whether a value below {@code top} passes the test; skips the subtrees that are not wanted. */
-    static <T> boolean hasAny(@Nullable Entry<T> top, Predicate<Entry<?>> wants, Predicate<T> test) {
-        if (top == null || !wants.test(top)) {
-            return false;
-        }
-        return top.value != null ? test.test(top.value) : hasAny(top.low, wants, test) || hasAny(top.high, wants, test);
     }
 
     private void link(@Nullable Entry<T> parent, Entry<T> child) {

@@ -1,5 +1,7 @@
 package dev.steppe.queue;
 
+import dev.steppe.planner.QuotaClaim;
+import java.util.Map;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Blockage;
 import dev.steppe.model.placement.Evaluation;
@@ -21,7 +23,9 @@ final class Waiter {
 
     final JobKey job;
     final long evalId;
-    final QueuePosition position;
+    final QueuePosition byAge;
+    /** Changes only while no ordered set has the waiter. */
+    QueuePosition position;
     /** Log time since which the job waits. */
     final long sinceMs;
 
@@ -31,10 +35,15 @@ final class Waiter {
     Shortfall shortfall;
 
     List<Demand> demands = List.of();
+    /** Those of all its demands. */
+    List<Account> accounts = List.of();
+
     final List<ClaimTable.Grant> grants = new ArrayList<>();
 
-    /** The ordinals of its latest reservation, which the next one prefers, also after a change of the settings. */
-    Set<Integer> heldNodes = Set.of();
+    /** The slots of its latest reservation by ordinal, which the next one prefers, also after a change of settings. */
+    Map<Integer, Integer> heldCounts = Map.of();
+    /** The number of the last {@link FleetRoom} that was too small for this all-at-once job. */
+    long refusedRound = -1;
 
     /** Whether its evaluation is on its way to a planner or back. */
     boolean isWoken;
@@ -50,7 +59,8 @@ final class Waiter {
         this.row = row;
         job = row.job();
         evalId = row.id();
-        position = QueuePosition.of(row, view);
+        byAge = QueuePosition.of(row, view);
+        position = byAge;
         Blockage.Since since = row.blockage().since();
         sinceMs = since.evalId() == 0 ? nowMs : since.logTimeMs();
     }
@@ -66,11 +76,25 @@ final class Waiter {
 
     /** How many allocations it waits with. */
     int allocationCount() {
-        return demands.stream().mapToInt(demand -> demand.count).sum();
+        int count = 0;
+        for (Demand demand : demands) {
+            count += demand.count;
+        }
+        return count;
     }
 
-    /** The least that they take from a quota. */
-    Usage usage() {
-        return demands.stream().map(Demand::usage).reduce(Usage.NONE, Usage::plus);
+    /** The least that they take from the account. */
+    Usage partOf(AccountId account) {
+        Usage sum = Usage.NONE;
+        for (Demand demand : demands) {
+            sum = sum.plus(demand.partOf(account, null).times(demand.count));
+        }
+        return sum;
+    }
+
+    /** See {@link QuotaClaim#runMsOf}. */
+    long runMs() {
+        Demand.Needs needs = demands.get(0).needs;
+        return needs == null ? Size.UNLIMITED : QuotaClaim.runMsOf(needs.job());
     }
 }

@@ -1,52 +1,54 @@
 package dev.steppe.queue;
 
-import dev.steppe.feasible.FeasibilityMemo;
-import dev.steppe.feasible.GroupFeasibility;
-import dev.steppe.model.job.Resources;
-import dev.steppe.planner.QueuePosition;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
+import java.util.TreeMap;
+import dev.steppe.planner.QueuePosition;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-
+import java.util.NavigableMap;
+import java.util.Map;
+import java.util.List;
+import java.util.HashMap;
+import java.util.Comparator;
+import java.util.ArrayList;
 /**
- * The demands that still need grants, arranged so that finding the first one for a node does not depend on their
- * number. Owned by {@link JobQueue}.
+ * The demands that still need grants, arranged so that finding the first one for a {@link Supply} does not depend on
+ * their number. Owned by {@link JobQueue}.
  *
- * <p>Demands that the same nodes are feasible for form a <em>lane</em>. Demands of a lane that are also of the same
- * size form a <em>shape</em>: if its first demand cannot use a node, none can. A {@link SizeTree} holds the shapes of
- * each lane, and another one the lanes of each <em>partition</em>, which is a namespace that has a share or a quota, or
- * else all other namespaces.
+ * <p>Demands that have the same feasible nodes and the same accounts form a <em>lane</em>. Demands of a lane that are
+ * also of the same size form a <em>shape</em>: if its first demand cannot use a node, none can. A {@link SizeTree}
+ * holds the shapes of each lane. Further trees hold the lanes, by the priority with which they may evict, since that
+ * decides how much room a node has: once all lanes, and once those of each account.
  */
 final class WaiterIndex {
-    private final TreeMap<String, SizeTree<Lane>> partitions = new TreeMap<>();
+    private final Forest all = new Forest();
+    private final Map<Account, Forest> byAccount = new HashMap<>(); // look-up only, never iterated
     private final Map<LaneKey, Lane> lanes = new HashMap<>(); // look-up only, never iterated
+    private final QueueParts parts;
     private long visitedCount;
 
-    /** {@code requirements}: null for demands that any node may help. */
+    /** {@code partition}: the namespace if it has a share or a quota; else empty. */
     record LaneKey(
             String partition,
-            FeasibilityMemo.@Nullable Requirements requirements,
+            RequirementKey requirements,
             int coreCount,
-            ReclaimRule reclaim) {}
+            ReclaimRule reclaim,
+            List<Account> accounts) {}
 
     /** {@code distinction}: a value that differs between demands whose placement depends on more than their size. */
-    record ShapeKey(Size amounts, @Nullable Object distinction) {}
+    record ShapeKey(Size size, @Nullable Object distinction) {}
 
     private static final class Lane {
         private final LaneKey key;
-        private final Demand.@Nullable Needs sample;
+        private final Demand sample;
         private final SizeTree<Shape> tree = new SizeTree<>();
         private final Map<ShapeKey, Shape> shapes = new HashMap<>(); // look-up only, never iterated
-        private SizeTree.@Nullable Entry<Lane> entry;
+        private final List<Forest> forests = new ArrayList<>();
+        private final List<SizeTree.Entry<Lane>> entries = new ArrayList<>(); // one for each forest
 
         Lane(Demand first) {
             key = first.lane;
-            sample = first.needs;
+            sample = first;
         }
     }
 
@@ -55,9 +57,18 @@ final class WaiterIndex {
         private SizeTree.@Nullable Entry<Shape> entry;
     }
 
+    /** Trees of lanes, the highest priority first; none is empty. */
+    private static final class Forest {
+        private final NavigableMap<Integer, SizeTree<Lane>> trees = new TreeMap<>(Comparator.reverseOrder());
+    }
+
+    WaiterIndex(QueueParts parts) {
+        this.parts = parts;
+    }
+
     /** Adds the demand; returns whether it is the first of its shape. */
     boolean add(Demand demand) {
-        Lane lane = lanes.computeIfAbsent(demand.lane, unused -> new Lane(demand));
+        Lane lane = lanes.computeIfAbsent(demand.lane, unused -> laneOf(demand));
         Shape shape = lane.shapes.computeIfAbsent(demand.shape, unused -> new Shape());
         shape.demands.add(demand);
         boolean isFirst = shape.demands.lower(demand) == null;
@@ -65,6 +76,15 @@ final class WaiterIndex {
             update(lane, shape, demand.shape);
         }
         return isFirst;
+    }
+
+    private Lane laneOf(Demand first) {
+        Lane lane = new Lane(first);
+        lane.forests.add(all);
+        for (Account account : first.lane.accounts()) {
+            lane.forests.add(byAccount.computeIfAbsent(account, unused -> new Forest()));
+        }
+        return lane;
     }
 
     void remove(Demand demand) {
@@ -82,31 +102,32 @@ final class WaiterIndex {
         return shape == null ? null : shape.demands.first();
     }
 
-    /** The partitions that have demands, by name. */
-    Set<String> partitions() {
-        return partitions.keySet();
+    /** False only if the node is not ready, or has too little room for every demand. */
+    boolean mayUse(int ordinal) {
+        for (Map.Entry<Integer, SizeTree<Lane>> tree : all.trees.entrySet()) {
+            Size least = Objects.requireNonNull(tree.getValue().root()).least();
+            if (parts.calendar().hasRoom(ordinal, tree.getKey(), least.amounts())) {
+                return true;
+            }
+        }
+        return false;
     }
 
-    /** The first demand of the partition that the offer can take; null if there is none. */
+    /** The first demand that the supply takes, by priority, then by share, then by position; null if there is none. */
     @Nullable
-    Demand first(String partition, NodeOffering offering) {
-        Search search = new Search(partition, offering);
-        Objects.requireNonNull(partitions.get(partition))
-                .search(offering.room(ReclaimRule.NONE).size(), offering.nodeClass(), search);
-        return search.best;
+    Demand first(Supply supply, long nowMs) {
+        return new Search(supply, null, null, nowMs).in(all);
     }
 
-    /** Whether its quota has room for a demand of the partition that is ahead of {@code limit}, nodes aside. */
-    boolean hasAdmitted(String partition, QueuePosition limit, QuotaHeadroom quotas) {
-        Predicate<SizeTree.Entry<?>> isAhead = entry -> entry.first().isBefore(limit);
-        Predicate<Lane> test = lane -> SizeTree.hasAny(
-                lane.tree.root(),
-                isAhead.and(all -> quotas.isUnclaimed(partition, lane.key.reclaim(), all.first(), all.least())),
-                shape -> quotas.admits(shape.demands.first(), null));
-        return SizeTree.hasAny(Objects.requireNonNull(partitions.get(partition)).root(), isAhead, test);
+    /** The same among the demands of the account that are ahead of {@code rival}; null = among all its demands. */
+    @Nullable
+    Demand firstOf(Account account, @Nullable Demand rival, Supply supply, long nowMs) {
+        Forest forest = byAccount.get(account);
+        Demand first = forest == null ? rival : new Search(supply, account, rival, nowMs).in(forest);
+        return Objects.equals(first, rival) ? null : first;
     }
 
-    /** How many tree entries all searches have considered: their cost, independent of the machine. */
+    /** How many tree entries that fit all searches have considered: their cost, independent of the machine. */
     long visitedCount() {
         return visitedCount;
     }
@@ -116,7 +137,7 @@ final class WaiterIndex {
             lane.tree.remove(Objects.requireNonNull(shape.entry));
             lane.shapes.remove(key);
         } else if (shape.entry == null) {
-            shape.entry = lane.tree.add(shape, key.amounts(), shape.demands.first().waiter.position);
+            shape.entry = lane.tree.add(shape, key.size(), shape.demands.first().waiter.position);
         } else {
             lane.tree.move(shape.entry, shape.demands.first().waiter.position);
         }
@@ -124,91 +145,147 @@ final class WaiterIndex {
     }
 
     private void update(Lane lane) {
-        SizeTree<Lane> partition = partitions.computeIfAbsent(lane.key.partition(), unused -> new SizeTree<>());
-        SizeTree.Entry<Shape> all = lane.tree.root();
-        SizeTree.Entry<Lane> entry = lane.entry;
-        if (all == null) {
-            partition.remove(Objects.requireNonNull(entry));
+        SizeTree.Entry<Shape> root = lane.tree.root();
+        if (root == null) {
+            takeOut(lane);
             lanes.remove(lane.key);
-            if (partition.root() == null) {
-                partitions.remove(lane.key.partition());
+            return;
+        }
+        // A lane that replaces allocations may fit where nothing is free.
+        Size least = lane.key.reclaim().replaced() == null ? root.least() : Size.NONE;
+        int priority = lane.key.reclaim().priority();
+        if (lane.entries.isEmpty() || !lane.entries.get(0).least().equals(least)) {
+            takeOut(lane);
+            for (Forest forest : lane.forests) {
+                SizeTree<Lane> tree = forest.trees.computeIfAbsent(priority, unused -> new SizeTree<>());
+                lane.entries.add(tree.add(lane, least, root.first()));
             }
-            return;
+        } else if (!lane.entries.get(0).first().equals(root.first())) {
+            for (int i = 0; i < lane.entries.size(); i++) {
+                Objects.requireNonNull(lane.forests.get(i).trees.get(priority))
+                        .move(lane.entries.get(i), root.first());
+            }
         }
-        // A lane that reclaims may fit on a node that has nothing free.
-        Size least = lane.key.reclaim().isNone()
-                ? all.least()
-                : Size.of(Resources.NONE, all.least().runMs());
-        if (entry != null && entry.least().equals(least)) {
-            partition.move(entry, all.first());
-            return;
+    }
+
+    private static void takeOut(Lane lane) {
+        int priority = lane.key.reclaim().priority();
+        for (int i = 0; i < lane.entries.size(); i++) {
+            Forest forest = lane.forests.get(i);
+            SizeTree<Lane> tree = Objects.requireNonNull(forest.trees.get(priority));
+            tree.remove(lane.entries.get(i));
+            if (tree.root() == null) {
+                forest.trees.remove(priority);
+            }
         }
-        if (entry != null) {
-            partition.remove(entry);
-        }
-        lane.entry = partition.add(lane, least, all.first());
+        lane.entries.clear();
     }
 
     /** One search over lanes and their shapes. */
     private final class Search implements SizeTree.Visitor<Lane> {
-        private final String partition;
-        private final NodeOffering offering;
+        private final Supply supply;
+        private final @Nullable Account account;
+        private final long nowMs;
+        private final @Nullable Shares shares = parts.shares();
+        private ReclaimRule reclaim = ReclaimRule.NONE; // of the tree
         private @Nullable Demand best;
 
-        Search(String partition, NodeOffering offering) {
-            this.partition = partition;
-            this.offering = offering;
+        Search(Supply supply, @Nullable Account account, @Nullable Demand best, long nowMs) {
+            this.supply = supply;
+            this.account = account;
+            this.best = best;
+            this.nowMs = nowMs;
+        }
+
+        @Nullable
+        Demand in(Forest forest) {
+            for (Map.Entry<Integer, SizeTree<Lane>> tree : forest.trees.entrySet()) {
+                reclaim = new ReclaimRule(tree.getKey(), null);
+                supply.narrow(
+                        tree.getKey(),
+                        Objects.requireNonNull(tree.getValue().root()).least());
+                tree.getValue().search(supply.nodeClass(), this);
+            }
+            return best;
+        }
+
+        /** {@code byShare}: negative if the namespace has its turn before that of the best demand. */
+        private boolean beatsBest(QueuePosition position, int byShare) {
+            if (best == null) {
+                return true;
+            }
+            QueuePosition other = best.waiter.position;
+            return byShare == 0 || position.priority() != other.priority() ? position.isBefore(other) : byShare < 0;
         }
 
         @Override
-        public boolean wants(QueuePosition position, Size amounts) {
-            return wants(ReclaimRule.NONE, position, amounts);
-        }
-
-        private boolean wants(ReclaimRule reclaim, QueuePosition position, Size amounts) {
-            visitedCount++;
-            return (best == null || position.isBefore(best.waiter.position))
-                    && offering.isUnreserved(partition, reclaim, position, amounts);
+        public boolean wants(QueuePosition position, Size least) {
+            boolean isWanted = beatsBest(position, shares == null ? 0 : -1)
+                    && (account == null || account.mayAdmit(null, reclaim.priority(), position, least, nowMs))
+                    && supply.mayTake(reclaim, null, position, least);
+            visitedCount += isWanted ? 1 : 0;
+            return isWanted;
         }
 
         @Override
         public boolean visit(Lane lane) {
-            ReclaimRule reclaim = lane.key.reclaim();
-            Demand.Needs sample = lane.sample;
-            if (sample != null) {
-                GroupFeasibility feasibility = offering.feasibility(sample);
-                if (!feasibility.meetsRequirements(offering.ordinal())) {
-                    return feasibility.nextClass(offering.nodeClass()) == offering.nodeClass();
-                }
-                SizeTree.Entry<Shape> all = Objects.requireNonNull(lane.tree.root());
-                long runMs = all.least().runMs();
-                if (!offering.room(reclaim).hasParts(sample)
-                        || !offering.spare(partition, reclaim, all.first(), runMs)
-                                .coversPartsOf(sample.amounts())) {
-                    return true;
-                }
+            SizeTree.Entry<Shape> root = Objects.requireNonNull(lane.tree.root());
+            int byShare = compareShareWithBest(lane);
+            if (!beatsBest(root.first(), byShare)) {
+                return true;
             }
-            lane.tree.search(offering.room(reclaim).size(), offering.nodeClass(), new ShapeSearch(reclaim));
-            return true;
+            Supply.Suitability suitability = supply.suitabilityFor(lane.sample, root.first(), root.least());
+            if (suitability == Supply.Suitability.MAYBE) {
+                lane.tree.search(SizeTree.ANY_CLASS, new ShapeSearch(lane.key, byShare));
+            }
+            return suitability != Supply.Suitability.NEVER;
+        }
+
+        /** On the nodes that both can use. */
+        private int compareShareWithBest(Lane lane) {
+            if (shares == null || best == null) {
+                return 0;
+            }
+            return shares.common(shares.arenaOf(lane.sample, parts.reader()), shares.arenaOf(best, parts.reader()))
+                    .compare(lane.key.partition(), best.lane.partition());
         }
 
         private final class ShapeSearch implements SizeTree.Visitor<Shape> {
-            private final ReclaimRule reclaim;
+            private final LaneKey lane;
+            private int byShare;
 
-            ShapeSearch(ReclaimRule reclaim) {
-                this.reclaim = reclaim;
+            ShapeSearch(LaneKey lane, int byShare) {
+                this.lane = lane;
+                this.byShare = byShare;
             }
 
             @Override
-            public boolean wants(QueuePosition position, Size amounts) {
-                return Search.this.wants(reclaim, position, amounts);
+            public boolean wants(QueuePosition position, Size least) {
+                // One node is asked before the accounts, and many nodes after them: the cheaper question first.
+                boolean isWanted = beatsBest(position, byShare)
+                        && (account == null || mayAccountsAdmit(position, least))
+                        && supply.mayTake(lane.reclaim(), lane.partition(), position, least)
+                        && (account != null || mayAccountsAdmit(position, least));
+                visitedCount += isWanted ? 1 : 0;
+                return isWanted;
+            }
+
+            private boolean mayAccountsAdmit(QueuePosition position, Size least) {
+                List<Account> accounts = lane.accounts();
+                for (int i = 0; lane.reclaim().replaced() == null && i < accounts.size(); i++) {
+                    if (!accounts.get(i).mayAdmit(lane.partition(), reclaim.priority(), position, least, nowMs)) {
+                        return false;
+                    }
+                }
+                return true;
             }
 
             @Override
             public boolean visit(Shape shape) {
                 Demand first = shape.demands.first();
-                if (offering.accepts(first)) {
+                if (supply.takes(first)) {
                     best = first;
+                    byShare = 0;
                 }
                 return true;
             }

@@ -120,7 +120,7 @@ final class DryRunPlanner {
                             view,
                             row,
                             basis.claims(),
-                            QueueReport.positionOf(job, view));
+                            QueueReport.positionOf(job, view, basis.claims()));
             return new DryRunPlanner(view, explanation).of(row);
         } catch (RuntimeException e) {
             // A scorer of the embedder threw.

@@ -226,7 +226,7 @@ final class QueueOrderTest {
         world.run(sized("last", 1_000, 1_000));
         world.end(world.live("small").get(0));
         List<String> woken = new ArrayList<>();
-        CapacityMatcher matcher = matcherOf(world, woken);
+        CapacityMatcher matcher = world.matcher(woken);
         assertEquals(List.of("last"), woken);
         return matcher.visitedCount();
     }
@@ -246,7 +246,7 @@ final class QueueOrderTest {
         world.run(sized("first", 1_000, 100), sized("large", 2_000, 100), QueueWorld.in("other", batch("huge", 1, 9)));
         world.run(sized("next", 1_000, 100), sized("last", 1_000, 100));
         List<String> woken = new ArrayList<>();
-        CapacityMatcher matcher = matcherOf(world, woken);
+        CapacityMatcher matcher = world.matcher(woken);
         long visitedBefore = matcher.visitedCount();
         world.onEachView(matcher::onView);
 
@@ -268,11 +268,11 @@ final class QueueOrderTest {
         world.register(
                 IntStream.range(0, nodeCount).mapToObj(i -> node("n" + i, 1)).toArray(Node[]::new));
         world.run(batch("full", nodeCount, 1));
-        CapacityMatcher matcher = matcherOf(world, new ArrayList<>());
+        CapacityMatcher matcher = world.matcher(new ArrayList<>());
         world.onEachView(matcher::onView);
         world.run(batch("next", 1, 1));
 
-        matcher.enter(new Waiter(world.blocked().get(0), world.view(), 0));
+        matcher.enter(new Waiter(world.blocked().get(0), world.view(), 0), 0);
         matcher.match(Integer.MAX_VALUE, 0);
 
         return matcher.visitedCount();
@@ -305,19 +305,6 @@ final class QueueOrderTest {
             }
         }
         assertEquals(0, world.repairCount());
-    }
-
-    private static CapacityMatcher matcherOf(QueueWorld world, List<String> woken) {
-        Map<JobKey, Waiter> waiters = new TreeMap<>();
-        world.blocked().forEach(row -> waiters.put(row.job(), new Waiter(row, world.view(), 0)));
-        CapacityMatcher matcher = new CapacityMatcher(
-                world.view(),
-                waiters,
-                id -> woken.add(world.view().evaluation(id).job().id()),
-                PluginChecks.installed(),
-                new CapacityMatcher.Indexes());
-        matcher.match(Integer.MAX_VALUE, 0);
-        return matcher;
     }
 
     private static Job sized(String id, int cpuMhz, int memoryMb) {

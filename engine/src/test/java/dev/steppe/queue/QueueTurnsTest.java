@@ -242,7 +242,7 @@ final class QueueTurnsTest {
         world.register(node("n", 4));
         world.run(limited(batch("first", 1, 1), 10 * MINUTE_MS), batch("large", 1, 4));
         world.run(limited(batch("urgent", 1, 1), 60 * MINUTE_MS).withPriority(90));
-        world.pass(ReservationTracker.REVIEW_MS);
+        world.pass(5_000);
         world.run(limited(batch("late", 1, 1), 30 * MINUTE_MS));
         assertEquals(Set.of("first", "urgent"), world.running());
     }

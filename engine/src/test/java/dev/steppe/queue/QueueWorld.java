@@ -1,5 +1,7 @@
 package dev.steppe.queue;
 
+import dev.steppe.model.config.QueuePolicy;
+import dev.steppe.feasible.PluginChecks;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -70,6 +72,7 @@ final class QueueWorld implements ServerWatch, AutoCloseable {
         logAgentCount = region.agents().stream().map(Agent::roleName).toList().indexOf("leader");
         view = region.view();
         reserve(ReservationConfig.OFF);
+        order(QueuePolicy.NONE);
         settle();
     }
 
@@ -178,6 +181,46 @@ final class QueueWorld implements ServerWatch, AutoCloseable {
 
     void reserve(ReservationConfig config) {
         write(QueueSettings.OF_REGION.put("", config, Command.ANY_INDEX));
+    }
+
+    void order(QueuePolicy policy) {
+        write(QueueSettings.POLICY.put("", policy, Command.ANY_INDEX));
+    }
+
+    static Job gang(Job job) {
+        return job.toBuilder().allAtOnce(true).build();
+    }
+
+    /** Each allocation of the job also needs so many of the limit {@code seat}. */
+    static Job seated(Job job, int count) {
+        TaskGroup group = job.groups().get(0);
+        return job.withGroups(List.of(group.withTasks(List.of(group.tasks().get(0).withLimit("seat", count)))));
+    }
+
+    /** The nodes n0, n1 and so on. */
+    void register(int count, double cores) {
+        register(IntStream.range(0, count).mapToObj(i -> node("n" + i, cores)).toArray(Node[]::new));
+    }
+
+    /** Ends all live allocations of the job in one step, and lets the queue react. */
+    void finishAll(JobKey job) {
+        view.allocationsOfJob(job).stream().filter(row -> !row.isTerminal()).forEach(this::end);
+        settle();
+    }
+
+    /** A queue of its own that takes over from the leader's, and has matched once. */
+    CapacityMatcher matcher(List<String> woken) {
+        Map<JobKey, Waiter> waiters = new TreeMap<>();
+        blocked().forEach(row -> waiters.put(row.job(), new Waiter(row, view, 0)));
+        CapacityMatcher.Context context = new CapacityMatcher.Context(
+                waiters,
+                id -> woken.add(view.evaluation(id).job().id()),
+                PluginChecks.installed(),
+                new CapacityMatcher.Indexes(),
+                null);
+        CapacityMatcher matcher = new CapacityMatcher(view, context, view.logTimeMs());
+        matcher.match(Integer.MAX_VALUE, view.logTimeMs());
+        return matcher;
     }
 
     void register(Node... nodes) {

@@ -176,8 +176,6 @@ final class QuotaTest {
         world.run(batch("urgent", 1, 1).withPriority(90));
         assertEquals(Map.of(), world.reservations());
         world.finish("urgent");
-        world.pass(ReservationTracker.REVIEW_MS);
-        world.settle();
         assertEquals(Map.of("n", "large"), world.reservations());
     }
 

@@ -77,8 +77,6 @@ final class ReservationTest {
         world.finish("first");
         assertEquals(1, world.blocked().size(), "the serving version lacks a second node");
         world.run(batch("lower", 1, 1));
-        world.pass(ReservationTracker.REVIEW_MS);
-        world.settle();
         assertEquals(Set.of("web", "lower"), world.running());
     }
 
@@ -97,8 +95,6 @@ final class ReservationTest {
         }
         assertEquals(1, world.blocked().size(), "only one of the two canaries fits");
         world.run(batch("lower", 1, 1));
-        world.pass(ReservationTracker.REVIEW_MS);
-        world.settle();
         assertEquals(Set.of("web", "lower"), world.running());
     }
 
@@ -137,8 +133,6 @@ final class ReservationTest {
         assertEquals(Set.of("first"), world.running());
 
         world.run(batch("web", 1, 1).withType(JobType.SERVICE).withPriority(90));
-        world.pass(ReservationTracker.QUOTA_REVIEW_MS);
-        world.settle();
 
         assertEquals(Set.of("first", "web", "lower"), world.running());
     }
@@ -352,7 +346,7 @@ final class ReservationTest {
         world.register(node("a", 2), node("b", 2));
         Constraint elsewhere = new Constraint("${node.datacenter}", Constraint.Operator.EQUAL, "dc2");
         IntStream.range(0, 10).forEach(i -> world.run(batch("huge" + i, 1, 3)));
-        for (int i = 0; i < ReservationTracker.HOLDERS_WHEN_DUE; i++) {
+        for (int i = 0; i < HolderChoice.HOLDERS_WHEN_DUE; i++) {
             world.run(batch("gang" + i, 3, 2).toBuilder().allAtOnce(true).build());
         }
         world.run(batch("picky", 1, 1).withConstraints(List.of(elsewhere)), batch("small", 2, 1.5));
@@ -523,8 +517,6 @@ final class ReservationTest {
 
         world.apply(new Command.StopJob(JobKey.of("a")));
         world.settle();
-        world.pass(ReservationTracker.REVIEW_MS);
-        world.settle();
         assertEquals(Map.of("n", "large"), world.reservations());
     }
 
@@ -558,7 +550,6 @@ final class ReservationTest {
         assertEquals(Map.of("held", "large"), world.reservations());
     }
 
-    /** The huge jobs use up the plans of a duty cycle. */
     @Test
     void keepsItsNodeWhileJobsAheadFindAgainThatTheyCannotFit() {
         world.reserve(ReservationConfig.BY_PRIORITY);
@@ -567,9 +558,9 @@ final class ReservationTest {
         IntStream.range(0, 16).forEach(i -> world.run(batch("huge" + i, 1, 9)));
         world.run(batch("large", 1, 4), batch("small", 1, 1).withPriority(45));
 
-        world.pass(ReservationTracker.REVIEW_MS);
-        world.settle();
 
+        world.register(node("tiny", 0.5));
+        world.settle();
         assertEquals(Set.of("first"), world.running());
     }
 }

@@ -59,8 +59,6 @@ final class RivalWaitersTest {
         world.run(in("rival", batch("second", 1, 3)), in("rival", batch("huge", 1, 9)));
         world.register(node("other", 4));
         world.settle();
-        world.pass(ReservationTracker.REVIEW_MS);
-        world.settle();
 
         assertEquals(Map.of("own", "large"), world.reservations());
     }

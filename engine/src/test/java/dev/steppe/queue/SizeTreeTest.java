@@ -1,5 +1,7 @@
 package dev.steppe.queue;
 
+import dev.steppe.planner.NodeAmounts;
+import dev.steppe.model.job.NamedAmounts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.steppe.planner.QueuePosition;
@@ -32,7 +34,7 @@ final class SizeTreeTest {
             Size room = randomSize(random);
             int nodeClass = random.nextInt(3);
             long expected = values.stream()
-                    .filter(value -> room.covers(value.size()) && value.nodeClass() == nodeClass)
+                    .filter(value -> covers(room, value.size()) && value.nodeClass() == nodeClass)
                     .mapToLong(Value::age)
                     .reduce(Long.MAX_VALUE, Math::min);
             assertEquals(expected, first(tree, room, nodeClass));
@@ -41,10 +43,10 @@ final class SizeTreeTest {
 
     private static long first(SizeTree<Value> tree, Size room, int nodeClass) {
         long[] best = {Long.MAX_VALUE};
-        tree.search(room, nodeClass, new SizeTree.Visitor<>() {
+        tree.search(nodeClass, new SizeTree.Visitor<>() {
             @Override
             public boolean wants(QueuePosition position, Size least) {
-                return position.firstEvalId() < best[0];
+                return covers(room, least) && position.firstEvalId() < best[0];
             }
 
             @Override
@@ -57,6 +59,16 @@ final class SizeTreeTest {
     }
 
     private static Size randomSize(SplittableRandom random) {
-        return new Size(random.nextInt(4), random.nextInt(100_000), 0, random.nextBoolean() ? Size.UNLIMITED : 1_000);
+        NamedAmounts named = NamedAmounts.of("mbit", random.nextInt(3));
+        NodeAmounts amounts =
+                new NodeAmounts(random.nextInt(4), random.nextInt(100_000), 0, 0, random.nextInt(2), List.of(), named);
+        return new Size(
+                amounts, NamedAmounts.of("seat", random.nextInt(2)), random.nextBoolean() ? Size.UNLIMITED : 1_000);
+    }
+
+    private static boolean covers(Size room, Size size) {
+        return room.amounts().covers(size.amounts())
+                && room.limits().covers(size.limits())
+                && room.runMs() >= size.runMs();
     }
 }

@@ -1,5 +1,7 @@
 package dev.steppe.leader.broker;
 
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.command.Command;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
 import dev.steppe.feasible.PluginChecks;
 import dev.steppe.leader.broker.TrackedEvaluation.Phase;
@@ -110,9 +112,27 @@ public final class EvalBroker {
             Evaluation row = view.evaluation(evalId);
             if (row != null) {
                 observe(row, nowMs);
+                if (row.status() == Status.PENDING && queue.size() > 0) {
+                    enterReleased(row.job(), view, nowMs);
+                }
             }
         }
         shortfalls.clear();
+    }
+
+    /**
+     * The end that has opened the gate of a job has also freed capacity. The job joins the queue before that is handed
+     * out, with the evaluation that has waited for the gate. Its new evaluation is then planned with its grants.
+     */
+    private void enterReleased(JobKey key, StateView view, long nowMs) {
+        JobEvaluations job = jobs.get(key);
+        TrackedEvaluation blocked = job == null ? null : job.blocked;
+        if (blocked != null && !queue.contains(key) && GatedJob.isWaitOver(blocked.row(), view)) {
+            JobVersion version = view.job(key);
+            if (version != null && !version.stopped()) {
+                queue.add(blocked.row(), null, null, nowMs);
+            }
+        }
     }
 
     /**
@@ -153,6 +173,16 @@ public final class EvalBroker {
      */
     public @Nullable QueueView dispatch(long nowMs) {
         return queue.dispatch(nowMs);
+    }
+
+    /** See {@link JobQueue#hasBacklog}. */
+    public boolean hasBacklog() {
+        return queue.hasBacklog();
+    }
+
+    /** See {@link JobQueue#takeWrites}. */
+    public @Nullable Command takeWrites(long nowMs) {
+        return queue.takeWrites(nowMs);
     }
 
     /**

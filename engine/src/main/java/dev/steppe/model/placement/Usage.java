@@ -147,6 +147,22 @@ public record Usage(
         return NONE.plus(this, factor);
     }
 
+    /** By how much each of these amounts exceeds what {@code other} has. */
+    @Internal
+    public Usage beyond(Usage other) {
+        Usage difference = minus(other);
+        SortedMap<String, Long> more = new TreeMap<>(difference.devices);
+        more.values().removeIf(thousandths -> thousandths < 0);
+        return new Usage(
+                Math.max(0, difference.cpuMhz),
+                Math.max(0, difference.coreCount),
+                Math.max(0, difference.memoryMb),
+                Math.max(0, difference.memoryMaxMb),
+                Math.max(0, difference.unboundedCount),
+                more,
+                amounts.beyond(other.amounts));
+    }
+
     private boolean isNone() {
         return (cpuMhz | coreCount | memoryMb | memoryMaxMb | unboundedCount) == 0
                 && devices.isEmpty()

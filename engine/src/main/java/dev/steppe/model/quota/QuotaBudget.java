@@ -106,6 +106,17 @@ public final class QuotaBudget {
         return left(limit.memoryMb(), 1, before.memoryMb(), used.memoryMb());
     }
 
+    /** False only if there is a {@link #shortage} for a need with at least these amounts. Allocates nothing. */
+    public boolean mayHaveRoomFor(long cpuMhz, long memoryMb, NamedAmounts amounts) {
+        boolean hasRoom = cpuMhz <= cpuMhzLeft() && memoryMb <= memoryMbLeft();
+        for (int i = 0; hasRoom && i < amounts.size(); i++) {
+            String name = amounts.nameAt(i);
+            hasRoom = amounts.amountAt(i)
+                    <= left(limit.amounts().get(name), 1, before.amounts().get(name), used.amounts().get(name));
+        }
+        return hasRoom;
+    }
+
     /** The first limit that {@code need} would exceed; null if it fits. */
     public @Nullable QuotaShortage shortage(Usage need) {
         if (need.coreCount() > left(limit.coreCount(), 1, before.coreCount(), used.coreCount())) {

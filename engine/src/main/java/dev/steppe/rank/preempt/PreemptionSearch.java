@@ -64,7 +64,17 @@ public final class PreemptionSearch implements VictimSearch {
 
     /** Whether {@code live} is unimportant enough to make way for another job of this priority. */
     public static boolean isEvictable(AllocationCursor live, int priority, StateView view) {
-        return priority - ProposedNeighbours.priorityOf(live, view) >= Preemption.PRIORITY_GAP;
+        return priorityOf(live, view) <= victimPriorityMax(priority);
+    }
+
+    /** The priority of the version that the allocation runs. */
+    public static int priorityOf(AllocationCursor live, StateView view) {
+        return ProposedNeighbours.priorityOf(live, view);
+    }
+
+    /** The highest priority that a job of this priority may evict. */
+    public static int victimPriorityMax(int priority) {
+        return priority - Preemption.PRIORITY_GAP;
     }
 
     /** Whether the allocations of the job are preempted all together or not at all. */

@@ -1,0 +1,340 @@
+package dev.steppe.queue;
+
+import dev.steppe.model.placement.Usage;
+import java.util.TreeMap;
+import dev.steppe.state.StateView;
+import dev.steppe.model.quota.QuotaLimit;
+import dev.steppe.planner.QuotaClaim;
+import dev.steppe.model.quota.QuotaBudget;
+import dev.steppe.planner.QueuePosition;
+import dev.steppe.planner.Promise;
+import java.util.function.Predicate;
+import dev.steppe.planner.Precedence;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import dev.steppe.model.node.Node;
+import java.util.NavigableMap;
+import java.util.List;
+import java.util.Comparator;
+import dev.steppe.planner.Claims;
+import java.util.ArrayList;
+import dev.steppe.state.AllocationCursor;
+/**
+ * What one quota or limit has left for waiting jobs: its amount, less allocations, grants and reservations. Owned by
+ * {@link Accounts}.
+ *
+ * <p>An account that has kept a demand from a node reports when it grows, and the queue then looks for nodes for its
+ * demands. Waiting writes nothing to the log.
+ */
+final class Account {
+    final AccountId id;
+    private final Accounts owner;
+    private final Calendar calendar;
+    private final List<Reserved> reserved = new ArrayList<>(); // in the order of their precedences
+    private final NavigableMap<Waiter, QuotaClaim> grants = new TreeMap<>(Waiter.ORDER.reversed());
+    /** By the reservations that hold and by the priority that may evict; valid until a claim or the usage changes. */
+    private final List<Headroom> headrooms = new ArrayList<>();
+
+    private QuotaLimit limit;
+    private Usage used;
+    private long usedIndex;
+    private Usage granted = Usage.NONE;
+    /** The view in which it last got something back. */
+    private long freedIndex;
+    /** The view in which its usage last changed, as far as is known. */
+    private long changedIndex;
+    /** Whether it may have kept a demand from a node since it last grew. */
+    private boolean hasRefused;
+
+    /**
+     * A reservation.
+     *
+     * @param claim less what is sure to come free in time
+     * @param need all that the waiter needs of the account
+     * @param isAwaited whether the waiter holds no node because the account lacks room
+     */
+    record Reserved(Waiter waiter, QuotaClaim claim, Usage need, boolean isAwaited) implements Promise {
+        @Override
+        public Precedence precedence() {
+            return claim.precedence();
+        }
+
+        @Override
+        public long startMs() {
+            return claim.startMs();
+        }
+
+        /** Whether it keeps from the account all that {@code earlier} did. */
+        private boolean isAsStrictAs(Reserved earlier) {
+            return startMs() <= earlier.startMs()
+                    && precedence().equals(earlier.precedence())
+                    && earlier.claim.amounts().beyond(claim.amounts()).equals(Usage.NONE);
+        }
+    }
+
+    private record Headroom(long reservationBits, boolean hasGrants, int priority, QuotaBudget budget) {}
+
+    Account(AccountId id, Accounts owner, Calendar calendar) {
+        this.id = id;
+        this.owner = owner;
+        this.calendar = calendar;
+        limit = id.limitIn(calendar.view());
+        used = id.usageIn(calendar.view());
+        usedIndex = calendar.view().index();
+        changedIndex = usedIndex;
+    }
+
+    /** One of its allocations has changed in the current view. */
+    void onAllocation(boolean hasFreed) {
+        used();
+        freedIndex = hasFreed ? calendar.view().index() : freedIndex;
+        onChange(hasFreed);
+        owner.onReservable(this);
+    }
+
+    /** Its amount was written in the current view. */
+    void onLimit() {
+        limit = id.limitIn(calendar.view());
+        onAllocation(true);
+    }
+
+    private void onChange(boolean hasGrown) {
+        headrooms.clear();
+        if (hasGrown && hasRefused) {
+            hasRefused = false;
+            owner.onGrowth(this);
+        }
+    }
+
+    /** The budget of a job that begins when {@code inUse} is taken. */
+    QuotaBudget budgetBeside(Usage inUse) {
+        return new QuotaBudget(id.name(), limit, inUse);
+    }
+
+    /** What its allocations take now. */
+    Usage used() {
+        StateView view = calendar.view();
+        if (usedIndex != view.index()) {
+            Usage before = used;
+            used = id.usageIn(view);
+            usedIndex = view.index();
+            if (!used.equals(before)) {
+                changedIndex = usedIndex;
+                headrooms.clear();
+            }
+        }
+        return used;
+    }
+
+    /**
+     * False only if it has no room for any demand of at least this size from {@code position} on.
+     *
+     * @param namespace of those demands; null = any
+     * @param priority with which they may evict; 0 = they may not
+     */
+    boolean mayAdmit(@Nullable String namespace, int priority, QueuePosition position, Size least, long nowMs) {
+        long bits = Promise.surelyBinding(reserved, namespace, position, Ending.after(nowMs, least.runMs()));
+        boolean hasGrants = !grants.isEmpty() && doAllGrantsHold(namespace, position);
+        boolean hasRoom = id.mayHaveRoomFor(least, headroom(bits, hasGrants, 0))
+                || (priority != 0 && id.mayHaveRoomFor(least, headroom(bits, hasGrants, priority)));
+        hasRefused |= !hasRoom;
+        return hasRoom;
+    }
+
+    private boolean doAllGrantsHold(@Nullable String namespace, QueuePosition position) {
+        for (QuotaClaim grant : grants.values()) {
+            if (!position.isBefore(grant.precedence().position())) {
+                return true;
+            }
+            if (namespace == null || !grant.precedence().binds(namespace, position)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private QuotaBudget headroom(long reservationBits, boolean hasGrants, int priority) {
+        Usage taken = used();
+        for (int i = 0; i < headrooms.size(); i++) {
+            Headroom known = headrooms.get(i);
+            if (known.reservationBits == reservationBits && known.hasGrants == hasGrants && known.priority == priority) {
+                return known.budget;
+            }
+        }
+        taken = hasGrants ? taken.plus(granted) : taken;
+        for (long bits = reservationBits; bits != 0; bits &= bits - 1) {
+            taken = taken.plus(reserved.get(Long.numberOfTrailingZeros(bits)).claim.amounts());
+        }
+        QuotaBudget budget = budgetBeside(taken);
+        budget.release(evictable(priority));
+        if (headrooms.size() == Long.SIZE) {
+            headrooms.clear();
+        }
+        headrooms.add(new Headroom(reservationBits, hasGrants, priority, budget));
+        return budget;
+    }
+
+    private Usage evictable(int priority) {
+        return priority != 0 && id.isEvictableIn(calendar.view())
+                ? calendar.outlook(id).evictable(priority)
+                : Usage.NONE;
+    }
+
+    /** Whether it has room for one more allocation of the demand on {@code node}; null = at best. */
+    boolean admits(Demand demand, @Nullable Node node, long nowMs) {
+        Waiter waiter = demand.waiter;
+        Usage need = demand.partOf(id, node);
+        QuotaBudget budget = budgetBeside(used()).behind(grantedBefore(waiter).plus(binding(waiter, nowMs)), false);
+        if (waiter.replaces()) {
+            // Which of its allocations the planner would stop, only the reconciler knows.
+            for (AllocationCursor own = calendar.view().cursorOfJob(waiter.job); own.nextLive(own.position() + 1); ) {
+                budget.release(id.partOf(
+                        Usage.of(own.resources(), own.held()), own.held().limits()));
+            }
+        }
+        boolean needsAll = waiter.isAllAtOnce() && !waiter.replaces() && waiter.grants.isEmpty();
+        Predicate<Usage> isEnough = freed -> budget.shortageWithout(freed, need) == null
+                && (!needsAll || budget.shortageWithout(freed, waiter.partOf(id)) == null);
+        int priority = demand.lane.reclaim().priority();
+        boolean fits = isEnough.test(Usage.NONE)
+                || (priority != 0 && budget.mayEvictFor(need) && isEnough.test(evictable(priority)));
+        hasRefused |= !fits;
+        return fits;
+    }
+
+    /** The grants that hold against the waiter, and its own. */
+    private Usage grantedBefore(Waiter waiter) {
+        Usage sum = granted;
+        for (QuotaClaim grant : grants.values()) {
+            if (!waiter.position.isBefore(grant.precedence().position())) {
+                break;
+            }
+            sum = grant.precedence().binds(waiter.job, waiter.position) ? sum : sum.minus(grant.amounts());
+        }
+        return sum;
+    }
+
+    /** The reservations that hold against the waiter. */
+    private Usage binding(Waiter waiter, long nowMs) {
+        Predicate<Precedence> binds = Promise.binding(reserved, waiter.job, waiter.position);
+        long endMs = Ending.after(nowMs, waiter.runMs());
+        Usage sum = Usage.NONE;
+        for (Reserved other : reserved) {
+            sum = endMs > other.startMs() && binds.test(other.precedence()) ? sum.plus(other.claim.amounts()) : sum;
+        }
+        return sum;
+    }
+
+    /** Like {@link ClaimTable#isNewTo}. */
+    boolean isNewTo(Waiter waiter, Claims failedUnder, boolean mayRetry, long nowMs) {
+        hasRefused = true;
+        if (freedIndex > failedUnder.viewIndex()) {
+            return true;
+        }
+        if (!mayRetry || !id.mayHaveCaused(Objects.requireNonNull(waiter.shortfall))) {
+            return false;
+        }
+        Usage all = failedUnder.onQuota(id.claimName(), waiter.job, waiter.position, waiter.runMs());
+        Usage then = id.partOf(all, all.amounts());
+        QuotaClaim own = grants.get(waiter);
+        Usage now = grantedBefore(waiter).plus(binding(waiter, nowMs)).minus(own == null ? Usage.NONE : own.amounts());
+        return !then.equals(Usage.NONE) && !then.equals(now);
+    }
+
+    /** Whether another job has a grant that holds against the waiter. */
+    boolean isGrantedBefore(Waiter waiter) {
+        return grants.values().stream().anyMatch(grant -> grant.precedence().binds(waiter.job, waiter.position));
+    }
+
+    /** Whether it lacks room for some allocations of the waiter, whose last planner saw another usage. */
+    boolean isNewlyShortFor(Waiter waiter) {
+        QuotaBudget budget = budgetBeside(used());
+        return waiter.failedIndex < changedIndex
+                && waiter.demands.stream()
+                        .anyMatch(demand -> budget.shortage(demand.partOf(id, null).times(demand.count)) != null);
+    }
+
+    /** Adds {@code amounts}, which may be negative, to the grant of the waiter that has this precedence. */
+    void grant(Waiter waiter, Precedence precedence, Usage amounts) {
+        QuotaClaim before = grants.get(waiter);
+        granted = granted.plus(amounts);
+        Usage sum = before == null ? amounts : amounts.plus(before.amounts());
+        grants.put(waiter, new QuotaClaim(id.claimName(), precedence, sum));
+        onChange(false);
+        owner.onClaim(this);
+    }
+
+    void revokeGrants(Waiter waiter) {
+        QuotaClaim claim = grants.remove(waiter);
+        if (claim != null) {
+            granted = granted.minus(claim.amounts());
+            onChange(true);
+            owner.onClaim(this);
+        }
+    }
+
+    /** Sets what the waiter holds; null = nothing. */
+    void reserve(Waiter waiter, @Nullable Reserved next) {
+        Reserved before = reservedBy(waiter);
+        if (Objects.equals(before, next)) {
+            return;
+        }
+        reserved.removeIf(each -> each.waiter.equals(waiter));
+        if (next != null) {
+            reserved.add(next);
+            reserved.sort(Comparator.comparing(Reserved::precedence, Precedence.ORDER));
+        }
+        // With a turn, a new reservation frees its job from those that come after it.
+        onChange(next == null || (before == null ? owner.hasShares() && reserved.size() > 1 : !next.isAsStrictAs(before)));
+        owner.onClaim(this);
+        owner.onReservable(this);
+    }
+
+    @Nullable
+    Reserved reservedBy(Waiter waiter) {
+        for (Reserved each : reserved) {
+            if (each.waiter.equals(waiter)) {
+                return each;
+            }
+        }
+        return null;
+    }
+
+    /** A reservation has to be written again. */
+    void onHolderChanged() {
+        owner.onReservable(this);
+    }
+
+    /** In the order of their precedences; read-only. */
+    List<Reserved> reserved() {
+        return reserved;
+    }
+
+    /** All that the holders ahead of {@code precedence} need. */
+    Usage reservedBefore(Precedence precedence) {
+        Usage sum = Usage.NONE;
+        for (Reserved other : reserved) {
+            sum = other.precedence().isAheadOf(precedence) ? sum.plus(other.need) : sum;
+        }
+        return sum;
+    }
+
+    /** Whether a holder ahead of {@code precedence} waits for room in it. */
+    boolean isAwaitedBefore(Precedence precedence) {
+        for (Reserved other : reserved) {
+            if (other.isAwaited && other.precedence().isAheadOf(precedence)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    boolean hasClaims() {
+        return !grants.isEmpty() || !reserved.isEmpty();
+    }
+
+    void addClaimsTo(List<QuotaClaim> all) {
+        all.addAll(grants.values());
+        reserved.forEach(each -> all.add(each.claim));
+    }
+}

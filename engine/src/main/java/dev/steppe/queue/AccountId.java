@@ -1,0 +1,87 @@
+package dev.steppe.queue;
+
+import dev.steppe.model.placement.Usage;
+import dev.steppe.state.StateView;
+import dev.steppe.planner.Shortfall;
+import dev.steppe.keyvalue.RegionLimits;
+import dev.steppe.model.quota.QuotaLimit;
+import dev.steppe.planner.QuotaClaim;
+import dev.steppe.model.quota.QuotaBudget;
+import dev.steppe.keyvalue.Quota;
+import dev.steppe.planner.NodeAmounts;
+import dev.steppe.model.job.NamedAmounts;
+import java.util.List;
+import java.util.ArrayList;
+import dev.steppe.model.config.ApplyRule;
+import dev.steppe.state.AllocationCursor;
+/**
+ * Something that allocations draw on wherever they run: a quota, or one limit of the region. This is the only place in
+ * the queue that tells the two apart.
+ */
+record AccountId(boolean isLimit, String name) {
+    /** The accounts of an allocation of this namespace that needs {@code limits}. */
+    static List<AccountId> of(String namespace, NamedAmounts limits, StateView view) {
+        String quota = view.quotaOf(namespace);
+        if (quota == null && limits.isEmpty()) {
+            return List.of();
+        }
+        List<AccountId> all = new ArrayList<>(1 + limits.size());
+        if (quota != null) {
+            all.add(new AccountId(false, quota));
+        }
+        for (int i = 0; i < limits.size(); i++) {
+            all.add(new AccountId(true, limits.nameAt(i)));
+        }
+        return all;
+    }
+
+    /** Whether allocations of the namespace can draw on it. */
+    boolean isOpenTo(String namespace, StateView view) {
+        return isLimit || name.equals(view.quotaOf(namespace));
+    }
+
+    boolean isUsedBy(AllocationCursor row, StateView view) {
+        return isLimit ? row.held().limits().get(name) > 0 : isOpenTo(row.job().namespace(), view);
+    }
+
+    /** What an allocation of this account with this usage and these limits takes from it. */
+    Usage partOf(Usage usage, NamedAmounts limits) {
+        return isLimit ? Usage.NONE.with(NamedAmounts.of(name, limits.get(name))) : usage;
+    }
+
+    /** False only if the budget lacks room for every allocation of at least this size. */
+    boolean mayHaveRoomFor(Size size, QuotaBudget budget) {
+        NodeAmounts amounts = size.amounts();
+        return isLimit
+                ? budget.mayHaveRoomFor(0, 0, size.limits())
+                : budget.mayHaveRoomFor(amounts.cpuMhz(), amounts.memoryMb(), amounts.named());
+    }
+
+    QuotaLimit limitIn(StateView view) {
+        if (!isLimit) {
+            return Quota.limitOf(view, name);
+        }
+        long amount = Math.min(NamedAmounts.MAX, RegionLimits.amountOf(view, name));
+        return QuotaLimit.NONE.withAmount(name, amount <= 0 ? QuotaLimit.NONE_ALLOWED : amount);
+    }
+
+    /** A limit is also used by allocations that were stopped, and have not ended yet. */
+    Usage usageIn(StateView view) {
+        return isLimit ? partOf(Usage.NONE, view.limitUsage()) : view.quotaUsage(name);
+    }
+
+    /** Whether preemption can make room in it. */
+    boolean isEvictableIn(StateView view) {
+        return !isLimit && view.follows(ApplyRule.EVICTIONS_FREE_AT_ONCE);
+    }
+
+    /** Whether it may have been in the way of the attempt that ended with this shortfall. */
+    boolean mayHaveCaused(Shortfall shortfall) {
+        return isLimit || shortfall.lacksQuota();
+    }
+
+    /** The {@link QuotaClaim#quota} of its claims. */
+    String claimName() {
+        return isLimit ? QuotaClaim.LIMITS : name;
+    }
+}

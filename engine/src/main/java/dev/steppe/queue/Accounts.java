@@ -1,0 +1,154 @@
+package dev.steppe.queue;
+
+import java.util.Set;
+import dev.steppe.planner.QuotaClaim;
+import dev.steppe.planner.Precedence;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import dev.steppe.model.node.Node;
+import dev.steppe.model.job.NamedAmounts;
+import java.util.Map;
+import java.util.List;
+import java.util.LinkedHashSet;
+import java.util.HashMap;
+import java.util.Collections;
+import dev.steppe.planner.Claims;
+import java.util.ArrayList;
+/**
+ * The quotas and limits that waiting jobs need, and which of them have changed. Valid until a quota or an assignment is
+ * written. Owned by {@link JobQueue}.
+ */
+final class Accounts {
+    private final Map<AccountId, Account> byId = new HashMap<>(); // look-up only
+    private final Set<Account> claimed = new LinkedHashSet<>();
+    private final Set<Account> grown = new LinkedHashSet<>();
+    private final Set<Account> reservable = new LinkedHashSet<>();
+    private final Calendar calendar;
+    private final boolean hasShares;
+    private @Nullable List<QuotaClaim> snapshot; // null after a change
+
+    Accounts(Calendar calendar, boolean hasShares) {
+        this.calendar = calendar;
+        this.hasShares = hasShares;
+    }
+
+    /** The accounts of an allocation of this namespace that needs {@code limits}. */
+    List<Account> of(String namespace, NamedAmounts limits) {
+        List<AccountId> ids = AccountId.of(namespace, limits, calendar.view());
+        return ids.isEmpty()
+                ? List.of()
+                : ids.stream()
+                        .map(id -> byId.computeIfAbsent(id, unused -> new Account(id, this, calendar)))
+                        .toList();
+    }
+
+    /** An allocation with these accounts has changed in the current view. */
+    void onAllocation(List<AccountId> ids, boolean hasFreed) {
+        for (AccountId id : ids) {
+            Account account = byId.get(id);
+            if (account != null) {
+                account.onAllocation(hasFreed);
+            }
+        }
+    }
+
+    /** The limit was written or deleted in the current view. */
+    void onLimit(String name) {
+        Account account = byId.get(new AccountId(true, name));
+        if (account != null) {
+            account.onLimit();
+        }
+    }
+
+    boolean hasShares() {
+        return hasShares;
+    }
+
+    void onGrowth(Account account) {
+        grown.add(account);
+    }
+
+    void onReservable(Account account) {
+        reservable.add(account);
+    }
+
+    void onClaim(Account account) {
+        snapshot = null;
+        if (account.hasClaims()) {
+            claimed.add(account);
+        } else {
+            claimed.remove(account);
+        }
+    }
+
+    /** The accounts that have grown since they refused a demand. The queue removes those that it has served. */
+    Set<Account> grown() {
+        return grown;
+    }
+
+    /** Removes and returns an account whose reservations have to be checked; null if there is none. */
+    @Nullable
+    Account takeReservable() {
+        if (reservable.isEmpty()) {
+            return null;
+        }
+        Account first = reservable.iterator().next();
+        reservable.remove(first);
+        return first;
+    }
+
+    /** Whether all its accounts have room for one more allocation of the demand on {@code node}; null = at best. */
+    boolean admit(Demand demand, @Nullable Node node, long nowMs) {
+        for (Account account : demand.lane.accounts()) {
+            if (demand.needs != null && !account.admits(demand, node, nowMs)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Like {@link ClaimTable#isNewTo}, for the accounts of the waiter. */
+    boolean areNewTo(Waiter waiter, boolean mayRetry, long nowMs) {
+        Claims failedUnder = Objects.requireNonNull(waiter.failedUnder);
+        for (Account account : waiter.accounts) {
+            if (account.isNewTo(waiter, failedUnder, mayRetry, nowMs)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** With shares grants hold against each other, so waiters that have failed must try again one at a time. */
+    boolean isContended(Waiter waiter) {
+        return hasShares && waiter.accounts.stream().anyMatch(account -> account.isGrantedBefore(waiter));
+    }
+
+    /** Counts one allocation of the demand on {@code node} as granted; with {@code count} -1, as placed. */
+    void grant(Demand demand, Node node, int count) {
+        Waiter waiter = demand.waiter;
+        if (demand.needs == null || demand.lane.accounts().isEmpty()) {
+            return;
+        }
+        // The queue has granted by shares, so no namespace may take from another.
+        Precedence precedence =
+                new Precedence(waiter.job, waiter.position, true, hasShares ? Collections.emptySortedSet() : null);
+        for (Account account : demand.lane.accounts()) {
+            account.grant(waiter, precedence, demand.partOf(account.id, node).times(count));
+        }
+    }
+
+    /** Whether {@link #snapshot} may differ from the last one. */
+    boolean hasChanged() {
+        return snapshot == null;
+    }
+
+    /** All claims; never written again. */
+    List<QuotaClaim> snapshot() {
+        if (snapshot == null) {
+            List<QuotaClaim> all = new ArrayList<>();
+            claimed.forEach(account -> account.addClaimsTo(all));
+            snapshot = all;
+        }
+        return snapshot;
+    }
+}

@@ -1,0 +1,189 @@
+package dev.steppe.queue;
+
+import dev.steppe.state.StateView;
+import dev.steppe.rank.preempt.PreemptionSearch;
+import org.jspecify.annotations.Nullable;
+import dev.steppe.planner.NodeAmounts;
+import java.util.Map;
+import java.util.List;
+import org.agrona.collections.Int2ObjectHashMap;
+import java.util.HashMap;
+import dev.steppe.rank.preempt.EvictionIndex;
+import java.util.Collections;
+import java.util.Arrays;
+import java.util.ArrayList;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.state.AllocationCursor;
+/**
+ * What is used over time: when each live allocation ends, by node and by account. {@link ClaimTable} and
+ * {@link Account} add what is promised. Owned by one thread.
+ *
+ * <p>It reads a node or an account when that is first asked for, and from then on follows the changes of allocations.
+ * Time alone changes nothing, since all times are log times.
+ */
+final class Calendar {
+    /** With more allocations in memory, it forgets the nodes and reads them again as they are needed. */
+    private static final int ENDINGS_MAX = 200_000;
+
+    private final EvictionIndex evictions;
+    private final Map<AccountId, AccountOutlook> accounts = new HashMap<>(); // look-up only
+    private @Nullable NodeEntry[] nodes = new NodeEntry[0];
+    private StateView view;
+    private int endingCount;
+    private long readCount;
+
+    /** What is known of one node; a field is null until it is needed. */
+    private static final class NodeEntry {
+        private @Nullable List<Ending> endings; // by time
+        private @Nullable NodeAmounts free;
+        private @Nullable NodeOutlook outlook;
+        private @Nullable Int2ObjectHashMap<NodeAmounts> roomByPriority;
+    }
+
+    Calendar(StateView view, EvictionIndex evictions) {
+        this.view = view;
+        this.evictions = evictions;
+    }
+
+    StateView view() {
+        return view;
+    }
+
+    /** Report the changes of {@code after} next. Its nodes have the ordinals that they had before. */
+    void onView(StateView after) {
+        view = after;
+        if (endingCount > ENDINGS_MAX) {
+            nodes = new NodeEntry[0];
+            endingCount = 0;
+        }
+    }
+
+    /** The node has changed, or what may be evicted on it. */
+    void onNode(int ordinal) {
+        NodeEntry entry = ordinal < nodes.length ? nodes[ordinal] : null;
+        if (entry != null) {
+            entry.free = null;
+            entry.outlook = null;
+            entry.roomByPriority = null;
+        }
+    }
+
+    /** The allocation is new, has ended or has another version; {@code ordinal} is -1 if its node is gone. */
+    void onAllocation(AllocationCursor now, int ordinal, List<AccountId> ofAllocation) {
+        NodeEntry entry = ordinal >= 0 && ordinal < nodes.length ? nodes[ordinal] : null;
+        List<Ending> endings = entry == null ? null : entry.endings;
+        AllocationId id = now.id();
+        if (entry != null) {
+            onNode(ordinal);
+        }
+        if (endings != null) {
+            endingCount -= endings.removeIf(ending -> ending.id().equals(id)) ? 1 : 0;
+            if (!now.isTerminal()) {
+                Ending ending = Ending.of(now, view);
+                endings.add(-1 - Collections.binarySearch(endings, ending, Ending.BY_TIME), ending);
+                endingCount++;
+            }
+        }
+        for (AccountId account : ofAllocation) {
+            AccountOutlook outlook = accounts.get(account);
+            if (outlook != null) {
+                outlook.remove(id);
+                if (!now.isTerminal()) {
+                    outlook.add(Ending.of(now, view));
+                }
+            }
+        }
+    }
+
+    /** What no live allocation of the node has. */
+    NodeAmounts free(int ordinal) {
+        NodeEntry entry = entryOf(ordinal);
+        if (entry.free == null) {
+            entry.free = NodeAmounts.freeOn(ordinal, view);
+        }
+        return entry.free;
+    }
+
+    /** The most that a job of this priority can have of the node by preemption; 0 = without preemption. */
+    NodeAmounts room(int ordinal, int priority) {
+        if (priority == 0) {
+            return free(ordinal);
+        }
+        NodeEntry entry = entryOf(ordinal);
+        if (entry.roomByPriority == null) {
+            entry.roomByPriority = new Int2ObjectHashMap<>();
+        }
+        NodeAmounts room = entry.roomByPriority.get(priority);
+        if (room == null) {
+            room = free(ordinal);
+            for (AllocationCursor live = view.liveCursorOn(ordinal); live.next(); ) {
+                if (PreemptionSearch.isEvictable(live, priority, view)) {
+                    room = room.plus(NodeAmounts.of(live.resources(), live.held()));
+                }
+            }
+            entry.roomByPriority.put(priority, room);
+        }
+        return room;
+    }
+
+    /** Whether the node is ready, and its {@link #room} covers {@code need}. Reads no allocation of most full nodes. */
+    boolean hasRoom(int ordinal, int priority, NodeAmounts need) {
+        return (need.mayBeFreeOn(ordinal, view) || (priority != 0 && evictions.mayEvictOn(ordinal, priority, view)))
+                && room(ordinal, priority).covers(need)
+                && view.nodeAt(ordinal).isReady();
+    }
+
+    /** The node over time if only batch work ends. Valid for this view. */
+    NodeOutlook outlook(int ordinal) {
+        NodeEntry entry = entryOf(ordinal);
+        if (entry.outlook != null) {
+            return entry.outlook;
+        }
+        if (entry.endings == null) {
+            entry.endings = new ArrayList<>(view.liveCountOn(ordinal));
+            for (AllocationCursor live = view.liveCursorOn(ordinal); live.next(); ) {
+                entry.endings.add(Ending.of(live, view));
+            }
+            entry.endings.sort(Ending.BY_TIME);
+            endingCount += entry.endings.size();
+            readCount += entry.endings.size();
+        }
+        entry.outlook = new NodeOutlook(free(ordinal), entry.endings);
+        return entry.outlook;
+    }
+
+    /** The account over time. The first call for an account visits every live allocation. */
+    AccountOutlook outlook(AccountId account) {
+        AccountOutlook outlook = accounts.get(account);
+        if (outlook == null) {
+            outlook = new AccountOutlook(account);
+            for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
+                for (AllocationCursor live = view.liveCursorOn(ordinal); live.next(); ) {
+                    if (account.isUsedBy(live, view)) {
+                        outlook.add(Ending.of(live, view));
+                        readCount++;
+                    }
+                }
+            }
+            accounts.put(account, outlook);
+        }
+        return outlook;
+    }
+
+    /** How many allocations it has read on demand. */
+    long readCount() {
+        return readCount;
+    }
+
+    private NodeEntry entryOf(int ordinal) {
+        if (ordinal >= nodes.length) {
+            nodes = Arrays.copyOf(nodes, Math.max(view.nodeCount(), 2 * nodes.length));
+        }
+        NodeEntry entry = nodes[ordinal];
+        if (entry == null) {
+            entry = new NodeEntry();
+            nodes[ordinal] = entry;
+        }
+        return entry;
+    }
+}

@@ -1,0 +1,91 @@
+package dev.steppe.queue;
+
+import java.util.TreeSet;
+import dev.steppe.planner.QueuePosition;
+import org.jspecify.annotations.Nullable;
+import java.util.Map;
+import java.util.List;
+import java.util.LinkedHashMap;
+import dev.steppe.model.job.JobKey;
+import java.util.Collection;
+import java.util.ArrayList;
+/**
+ * The waiters that have the same requirements, of which only the first few reserve. The work on reservations therefore
+ * does not grow with the queue, and jobs that wait for one kind of node do not keep the others from reserving. Owned by
+ * {@link ReservationTracker}.
+ */
+final class Competitors {
+    final Key key;
+    /** Those that have planned, in the order of their last choice. */
+    List<Candidate> holders = new ArrayList<>();
+    /** The best position of a candidate that has called for another choice; null while none is due. */
+    @Nullable
+    QueuePosition unsettledBy;
+    /** Unique; orders those that are unsettled by equal positions. */
+    final long number;
+
+    private final Map<List<Object>, Line> lines = new LinkedHashMap<>();
+
+    /** An update has its own allocations to count on, so it competes alone. */
+    record Key(RequirementKey requirements, int coreCount, @Nullable JobKey replaced) {
+        static Key of(WaiterIndex.LaneKey lane) {
+            return new Key(lane.requirements(), lane.coreCount(), lane.reclaim().replaced());
+        }
+    }
+
+    /** The candidates of one partition that have the same accounts, by position. */
+    static final class Line {
+        final List<Account> accounts;
+        final TreeSet<Candidate> all = new TreeSet<>(Candidate.ORDER);
+        final TreeSet<Candidate> due = new TreeSet<>(Candidate.ORDER);
+        private final List<Object> key;
+        private int waiterCount;
+
+        private Line(List<Object> key, List<Account> accounts) {
+            this.key = key;
+            this.accounts = accounts;
+        }
+
+        /** Returns whether the candidate may get to reserve: if the one before it does not, it will not either. */
+        boolean add(Candidate candidate) {
+            all.add(candidate);
+            if (candidate.isDue) {
+                due.add(candidate);
+            }
+            Candidate before = (candidate.isDue ? due : all).lower(candidate);
+            return before == null || before.isHolder;
+        }
+
+        void remove(Candidate candidate) {
+            all.remove(candidate);
+            due.remove(candidate);
+        }
+    }
+
+    Competitors(Key key, long number) {
+        this.key = key;
+        this.number = number;
+    }
+
+    /** The line of a further waiter, which is no candidate yet. */
+    Line join(Waiter waiter) {
+        List<Object> lineKey = List.of(waiter.demands.get(0).lane.partition(), waiter.accounts);
+        Line line = lines.computeIfAbsent(lineKey, unused -> new Line(lineKey, waiter.accounts));
+        line.waiterCount++;
+        return line;
+    }
+
+    void leave(Candidate candidate) {
+        candidate.line.remove(candidate);
+        if (candidate.isHolder) {
+            holders.remove(candidate);
+        }
+        if (--candidate.line.waiterCount == 0) {
+            lines.remove(candidate.line.key);
+        }
+    }
+
+    Collection<Line> lines() {
+        return lines.values();
+    }
+}

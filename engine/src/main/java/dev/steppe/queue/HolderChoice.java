@@ -1,0 +1,158 @@
+package dev.steppe.queue;
+
+import java.util.Set;
+import java.util.PriorityQueue;
+import org.jspecify.annotations.Nullable;
+import dev.steppe.planner.NodeAmounts;
+import java.util.Map;
+import java.util.List;
+import java.util.LinkedHashSet;
+import java.util.HashMap;
+import java.util.ArrayList;
+/**
+ * Walks the candidates of some {@link Competitors} in the order in which they would start, and names those that
+ * reserve. With shares, what a namespace has reserved so far counts as used. Used once.
+ *
+ * <p>A holder keeps its place until its namespace is behind another by more than its own size. Otherwise each end of an
+ * allocation would change the holders, and no large job would keep its nodes for long enough.
+ */
+final class HolderChoice {
+    static final int HOLDERS = 4;
+    /** Once they have waited for {@code After}. With fewer, small jobs pass the large ones behind them too often. */
+    static final int HOLDERS_WHEN_DUE = 16;
+    /** For the namespace with the smallest share, as long as it would still have that with all that it holds. */
+    static final int HOLDERS_FOR_SHARE = 64;
+
+    private final Rivals rivals;
+    private final int lowestPriority;
+    private final PriorityQueue<Cursor> cursors;
+    private final Map<String, NodeAmounts> held = new HashMap<>(); // by namespace; look-up only
+    private final Set<Account> awaited = new LinkedHashSet<>();
+    private final List<Candidate> holders = new ArrayList<>();
+    private int nodeHolderCount;
+    private int stepCount;
+    private @Nullable Cursor current;
+
+    /** The next candidate of a line. */
+    private final class Cursor implements Comparable<Cursor> {
+        private final Candidate candidate;
+        private final boolean isOnlyDue;
+        private final NodeAmounts heldThen;
+        private final long share;
+
+        Cursor(Candidate candidate, boolean isOnlyDue) {
+            this.candidate = candidate;
+            this.isOnlyDue = isOnlyDue;
+            heldThen = heldBy(candidate);
+            share = rivals.shareOf(
+                    candidate, candidate.holdsAnything() ? heldThen.minus(candidate.hold.turnAmounts()) : heldThen);
+            stepCount++;
+        }
+
+        @Override
+        public int compareTo(Cursor other) {
+            int priority = candidate.waiter.position.priority();
+            return share == other.share || priority != other.candidate.waiter.position.priority()
+                    ? Waiter.ORDER.compare(candidate.waiter, other.candidate.waiter)
+                    : Long.compare(share, other.share);
+        }
+    }
+
+    HolderChoice(Competitors competitors, Rivals rivals, int lowestPriority) {
+        this.rivals = rivals;
+        this.lowestPriority = lowestPriority;
+        List<Cursor> first = new ArrayList<>();
+        for (Competitors.Line line : competitors.lines()) {
+            if (!line.all.isEmpty()) {
+                first.add(new Cursor(line.all.first(), false));
+            }
+        }
+        cursors = new PriorityQueue<>(first);
+    }
+
+    private NodeAmounts heldBy(Candidate candidate) {
+        return held.getOrDefault(candidate.namespace(), NodeAmounts.NONE);
+    }
+
+    /** The next candidate that may reserve; null if there is none. The one before must have planned by now. */
+    @Nullable
+    Candidate next() {
+        if (current != null) {
+            pass(current);
+            current = null;
+        }
+        for (Cursor cursor = cursors.poll(); cursor != null; cursor = cursors.poll()) {
+            Candidate candidate = cursor.candidate;
+            if (!cursor.heldThen.equals(heldBy(candidate))) {
+                cursors.add(new Cursor(candidate, cursor.isOnlyDue));
+            } else if (mayReserve(candidate)) {
+                if (!isBehindAnAccount(candidate)) {
+                    current = cursor;
+                    return candidate;
+                }
+            } else if (nodeHolderCount >= HOLDERS_WHEN_DUE) {
+                cursors.clear();
+            } else if (!candidate.isDue) {
+                advance(candidate, true);
+            }
+        }
+        return null;
+    }
+
+    private boolean mayReserve(Candidate candidate) {
+        return (candidate.outranks(lowestPriority) || rivals.hasTurn(candidate))
+                && (nodeHolderCount < (candidate.isDue ? HOLDERS_WHEN_DUE : HOLDERS)
+                        || (nodeHolderCount < HOLDERS_FOR_SHARE && rivals.isSmallest(candidate, heldBy(candidate))));
+    }
+
+    /** One waiting holder keeps later jobs from an account; more would only cost plans. */
+    private boolean isBehindAnAccount(Candidate candidate) {
+        if (!candidate.needsPlan && !candidate.hold.awaitsAccount()) {
+            return false;
+        }
+        for (Account account : candidate.line.accounts) {
+            if (account.isAwaitedBefore(candidate.hold.precedence())) {
+                awaited.add(account);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void pass(Cursor cursor) {
+        Candidate candidate = cursor.candidate;
+        if (candidate.line.all.contains(candidate)) { // Else it has turned out to be unplaceable.
+            holders.add(candidate);
+            if (candidate.hold.awaitsAccount()) {
+                return;
+            }
+            nodeHolderCount++;
+            if (rivals.hasShares()) {
+                held.put(candidate.namespace(), heldBy(candidate).plus(candidate.hold.shareAmounts()));
+            }
+        }
+        advance(candidate, cursor.isOnlyDue);
+    }
+
+    private void advance(Candidate candidate, boolean isOnlyDue) {
+        Candidate next = (isOnlyDue ? candidate.line.due : candidate.line.all).higher(candidate);
+        if (next != null) {
+            cursors.add(new Cursor(next, isOnlyDue));
+        }
+    }
+
+    /** The candidates that have planned so far, and were not unplaceable. */
+    List<Candidate> holders() {
+        return holders;
+    }
+
+    /** The accounts that have kept a candidate from reserving. */
+    Set<Account> awaited() {
+        return awaited;
+    }
+
+    /** See {@link PlanningBudget}. */
+    long units() {
+        return 10 + 2L * stepCount;
+    }
+}

@@ -1,0 +1,127 @@
+package dev.steppe.queue;
+
+import dev.steppe.planner.QueuePosition;
+import org.jspecify.annotations.Nullable;
+import dev.steppe.planner.NodeAmounts;
+import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.function.IntFunction;
+import dev.steppe.feasible.GroupFeasibility;
+import java.util.ArrayList;
+/**
+ * Many nodes as one {@link Supply}, for an account that looks for its first demand that fits anywhere. It reads nodes
+ * only until one answers yes, so an empty fleet costs little. In a full fleet it skips each node that has no more room
+ * than an unreserved one. Used for one search.
+ */
+final class NodeSet implements Supply {
+    private final IntPredicate isMember;
+    private final IntFunction<NodeOffering> offeringOf;
+    private final QueueParts parts;
+    private final long nowMs;
+    private final List<NodeOffering> found = new ArrayList<>();
+    private final List<NodeOffering> largest = new ArrayList<>();
+    private ReclaimRule rule = ReclaimRule.NONE;
+    private NodeAmounts least = NodeAmounts.NONE;
+    private int nextOrdinal;
+    private int takerOrdinal = -1;
+
+    NodeSet(IntPredicate isMember, IntFunction<NodeOffering> offeringOf, QueueParts parts, long nowMs) {
+        this.nowMs = nowMs;
+        this.isMember = isMember;
+        this.offeringOf = offeringOf;
+        this.parts = parts;
+    }
+
+    /** The node that has last taken a demand. */
+    int takerOrdinal() {
+        return takerOrdinal;
+    }
+
+    @Override
+    public int nodeClass() {
+        return SizeTree.ANY_CLASS;
+    }
+
+    @Override
+    public void narrow(int priority, Size newLeast) {
+        rule = new ReclaimRule(priority, null);
+        least = newLeast.amounts();
+        found.clear();
+        largest.clear();
+        nextOrdinal = 0;
+    }
+
+    /** Adds the next node that has room for the least demand; false if there is none. */
+    private boolean findNext() {
+        for (int count = parts.view().nodeCount(); nextOrdinal < count; ) {
+            int ordinal = nextOrdinal++;
+            if (isMember.test(ordinal) && parts.calendar().hasRoom(ordinal, rule.priority(), least)) {
+                NodeOffering node = offeringOf.apply(ordinal);
+                found.add(node);
+                if (!isOutdone(node)) {
+                    largest.add(node);
+                }
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean isOutdone(NodeOffering node) {
+        NodeAmounts room = node.room(rule).left();
+        for (NodeOffering other : largest) {
+            if (!other.isReserved() && other.room(rule).left().covers(room)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    @Override
+    public boolean mayTake(ReclaimRule reclaim, @Nullable String namespace, QueuePosition position, Size size) {
+        if (reclaim.replaced() != null) {
+            return true;
+        }
+        for (int i = 0; i < largest.size() || findNext(); ) {
+            if (i < largest.size() && largest.get(i++).mayTake(reclaim, namespace, position, size)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    @Override
+    public Suitability suitabilityFor(Demand sample, QueuePosition first, Size size) {
+        return Suitability.MAYBE;
+    }
+
+    @Override
+    public boolean takes(Demand demand) {
+        Waiter waiter = demand.waiter;
+        Size size = demand.shape.size();
+        Demand.Needs needs = demand.needs;
+        if (!parts.accounts().admit(demand, null, nowMs)) {
+            return false;
+        }
+        GroupFeasibility feasibility = needs == null ? null : parts.reader().feasibility(needs, parts.view());
+        for (int i = 0; i < found.size() || findNext(); i++) {
+            NodeOffering node = found.get(i);
+            if (node.mayTake(demand.lane.reclaim(), demand.lane.partition(), waiter.position, size)
+                    && (feasibility == null || feasibility.meetsRequirements(node.ordinal()))
+                    && besideGrants(node, waiter).takes(demand)) {
+                takerOrdinal = node.ordinal();
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private NodeOffering besideGrants(NodeOffering node, Waiter waiter) {
+        if (parts.claims().grantsOn(node.ordinal()).isEmpty()) {
+            return node;
+        }
+        NodeOffering own = offeringOf.apply(node.ordinal());
+        own.countGrantsBefore(waiter);
+        return own;
+    }
+}

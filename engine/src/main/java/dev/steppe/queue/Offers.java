@@ -1,0 +1,205 @@
+package dev.steppe.queue;
+
+import dev.steppe.state.StateView;
+import java.util.Set;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import dev.steppe.planner.NodeAmounts;
+import java.util.function.LongConsumer;
+import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.function.IntConsumer;
+import java.util.HashSet;
+import dev.steppe.feasible.GroupFeasibility;
+import java.util.BitSet;
+/**
+ * Grants what has come free to the first demands that can use it, and wakes their jobs. Owned by
+ * {@link CapacityMatcher}.
+ *
+ * <p>Three things can let a waiter start, and each has a search that costs about what has changed. A <em>node</em>
+ * that has gained capacity looks for its first demand. An <em>account</em> that has grown looks for its first demand
+ * that fits on any node. A <em>new demand</em> looks for nodes. The last two only choose the node: it is then offered
+ * to the whole queue, so a job ahead still gets it first.
+ *
+ * <p>For example, the end of an allocation frees node 3 and a licence. The first demand for node 3 is job B, which
+ * needs the licence. But job A is ahead of it and needs the licence too, and fits only on node 7. So node 7 is offered
+ * first, A gets the licence, and node 3 goes to the next job that needs none.
+ */
+final class Offers {
+    /** Shares of different nodes can order demands in a circle. After so many detours, the node's demand wins. */
+    private static final int DETOURS_MAX = 16;
+
+    private static final int NONE = -1;
+
+    private final QueueParts parts;
+    private final ClaimTable claims;
+    private final WaiterIndex index;
+    private final FleetRoom fleet;
+    private final LongConsumer wake;
+    private final IntConsumer onOffer;
+    /** The accounts whose demands may fit on nodes that are not offered. */
+    private final Set<Account> unserved = new HashSet<>(); // look-up only
+
+    private long round;
+    private long nowMs;
+    private int detourCount;
+    /** The demand that an account has just found to be its first. */
+    private @Nullable Demand chosen;
+
+    /** {@code onOffer} sees each offered node, also one that is not ready. */
+    Offers(QueueParts parts, WaiterIndex index, LongConsumer wake, IntConsumer onOffer) {
+        this.parts = parts;
+        this.index = index;
+        this.wake = wake;
+        this.onOffer = onOffer;
+        claims = parts.claims();
+        fleet = new FleetRoom(parts);
+    }
+
+    /** Serves the offered nodes, the grown accounts, and the demands that are {@code entered} as first of a shape. */
+    void serve(List<Demand> entered, long newNowMs) {
+        Set<Account> grown = parts.accounts().grown();
+        if (!claims.hasOffers() && grown.isEmpty() && entered.isEmpty()) {
+            return;
+        }
+        nowMs = newNowMs;
+        fleet.beginRound(++round);
+        unserved.addAll(grown);
+        entered.forEach(demand -> unserved.addAll(demand.lane.accounts()));
+        serveNodes();
+        for (Account account : grown) {
+            serve(account);
+        }
+        grown.clear();
+        entered.sort(Demand.ORDER);
+        entered.forEach(this::serveShapeOf);
+        unserved.clear();
+        chosen = null;
+    }
+
+    private void serveNodes() {
+        for (int ordinal = claims.nextOffered(); ordinal >= 0; ordinal = claims.nextOffered()) {
+            onOffer.accept(ordinal);
+            while (ordinal != NONE && index.mayUse(ordinal)) {
+                ordinal = serve(offeringOf(ordinal));
+            }
+        }
+    }
+
+    /** Returns the node that has to be served before this one goes on; else {@link #NONE}. */
+    private int serve(NodeOffering offering) {
+        for (Demand demand = index.first(offering, nowMs); demand != null; demand = index.first(offering, nowMs)) {
+            if (offering.countGrantsBefore(demand.waiter)) {
+                continue;
+            }
+            int detour = detourCount++ < DETOURS_MAX ? nodeOfRival(demand, offering.ordinal()) : NONE;
+            if (detour != NONE) {
+                claims.offer(offering.ordinal());
+                return detour;
+            }
+            detourCount = 0;
+            // With shares, each allocation may change whose turn it is.
+            boolean keepsTurn = parts.shares() == null || demand.isAllAtOnce();
+            do {
+                grant(offering, demand);
+            } while (demand.ungrantedCount > 0 && keepsTurn && offering.takes(demand));
+            if (demand.ungrantedCount == 0) {
+                index.remove(demand);
+            }
+            if (!demand.waiter.isWoken) {
+                wake.accept(demand.waiter.evalId);
+            }
+        }
+        return NONE;
+    }
+
+    /** Another node on which a job ahead of the demand can use one of its accounts; else {@link #NONE}. */
+    private int nodeOfRival(Demand demand, int ordinal) {
+        if (demand.equals(chosen)) {
+            return NONE;
+        }
+        for (Account account : demand.lane.accounts()) {
+            boolean isUnserved = unserved.contains(account);
+            if (isUnserved || claims.hasOffers()) {
+                NodeSet nodes = nodeSet(other -> other != ordinal && (isUnserved || claims.isOffered(other)));
+                if (index.firstOf(account, demand, nodes, nowMs) != null) {
+                    return nodes.takerOrdinal();
+                }
+            }
+        }
+        // Room only shrinks in a round. Without shares the order stays too, so the answer holds for its further nodes.
+        chosen = parts.shares() == null || demand.isAllAtOnce() ? demand : null;
+        return NONE;
+    }
+
+    private void serve(Account account) {
+        BitSet served = new BitSet();
+        NodeSet nodes = nodeSet(ordinal -> !served.get(ordinal));
+        for (Demand first = index.firstOf(account, null, nodes, nowMs);
+                first != null;
+                first = index.firstOf(account, null, nodes, nowMs)) {
+            chosen = first.lane.accounts().size() == 1 && parts.shares() == null ? first : null;
+            served.set(nodes.takerOrdinal());
+            claims.offer(nodes.takerOrdinal());
+            serveNodes();
+        }
+        unserved.remove(account);
+    }
+
+    /** Its planner may have worked on an older view, or was kept from nodes whose claims have ended since. */
+    private void serveShapeOf(Demand sample) {
+        Demand.Needs needs = Objects.requireNonNull(sample.needs);
+        Demand first = admittedLike(sample);
+        if (first == null) {
+            return;
+        }
+        StateView view = parts.view();
+        GroupFeasibility feasibility = parts.reader().feasibility(needs, view);
+        BitSet open = parts.reader().openNodes(needs, feasibility, view);
+        int priority = sample.lane.reclaim().priority();
+        NodeAmounts need = sample.shape.size().amounts();
+        for (int ordinal = open.nextSetBit(0); ordinal >= 0 && first != null; ordinal = open.nextSetBit(ordinal + 1)) {
+            if (parts.calendar().hasRoom(ordinal, priority, need) && feasibility.meetsRequirements(ordinal)) {
+                NodeOffering offering = offeringOf(ordinal);
+                offering.countGrantsBefore(first.waiter);
+                if (offering.takes(first)) {
+                    claims.offer(ordinal);
+                    serveNodes();
+                    first = admittedLike(sample);
+                } else if (fleet.hasRefused(first.waiter)) {
+                    return;
+                }
+            }
+        }
+    }
+
+    private @Nullable Demand admittedLike(Demand sample) {
+        Demand first = index.firstLike(sample);
+        return first != null && parts.accounts().admit(first, null, nowMs) ? first : null;
+    }
+
+    private NodeOffering offeringOf(int ordinal) {
+        return new NodeOffering(ordinal, parts, fleet, nowMs);
+    }
+
+    private NodeSet nodeSet(IntPredicate isMember) {
+        return new NodeSet(isMember, this::offeringOf, parts, nowMs);
+    }
+
+    private void grant(NodeOffering offering, Demand demand) {
+        claims.grant(offering.ordinal(), demand);
+        offering.take(demand);
+        fleet.onGrant();
+        demand.ungrantedCount--;
+        count(demand, offering.ordinal(), 1);
+    }
+
+    /** Counts a granted allocation towards the share and the accounts of its job; -1 takes it back. */
+    void count(Demand demand, int ordinal, int sign) {
+        Shares shares = parts.shares();
+        if (shares != null) {
+            shares.grant(demand, ordinal, sign);
+        }
+        parts.accounts().grant(demand, parts.view().nodeAt(ordinal).node(), sign);
+    }
+}

@@ -1,0 +1,230 @@
+package dev.steppe.queue;
+
+import java.util.TreeSet;
+import java.util.TreeMap;
+import dev.steppe.keyvalue.StoredUse;
+import dev.steppe.state.StateView;
+import java.util.SortedMap;
+import dev.steppe.keyvalue.QueueSettings;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import dev.steppe.model.node.NodeStatus;
+import dev.steppe.model.node.NodeRow;
+import dev.steppe.planner.NodeAmounts;
+import java.util.Map;
+import java.util.List;
+import java.util.HashMap;
+import dev.steppe.command.Command;
+import java.util.ArrayList;
+import dev.steppe.state.AllocationCursor;
+import dev.steppe.state.AllocationChanges;
+/**
+ * What namespaces have used of each node pool ({@code engine/docs/jobs/queue.md#past-use}). The leader's follows every
+ * view, also while no job waits. Owned by one thread.
+ *
+ * <p>Past use is the mean of the dominant fraction over time, in which a moment counts half after each half-life. A
+ * namespace that has used the whole pool for one half-life has 0.5, and after another idle one 0.25. Between two
+ * changes the value follows from a formula, so no timer updates it.
+ *
+ * <p>The leader stores a namespace a while after its use has changed. An election loses the changes of that while.
+ */
+final class PastUse {
+    /** The while is this part of the half-life, in which past use moves by about 1 % of the pool. */
+    private static final int STORES_PER_HALF_LIFE = 64;
+
+    private static final long STORE_MIN_MS = 1_000;
+    private static final long STORE_MAX_MS = 300_000;
+    private static final int ROWS_MAX = 256;
+    /** Less than this fraction is forgotten. */
+    private static final double FADED = 1e-9;
+
+    private final long halfLifeMs;
+    private final Map<String, SortedMap<String, Use>> byNamespace = new TreeMap<>();
+    private final Map<String, NodeAmounts> capacities = new HashMap<>(); // by pool; look-up only
+    private final TreeSet<String> unstored = new TreeSet<>();
+    private NodeAmounts limits = NodeAmounts.NONE;
+    private long storeMs = Long.MAX_VALUE;
+
+    /** Of one namespace in one pool. */
+    private final class Use {
+        private NodeAmounts amounts = NodeAmounts.NONE;
+        private double present;
+        private double past;
+        private long atMs;
+
+        double pastAt(long nowMs) {
+            double halfLives = (double) Math.max(0, nowMs - atMs) / halfLifeMs;
+            return present + (past - present) * StrictMath.exp(-halfLives * StrictMath.log(2));
+        }
+    }
+
+    private PastUse(long halfLifeMs) {
+        this.halfLifeMs = halfLifeMs;
+    }
+
+    /** As the leader has stored it; null if past use does not count under these settings. */
+    static @Nullable PastUse storedIn(StateView view, QueueSettings settings) {
+        long halfLifeMs = halfLifeMsOf(settings);
+        if (halfLifeMs == 0) {
+            return null;
+        }
+        PastUse all = new PastUse(halfLifeMs);
+        for (String namespace : StoredUse.TABLE.keys(view)) {
+            StoredUse row = StoredUse.of(view, namespace);
+            if (row != null) {
+                row.pools().forEach((pool, stored) -> {
+                    Use use = all.useOf(namespace, pool);
+                    use.present = (double) stored.present() / StoredUse.WHOLE;
+                    use.past = (double) stored.past() / StoredUse.WHOLE;
+                    use.atMs = row.atMs();
+                });
+            }
+        }
+        return all;
+    }
+
+    /** 0 if past use does not count. */
+    static long halfLifeMsOf(QueueSettings settings) {
+        return settings.weights().isEmpty() ? 0 : settings.policy().shareHalfLifeMs();
+    }
+
+    long halfLifeMs() {
+        return halfLifeMs;
+    }
+
+    /** Takes the present use from all nodes and live allocations of the view. */
+    void read(StateView view) {
+        capacities.clear();
+        limits = NodeAmounts.limitsIn(view);
+        byNamespace.values().forEach(pools -> pools.values().forEach(use -> use.amounts = NodeAmounts.NONE));
+        for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
+            NodeRow node = view.nodeAt(ordinal);
+            countCapacity(node, 1);
+            for (AllocationCursor live = view.liveCursorOn(ordinal); live.next(); ) {
+                count(live, node, 1);
+            }
+        }
+        updateAll(view.logTimeMs());
+    }
+
+    /** Follows the view that comes directly after the last one. */
+    void onView(StateView before, StateView after, boolean haveLimitsChanged) {
+        boolean haveNodesChanged = before.nodeHash() != after.nodeHash();
+        if (haveNodesChanged && !followNodes(before, after)) {
+            read(after);
+            return;
+        }
+        limits = haveLimitsChanged ? NodeAmounts.limitsIn(after) : limits;
+        for (AllocationChanges change = new AllocationChanges(before, after); change.next(); ) {
+            AllocationCursor now = change.now();
+            AllocationCursor old = change.before();
+            boolean wasLive = old != null && !old.isTerminal();
+            NodeRow node = wasLive == now.isTerminal() ? after.node(now.nodeId()) : null;
+            if (node != null) {
+                count(old != null && wasLive ? old : now, node, wasLive ? -1 : 1);
+                update(now.job().namespace(), node.node().nodePool(), after.logTimeMs());
+            }
+        }
+        if (haveNodesChanged || haveLimitsChanged) {
+            updateAll(after.logTimeMs());
+        }
+    }
+
+    /** False if a node was removed, or has moved to another pool. */
+    private boolean followNodes(StateView before, StateView after) {
+        if (FreedNodes.isRenumbered(before, after)) {
+            return false;
+        }
+        for (int ordinal : after.journal().nodeOrdinals()) {
+            NodeRow now = after.nodeAt(ordinal);
+            if (ordinal < before.nodeCount()) {
+                NodeRow old = before.nodeAt(ordinal);
+                if (!old.node().nodePool().equals(now.node().nodePool())) {
+                    return false;
+                }
+                countCapacity(old, -1);
+            }
+            countCapacity(now, 1);
+        }
+        return true;
+    }
+
+    private void countCapacity(NodeRow node, int sign) {
+        if (node.status() == NodeStatus.READY) {
+            capacities.merge(
+                    node.node().nodePool(), NodeAmounts.capacityOf(node.node()).times(sign), NodeAmounts::plus);
+        }
+    }
+
+    private void count(AllocationCursor row, NodeRow node, int sign) {
+        Use use = useOf(row.job().namespace(), node.node().nodePool());
+        NodeAmounts amounts = NodeAmounts.of(row.resources(), row.held())
+                .plus(NodeAmounts.ofLimits(row.held().limits()));
+        use.amounts = use.amounts.plus(amounts.times(sign));
+    }
+
+    private void updateAll(long nowMs) {
+        byNamespace.forEach((namespace, pools) -> pools.keySet().forEach(pool -> update(namespace, pool, nowMs)));
+    }
+
+    private void update(String namespace, String pool, long nowMs) {
+        Use use = useOf(namespace, pool);
+        NodeAmounts capacity = capacities.getOrDefault(pool, NodeAmounts.NONE).plus(limits);
+        // As it is stored, so that a new leader finds nothing to store again.
+        double present = (double) stored(Math.min(1, use.amounts.dominantFraction(capacity))) / StoredUse.WHOLE;
+        if (Double.compare(present, use.present) != 0) {
+            use.past = use.pastAt(nowMs);
+            use.atMs = Math.max(use.atMs, nowMs);
+            use.present = present;
+            unstored.add(namespace);
+            long whileMs = Math.max(STORE_MIN_MS, Math.min(STORE_MAX_MS, halfLifeMs / STORES_PER_HALF_LIFE));
+            storeMs = Math.min(storeMs, nowMs + whileMs);
+        }
+    }
+
+    private static long stored(double fraction) {
+        return Math.round(fraction * StoredUse.WHOLE);
+    }
+
+    private Use useOf(String namespace, String pool) {
+        return byNamespace
+                .computeIfAbsent(namespace, unused -> new TreeMap<>())
+                .computeIfAbsent(pool, unused -> new Use());
+    }
+
+    /** A fraction of the pool, from 0 to 1. */
+    double of(String namespace, String pool, long nowMs) {
+        SortedMap<String, Use> pools = byNamespace.get(namespace);
+        Use use = pools == null ? null : pools.get(pool);
+        return use == null ? 0 : use.pastAt(nowMs);
+    }
+
+    /** The command that stores changed namespaces, and deletes faded ones; null if none is due. */
+    @Nullable
+    Command takeWrites(long nowMs) {
+        if (nowMs < storeMs) {
+            return null;
+        }
+        byNamespace.forEach((namespace, pools) -> {
+            if (pools.values().removeIf(use -> use.amounts.equals(NodeAmounts.NONE) && use.pastAt(nowMs) < FADED)) {
+                unstored.add(namespace);
+            }
+        });
+        List<Command.WriteKeyValues.Write> writes = new ArrayList<>();
+        while (!unstored.isEmpty() && writes.size() < ROWS_MAX) {
+            String namespace = unstored.pollFirst();
+            SortedMap<String, StoredUse.OfPool> pools = new TreeMap<>();
+            Objects.requireNonNull(byNamespace.get(namespace))
+                    .forEach((pool, use) ->
+                            pools.put(pool, new StoredUse.OfPool(stored(use.present), stored(use.pastAt(nowMs)))));
+            if (pools.isEmpty()) {
+                byNamespace.remove(namespace);
+                writes.add(StoredUse.TABLE.delete(namespace, Command.ANY_INDEX));
+            } else {
+                writes.add(StoredUse.TABLE.put(namespace, new StoredUse(nowMs, pools), Command.ANY_INDEX));
+            }
+        }
+        storeMs = unstored.isEmpty() ? Long.MAX_VALUE : storeMs;
+        return new Command.WriteKeyValues(writes);
+    }
+}

@@ -1,0 +1,199 @@
+package dev.steppe.queue;
+
+import java.util.TreeSet;
+import java.util.TreeMap;
+import java.util.SortedSet;
+import java.util.Set;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import dev.steppe.planner.NodeAmounts;
+import java.util.Map;
+import java.util.List;
+import java.util.HashMap;
+import java.util.ArrayList;
+/**
+ * The namespaces that have waiters, and how the share of a candidate compares with theirs. Without weights there are no
+ * rivals. Owned by {@link ReservationTracker}.
+ */
+final class Rivals {
+    private final QueueParts parts;
+    private final Map<String, Integer> waiterCounts = new TreeMap<>(); // by namespace
+    private final Set<String> changed = new TreeSet<>();
+    private final Set<String> arrived = new TreeSet<>();
+    private final Map<Shares.Arena, Extremes> extremes = new HashMap<>(); // look-up only
+
+    /** The two rivals with the smallest shares, and the two with the largest: one of each may be the candidate's. */
+    private static final class Extremes {
+        private final List<String> smallest = new ArrayList<>(3);
+        private final List<String> largest = new ArrayList<>(3);
+    }
+
+    Rivals(QueueParts parts) {
+        this.parts = parts;
+    }
+
+    boolean hasShares() {
+        return parts.shares() != null;
+    }
+
+    /** Read-only. */
+    Set<String> namespaces() {
+        return waiterCounts.keySet();
+    }
+
+    /** Returns whether the namespace had no waiter before. */
+    boolean add(String namespace) {
+        boolean isNew = hasShares() && waiterCounts.merge(namespace, 1, Integer::sum) == 1;
+        if (isNew) {
+            arrived.add(namespace);
+            onUse(namespace);
+        }
+        return isNew;
+    }
+
+    /** Returns whether the namespace has no waiter left. */
+    boolean remove(String namespace) {
+        boolean isGone = hasShares()
+                && waiterCounts.computeIfPresent(namespace, (unused, count) -> count == 1 ? null : count - 1) == null;
+        if (isGone) {
+            forgetExtremes();
+        }
+        return isGone;
+    }
+
+    /** What the namespace uses has changed. */
+    void onUse(String namespace) {
+        if (hasShares()) {
+            changed.add(namespace);
+            forgetExtremes();
+        }
+    }
+
+    /** Shares may have changed in other ways: by nodes, limits or time. */
+    void forgetExtremes() {
+        if (!extremes.isEmpty()) {
+            extremes.clear();
+        }
+    }
+
+    boolean hasChanges() {
+        return !changed.isEmpty();
+    }
+
+    void clearChanges() {
+        changed.clear();
+        arrived.clear();
+    }
+
+    private Shares.Arena arenaOf(Candidate candidate) {
+        return Objects.requireNonNull(parts.shares()).arenaOf(candidate.waiter.demands.get(0), parts.reader());
+    }
+
+    /** The share of the candidate's namespace with {@code more}; 0 without weights. */
+    long shareOf(Candidate candidate, NodeAmounts more) {
+        return hasShares() ? arenaOf(candidate).share(candidate.namespace(), more) : 0;
+    }
+
+    /** Whether a rival would still have the larger share if it lost {@code gain} to the candidate's namespace. */
+    boolean isBelow(Candidate candidate, NodeAmounts gain) {
+        return exceeds(candidate, true, gain.times(-1), gain);
+    }
+
+    /** The same for every rival. */
+    boolean isSmallest(Candidate candidate, NodeAmounts gain) {
+        return exceeds(candidate, false, gain.times(-1), gain);
+    }
+
+    /** Whether its share lets it reserve. A holder goes on until every rival is below it by one allocation. */
+    boolean hasTurn(Candidate candidate) {
+        NodeAmounts margin =
+                candidate.holdsAnything() ? candidate.waiter.demands.get(0).shareAmounts() : NodeAmounts.NONE;
+        return exceeds(candidate, true, margin, NodeAmounts.NONE);
+    }
+
+    private boolean exceeds(Candidate candidate, boolean isLargest, NodeAmounts ofRival, NodeAmounts ofOwn) {
+        if (!hasShares()) {
+            return false;
+        }
+        Shares.Arena arena = arenaOf(candidate);
+        Extremes known = extremes.computeIfAbsent(arena, this::extremesOf);
+        for (String rival : isLargest ? known.largest : known.smallest) {
+            if (!rival.equals(candidate.namespace())) {
+                return arena.share(rival, ofRival) > arena.share(candidate.namespace(), ofOwn);
+            }
+        }
+        return false;
+    }
+
+    private Extremes extremesOf(Shares.Arena arena) {
+        Extremes found = new Extremes();
+        for (String namespace : waiterCounts.keySet()) {
+            keepIfExtreme(namespace, found.smallest, arena, 1);
+            keepIfExtreme(namespace, found.largest, arena, -1);
+        }
+        return found;
+    }
+
+    private static void keepIfExtreme(String namespace, List<String> two, Shares.Arena arena, int sign) {
+        long share = sign * arena.share(namespace);
+        int place = two.size();
+        while (place > 0 && share < sign * arena.share(two.get(place - 1))) {
+            place--;
+        }
+        if (place < 2) {
+            two.add(place, namespace);
+            if (two.size() > 2) {
+                two.remove(2);
+            }
+        }
+    }
+
+    /** The rivals whose turn comes no later than that of the candidate; null without weights. */
+    @Nullable
+    SortedSet<String> yieldsOf(Candidate candidate) {
+        if (!hasShares()) {
+            return null;
+        }
+        Shares.Arena arena = arenaOf(candidate);
+        long own = arena.share(candidate.namespace());
+        SortedSet<String> yields = new TreeSet<>();
+        for (String rival : waiterCounts.keySet()) {
+            if (arena.share(rival) <= own && !rival.equals(candidate.namespace())) {
+                yields.add(rival);
+            }
+        }
+        return yields;
+    }
+
+    /**
+     * The same for a holder after the latest changes; {@code before} itself if nothing differs. A rival that it has
+     * held against gets its turn back only when it is below by a whole allocation, so that claims do not flap.
+     */
+    SortedSet<String> yieldsAfterChanges(Candidate holder, SortedSet<String> before) {
+        Shares.Arena arena = arenaOf(holder);
+        String namespace = holder.namespace();
+        long own = arena.share(namespace);
+        Set<String> compared = changed.contains(namespace) ? waiterCounts.keySet() : changed;
+        TreeSet<String> after = null;
+        for (String rival : compared) {
+            if (rival.equals(namespace) || !holder.hold.concerns(rival)) {
+                continue;
+            }
+            boolean hasYielded = before.contains(rival);
+            boolean yields = arena.share(rival) <= own
+                    && (hasYielded
+                            || arrived.contains(rival)
+                            || (waiterCounts.containsKey(rival)
+                                    && arena.share(rival, holder.waiter.demands.get(0).shareAmounts()) <= own));
+            if (yields != hasYielded) {
+                after = after == null ? new TreeSet<>(before) : after;
+                if (yields) {
+                    after.add(rival);
+                } else {
+                    after.remove(rival);
+                }
+            }
+        }
+        return after == null ? before : after;
+    }
+}

@@ -1,0 +1,185 @@
+package dev.steppe.queue;
+
+import dev.steppe.state.StateView;
+import java.util.Set;
+import java.util.PriorityQueue;
+import dev.steppe.planner.Precedence;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import dev.steppe.planner.NodeAmounts;
+import java.util.Map;
+import java.util.List;
+import java.util.LinkedHashSet;
+import dev.steppe.feasible.GroupFeasibility;
+import java.util.Comparator;
+import java.util.BitSet;
+import java.util.Arrays;
+import java.util.ArrayList;
+/**
+ * Finds the places in the {@link Calendar} where the allocations of one demand can start soonest. Used once.
+ *
+ * <p>Each node offers its next slot, and the earliest offer is taken until there are enough. Among equal times the
+ * waiter's own slots come first, so that it does not start over, then nodes with fewer slots, then those that lack
+ * least.
+ *
+ * <p>A gang starts only with its last slot. If that time is known, all slots up to it are equally good, and the gang
+ * holds the <em>latest</em> of them. If six of ten nodes come free at noon and four are idle, a gang of six holds the
+ * busy ones, and any job can use the idle ones. EASY backfilling calls these the extra nodes.
+ */
+final class SlotSearch {
+    /** So many nodes more than the demand has allocations are named for the planner, in case it refuses the best. */
+    private static final int SPARE_NODES = 64;
+    /** In a fleet with more live allocations, only the nodes that lack least are read, and {@link #NEAR_NODES} more. */
+    private static final int READ_MAX = 50_000;
+
+    private static final int NEAR_NODES = 256;
+
+    private final Horizon horizon;
+    private final Precedence precedence;
+    private final QueueParts parts;
+    private final Demand demand;
+    private final Demand.Needs needs;
+    private final Map<Integer, NodeAmounts> taken;
+    private PriorityQueue<Offer> offers = new PriorityQueue<>();
+    private boolean isBehindOthers;
+    private long units;
+
+    /** Slot {@code number}, from 1, of a node; {@code lack}: see {@link NodeAmounts#lackOn}. */
+    private record Offer(int ordinal, int number, long startMs, boolean isOwn, int lack) implements Comparable<Offer> {
+        @Override
+        public int compareTo(Offer other) {
+            if (startMs != other.startMs) {
+                return Long.compare(startMs, other.startMs);
+            }
+            if (isOwn != other.isOwn) {
+                return isOwn ? -1 : 1;
+            }
+            if (number != other.number) {
+                return Integer.compare(number, other.number);
+            }
+            return lack == other.lack ? Integer.compare(ordinal, other.ordinal) : Integer.compare(lack, other.lack);
+        }
+    }
+
+    /** {@code taken}: what the waiter's other demands need of the nodes, by ordinal. */
+    SlotSearch(Demand demand, Horizon horizon, Precedence precedence, QueueParts parts, Map<Integer, NodeAmounts> taken) {
+        this.demand = demand;
+        this.horizon = horizon;
+        this.precedence = precedence;
+        this.parts = parts;
+        this.taken = taken;
+        needs = Objects.requireNonNull(demand.needs);
+    }
+
+    /** The ordinal of each slot, at most {@code count}, the best first. */
+    List<Integer> slots(int count) {
+        offers = new PriorityQueue<>(firstOffers(count));
+        List<Offer> chosen = new ArrayList<>();
+        while (chosen.size() < count && !offers.isEmpty()) {
+            chosen.add(takeNext());
+        }
+        long lastMs = chosen.isEmpty() ? Ending.NEVER : chosen.get(chosen.size() - 1).startMs;
+        boolean startsAtOnce = demand.isAllAtOnce() && demand.waiter.demands.size() == 1;
+        if (startsAtOnce && chosen.size() == count && lastMs > horizon.nowMs() && lastMs < Ending.SOME_TIME) {
+            // Twice the count is enough to replace every slot that is earlier.
+            while (chosen.size() < 2 * count && !offers.isEmpty() && offers.peek().startMs <= lastMs) {
+                chosen.add(takeNext());
+            }
+            chosen.sort(Comparator.comparingLong(offer -> -offer.startMs)); // stable
+            offers.addAll(chosen.subList(count, chosen.size()));
+            chosen = chosen.subList(0, count);
+        }
+        List<Integer> ordinals = new ArrayList<>(chosen.size());
+        chosen.forEach(offer -> ordinals.add(offer.ordinal));
+        return ordinals;
+    }
+
+    /** Further nodes that could take an allocation, after {@link #slots}. */
+    List<Integer> spareNodes() {
+        Set<Integer> ordinals = new LinkedHashSet<>();
+        while (ordinals.size() < SPARE_NODES && !offers.isEmpty()) {
+            ordinals.add(offers.remove().ordinal);
+        }
+        return List.copyOf(ordinals);
+    }
+
+    /** Whether reservations of jobs ahead have narrowed the choice. */
+    boolean isBehindOthers() {
+        return isBehindOthers;
+    }
+
+    /** See {@link PlanningBudget}. */
+    long units() {
+        return units;
+    }
+
+    private Offer takeNext() {
+        Offer next = offers.remove();
+        // A rule about siblings mostly allows one on a node. The planner may still put more on the nodes that it gets.
+        boolean isLast = needs.isOnePerNode() || !needs.amounts().staticPorts().isEmpty();
+        Offer further = isLast ? null : offerOf(next.ordinal, next.number + 1, next.lack);
+        if (further != null) {
+            offers.add(further);
+        }
+        return next;
+    }
+
+    private @Nullable Offer offerOf(int ordinal, int number, int lack) {
+        units++;
+        NodeAmounts need = needs.amounts()
+                .on(ordinal, parts.view())
+                .times(number)
+                .plus(parts.claims().reservedBefore(precedence, ordinal))
+                .plus(taken.isEmpty() ? NodeAmounts.NONE : taken.getOrDefault(ordinal, NodeAmounts.NONE));
+        long startMs = horizon.startMs(ordinal, need);
+        if (startMs == Ending.NEVER) {
+            return null;
+        }
+        Map<Integer, Integer> held = demand.waiter.heldCounts;
+        return new Offer(ordinal, number, startMs, !held.isEmpty() && number <= held.getOrDefault(ordinal, 0), lack);
+    }
+
+    /** The first slot of each feasible node that is large enough beside the jobs ahead. */
+    private List<Offer> firstOffers(int count) {
+        StateView view = parts.view();
+        GroupFeasibility feasibility = parts.reader().feasibility(needs, view);
+        BitSet open = parts.reader().openNodes(needs, feasibility, view);
+        boolean isPlain = parts.reader().isPlain(demand.waiter);
+        long[] keys = new long[open.cardinality()]; // the lack, then the ordinal
+        int keyCount = 0;
+        int freeCount = 0;
+        long liveCount = 0;
+        int ordinal = open.nextSetBit(0);
+        for (; ordinal >= 0 && !(isPlain && freeCount >= count); ordinal = open.nextSetBit(ordinal + 1)) {
+            long lack = needs.amounts().lackOn(ordinal, view);
+            if (lack < 0 || !feasibility.meetsRequirements(ordinal)) {
+                continue;
+            }
+            NodeAmounts ahead = parts.claims().reservedBefore(precedence, ordinal);
+            if (!ahead.equals(NodeAmounts.NONE)) {
+                isBehindOthers = true;
+                lack = needs.amounts().plus(ahead).lackOn(ordinal, view);
+            }
+            if (lack >= 0 && (isPlain || feasibility.reason(ordinal) == null)) {
+                keys[keyCount++] = lack << Integer.SIZE | ordinal;
+                freeCount += lack == 0 ? 1 : 0;
+                liveCount += view.liveCountOn(ordinal);
+            }
+        }
+        units += 10 + (ordinal < 0 ? keys.length : keyCount) / 4;
+        int nearCount = keyCount;
+        if (liveCount > READ_MAX || (isPlain && freeCount >= count)) {
+            Arrays.sort(keys, 0, keyCount);
+            nearCount = liveCount > READ_MAX ? count + NEAR_NODES : freeCount;
+        }
+        List<Offer> first = new ArrayList<>();
+        for (int i = 0; i < keyCount; i++) {
+            boolean isRead = i < nearCount || demand.waiter.heldCounts.containsKey((int) keys[i]);
+            Offer offer = isRead ? offerOf((int) keys[i], 1, (int) (keys[i] >>> Integer.SIZE)) : null;
+            if (offer != null) {
+                first.add(offer);
+            }
+        }
+        return first;
+    }
+}

@@ -1,0 +1,212 @@
+package dev.steppe.queue;
+
+import org.junit.jupiter.api.Test;
+import java.util.Set;
+import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.keyvalue.QueueSettings;
+import dev.steppe.planner.NodeAmounts;
+import java.util.Map;
+import java.util.List;
+import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Job;
+import java.util.stream.IntStream;
+import dev.steppe.command.Command;
+import java.util.ArrayList;
+import dev.steppe.model.placement.Allocation;
+import org.junit.jupiter.api.AfterEach;
+import static dev.steppe.queue.QueueWorld.batch;
+import static dev.steppe.queue.QueueWorld.gang;
+import static dev.steppe.queue.QueueWorld.in;
+import static dev.steppe.queue.QueueWorld.limited;
+import static dev.steppe.queue.QueueWorld.node;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** Reservations follow the ends of allocations, and cost nothing while nothing changes. */
+final class CalendarTest {
+    private static final long HOUR_MS = 3_600_000;
+
+    private final QueueWorld world = new QueueWorld();
+
+    @AfterEach
+    void close() {
+        world.close();
+    }
+
+    private static Job hours(double count, Job job) {
+        return limited(job, (long) (count * HOUR_MS));
+    }
+
+    @Test
+    void aGangLeavesIdleNodesIfItsLastNodeFreesEnough() {
+        world.reserve(new ReservationConfig(0, true));
+        world.register(10, 1);
+        world.run(hours(10, gang(batch("run", 6, 1))), hours(10, gang(batch("next", 6, 1))));
+        world.run(hours(12, gang(batch("long", 4, 1))));
+
+        assertEquals(Set.of("run", "long"), world.running());
+        world.finishAll(JobKey.of("run"));
+        assertEquals(Set.of("next", "long"), world.running());
+    }
+
+    @Test
+    void aGangLeavesNoMoreIdleNodesThanItCanSpare() {
+        world.reserve(new ReservationConfig(0, true));
+        world.register(10, 1);
+        world.run(hours(10, gang(batch("run", 6, 1))), hours(10, gang(batch("next", 8, 1))));
+        world.run(hours(12, batch("long", 4, 1)));
+
+        assertEquals(2, world.live("long").size());
+    }
+
+    @Test
+    void aGangTakesANodeThatComesFreeFirstAndStartsSooner() {
+        world.reserve(new ReservationConfig(0, true));
+        world.register(3, 1);
+        world.run(hours(1, batch("one", 1, 1)), hours(5, batch("five", 1, 1)), hours(9, batch("nine", 1, 1)));
+        world.run(gang(batch("gang", 2, 1)), hours(4, batch("filler", 1, 1)));
+
+        world.finish("nine");
+
+        assertEquals(Set.of("one", "five"), world.running(), "the filler would end before the former start");
+        world.finish("one");
+        assertEquals(Set.of("five", "gang"), world.running());
+    }
+
+    @Test
+    void aGangWithoutAKnownStartTakesANodeThatComesFree() {
+        world.reserve(new ReservationConfig(0, true));
+        world.register(3, 1);
+        world.run(batch("first", 3, 1), gang(batch("gang", 2, 1)), batch("filler", 9, 1));
+        Allocation unheld = world.live().stream()
+                .filter(row -> !world.reservations().getOrDefault(row.nodeId(), "").contains("gang"))
+                .findFirst()
+                .orElseThrow();
+
+        world.end(unheld);
+        world.settle();
+
+        assertEquals(List.of(), world.live("filler"));
+        world.finish("first");
+        assertEquals(2, world.live("gang").size());
+    }
+
+    @Test
+    void aJobMovesToANodeThatIsFreeSooner() {
+        world.reserve(new ReservationConfig(0, true));
+        world.register(node("held", 2));
+        world.run(hours(5, batch("five", 1, 2)));
+        world.register(node("other", 2));
+        world.run(hours(1, batch("one", 1, 1)), hours(9, batch("nine", 1, 1)), batch("large", 1, 2));
+        assertEquals(Map.of("held", "large"), world.reservations());
+
+        world.finish("nine");
+
+        assertEquals(Map.of("other", "large"), world.reservations());
+    }
+
+    @Test
+    void anEarlyEndNarrowsTheWindowForBackfill() {
+        world.reserve(new ReservationConfig(0, true));
+        world.register(1, 2);
+        world.run(hours(1, batch("one", 1, 1)), hours(9, batch("nine", 1, 1)), batch("large", 1, 2));
+        world.run(hours(4, batch("filler", 1, 1)));
+
+        world.finish("nine");
+
+        assertEquals(Set.of("one"), world.running());
+    }
+
+    @Test
+    void theMembersOfAGangStayOnTheirNodesWhileNoneIsFreeSooner() {
+        world.reserve(new ReservationConfig(0, false));
+        world.register(2, 8);
+        IntStream.range(0, 16).forEach(i -> world.run(batch("small" + i, 1, 0.7 + 0.1 * (i % 5))));
+        world.run(gang(batch("gang", 3, 3)));
+        NodeAmounts held = world.claims().on(0).reservations().get(0).amounts();
+
+        for (int ending : List.of(7, 15, 6, 14)) {
+            world.finish("small" + ending);
+            assertEquals(held, world.claims().on(0).reservations().get(0).amounts());
+        }
+    }
+
+    @Test
+    void aServiceIsWaitedForAtMostAnHour() {
+        world.reserve(new ReservationConfig(24 * HOUR_MS, true));
+        world.register(1, 2);
+        world.run(batch("web", 1, 1).withType(JobType.SERVICE), batch("large", 1, 2));
+        world.pass(24 * HOUR_MS);
+        world.settle();
+        assertEquals(Map.of("n0", "large"), world.reservations());
+
+        world.pass(HOUR_MS + 1);
+        world.settle();
+
+        assertEquals(Map.of(), world.reservations());
+    }
+
+    @Test
+    void aGangIsNotPlannedUntilItMayFitBesideTheReservations() {
+        world.reserve(new ReservationConfig(0, true));
+        world.register(6, 1);
+        world.run(batch("first", 6, 1), gang(batch("head", 5, 1)), gang(batch("behind", 2, 1)));
+        int attemptCount = world.attemptCount();
+
+        IntStream.range(0, 4).forEach(i -> world.finish("first"));
+
+        assertEquals(attemptCount, world.attemptCount());
+    }
+
+    @Test
+    void aReleasedJobCompetesForWhatItsDependencyHasFreed() {
+        world.reserve(new ReservationConfig(0, true));
+        world.register(2, 1);
+        world.run(batch("first", 1, 1), batch("other", 1, 1));
+        world.run(gang(batch("second", 2, 1)).afterSuccessOf("first"), batch("filler", 9, 1));
+
+        world.finish("first");
+
+        assertEquals(Set.of("other"), world.running());
+        world.finish("other");
+        assertEquals(Set.of("second"), world.running());
+        assertEquals(0, world.repairCount());
+    }
+
+    @Test
+    void timeAlonePlansNothing() {
+        CapacityMatcher matcher = fullFleet(200);
+        long units = matcher.planningUnits();
+
+        IntStream.range(0, 100).forEach(i -> matcher.match(Integer.MAX_VALUE, world.view().logTimeMs() + 5_000L * i));
+
+        assertEquals(units, matcher.planningUnits());
+    }
+
+    @Test
+    void planningDoesNotGrowWithTheQueue() {
+        long units = fullFleet(60).planningUnits();
+        for (int i = 0; i < 540; i++) {
+            world.submit(in("t" + i % 20, hours(1, batch("more" + i, 1, 2))));
+        }
+        world.settle();
+
+        long unitsOfLong = world.matcher(new ArrayList<>()).planningUnits();
+
+        assertTrue(unitsOfLong < 2 * units, unitsOfLong + " and " + units + " units");
+    }
+
+    /** Twenty namespaces with weights wait for twenty full nodes. */
+    private CapacityMatcher fullFleet(int waitingCount) {
+        world.reserve(new ReservationConfig(0, true));
+        world.write(QueueSettings.WEIGHTS.put("t0", 2, Command.ANY_INDEX));
+        world.register(20, 4);
+        world.run(hours(1, batch("first", 80, 1)));
+        for (int i = 0; i < waitingCount; i++) {
+            world.submit(in("t" + i % 20, hours(1, batch("waiting" + i, 1, 1 + i % 4))));
+        }
+        world.settle();
+        return world.matcher(new ArrayList<>());
+    }
+}

@@ -1,0 +1,159 @@
+package dev.steppe.queue;
+
+import org.junit.jupiter.api.Test;
+import java.util.Set;
+import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.keyvalue.RegionLimits;
+import dev.steppe.keyvalue.QueueSettings;
+import java.util.Map;
+import java.util.List;
+import dev.steppe.model.job.JobType;
+import java.util.stream.IntStream;
+import dev.steppe.command.Command;
+import java.util.ArrayList;
+import org.junit.jupiter.api.AfterEach;
+import static dev.steppe.queue.QueueWorld.batch;
+import static dev.steppe.queue.QueueWorld.in;
+import static dev.steppe.queue.QueueWorld.limited;
+import static dev.steppe.queue.QueueWorld.node;
+import static dev.steppe.queue.QueueWorld.seated;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** The queue treats a limit of the region like a quota. */
+final class LimitQueueTest {
+    private static final long HOUR_MS = 3_600_000;
+
+    private final QueueWorld world = new QueueWorld();
+
+    @AfterEach
+    void close() {
+        world.close();
+    }
+
+    private void seats(int count) {
+        world.apply(RegionLimits.put("seat", count));
+        world.settle();
+    }
+
+    @Test
+    void anImportantJobReservesTheSeatsThatSmallJobsFree() {
+        world.reserve(ReservationConfig.BY_PRIORITY);
+        world.register(1, 100);
+        seats(10);
+        world.run(seated(batch("sweep", 500, 1), 1).withPriority(10), seated(batch("urgent", 1, 1), 4));
+        assertEquals(Map.of(), world.reservations(), "it holds no node while it lacks seats");
+
+        IntStream.range(0, 4).forEach(i -> world.finish("sweep"));
+
+        assertEquals(
+                List.of(1, 6),
+                List.of(world.live("urgent").size(), world.live("sweep").size()));
+    }
+
+    @Test
+    void aJobKeepsItsSeatWhileItWaitsForItsNode() {
+        world.reserve(ReservationConfig.BY_PRIORITY);
+        world.register(1, 2);
+        seats(1);
+        world.run(seated(batch("sweep", 9, 1), 1).withPriority(20), batch("other", 9, 1).withPriority(10));
+        world.run(seated(batch("urgent", 1, 2), 1));
+
+        world.finish("sweep");
+        assertEquals(Set.of("other"), world.running());
+        world.finish("other");
+
+        assertEquals(Set.of("urgent"), world.running());
+    }
+
+    @Test
+    void onlyJobsThatEndInTimeBackfillReservedSeats() {
+        world.reserve(new ReservationConfig(0, true));
+        world.register(1, 100);
+        seats(4);
+        world.run(limited(seated(batch("first", 1, 1), 2), 2 * HOUR_MS), seated(batch("large", 1, 1), 4));
+
+        world.run(limited(seated(batch("long", 1, 1), 1), 3 * HOUR_MS));
+        world.run(limited(seated(batch("short", 1, 1), 1), HOUR_MS));
+
+        assertEquals(Set.of("first", "short"), world.running());
+    }
+
+    @Test
+    void laterJobsTakeTheSeatsThatTheHolderWillNotMiss() {
+        world.reserve(new ReservationConfig(0, true));
+        world.register(1, 100);
+        seats(10);
+        world.run(limited(seated(batch("first", 1, 1), 6), HOUR_MS), seated(batch("large", 1, 1), 7));
+
+        world.run(seated(batch("endless", 9, 1), 1));
+
+        assertEquals(3, world.live("endless").size());
+        world.finish("first");
+        assertEquals(1, world.live("large").size());
+    }
+
+    @Test
+    void seatsThatServicesHoldAreNotWaitedFor() {
+        world.reserve(ReservationConfig.BY_PRIORITY);
+        world.register(1, 100);
+        seats(4);
+        world.run(seated(batch("web", 1, 1), 1).withType(JobType.SERVICE), seated(batch("large", 1, 1), 4));
+
+        world.run(seated(batch("small", 3, 1), 1).withPriority(10));
+
+        assertEquals(3, world.live("small").size());
+    }
+
+    @Test
+    void weightsDivideTheSeats() {
+        world.reserve(ReservationConfig.BY_PRIORITY);
+        world.write(QueueSettings.WEIGHTS.put("b", 3, Command.ANY_INDEX));
+        world.register(4, 100);
+        seats(20);
+        // By processors alone, the namespace with the small allocations would get every seat.
+        world.run(seated(batch("x", 500, 0.1), 1), in("b", seated(batch("x", 500, 4), 1)));
+
+        IntStream.range(0, 18).forEach(i -> world.finish("x"));
+
+        assertEquals(5, world.live("x").size(), 1);
+        assertEquals(20, world.live().size());
+    }
+
+    @Test
+    void theFirstJobGetsAFreedSeatEvenIfOnlyAnotherNodeSuitsIt() {
+        world.register(node("small", 1));
+        seats(1);
+        world.run(seated(batch("first", 1, 1), 1));
+        world.register(node("large", 2));
+        world.run(seated(batch("wide", 1, 2), 1), seated(batch("later", 1, 1), 1));
+        int attemptCount = world.attemptCount();
+
+        world.finish("first");
+
+        assertEquals(Set.of("wide"), world.running());
+        assertEquals(attemptCount + 1, world.attemptCount());
+    }
+
+    @Test
+    void aHigherLimitCostsWhatItLetsStart() {
+        world.register(4, 100);
+        seats(1);
+        IntStream.range(0, 300).forEach(i -> world.submit(seated(batch("w" + i, 1, 1 + i / 100.0), 1)));
+        world.settle();
+        List<String> woken = new ArrayList<>();
+        CapacityMatcher matcher = world.matcher(woken);
+        long visitedCount = matcher.visitedCount();
+        int attemptCount = world.attemptCount();
+        world.onEachView(matcher::onView);
+
+        world.apply(RegionLimits.put("seat", 3));
+        matcher.match(Integer.MAX_VALUE, 0);
+
+        assertEquals(List.of("w1", "w2"), woken);
+        assertTrue(matcher.visitedCount() - visitedCount < 100, matcher.visitedCount() - visitedCount + " entries");
+        world.onEachView((before, after) -> {});
+        world.settle();
+        assertEquals(attemptCount + 2, world.attemptCount());
+    }
+}

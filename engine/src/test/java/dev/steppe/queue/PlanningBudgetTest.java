@@ -1,0 +1,48 @@
+package dev.steppe.queue;
+
+import org.junit.jupiter.api.Test;
+import java.util.stream.Stream;
+import java.util.List;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** Planning gets a tenth of the time, however much there is to plan. */
+final class PlanningBudgetTest {
+    private final PlanningBudget budget = new PlanningBudget();
+
+    /** Spends what one duty cycle allows. */
+    private void cycle(long nowMs) {
+        budget.beginCycle(nowMs);
+        while (budget.allowsMore()) {
+            budget.spend(100);
+        }
+    }
+
+    @Test
+    void allowsATenthOfTheTimeAfterItsFirstCredit() {
+        for (long nowMs = 0; nowMs <= 10_000; nowMs++) {
+            cycle(nowMs);
+        }
+
+        assertEquals(1_000_000 + 10_000 * 1_000, budget.spentUnits(), 1_000);
+    }
+
+    @Test
+    void endsADutyCycleLongBeforeItsCredit() {
+        cycle(0);
+        long firstUnits = budget.spentUnits();
+        cycle(0);
+
+        assertEquals(20_000, budget.spentUnits() - firstUnits);
+        assertTrue(budget.isCycleOver());
+    }
+
+    @Test
+    void keepsItsLastOptionalCreditForTheFirstHolder() {
+        budget.countAsOptional(30_000);
+
+        assertEquals(
+                List.of(true, false, false),
+                Stream.of(PlanningBudget.Option.values()).map(budget::allows).toList());
+    }
+}

@@ -1,0 +1,186 @@
+package dev.steppe.queue;
+
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
+import dev.steppe.keyvalue.StoredUse;
+import java.util.Set;
+import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.keyvalue.QueueSettings;
+import dev.steppe.model.config.QueuePolicy;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.util.List;
+import dev.steppe.model.keyvalue.KeyValue;
+import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.JobKey;
+import java.util.stream.IntStream;
+import java.time.Duration;
+import org.junit.jupiter.params.provider.CsvSource;
+import dev.steppe.command.Command;
+import java.util.Collections;
+import java.util.ArrayList;
+import org.junit.jupiter.api.AfterEach;
+import static dev.steppe.queue.QueueWorld.batch;
+import static dev.steppe.queue.QueueWorld.gang;
+import static dev.steppe.queue.QueueWorld.in;
+import static dev.steppe.queue.QueueWorld.limited;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+
+/** Small jobs first, and shares that remember. */
+final class QueuePolicyTest {
+    private static final long HOUR_MS = 3_600_000;
+
+    private final QueueWorld world = new QueueWorld();
+
+    @AfterEach
+    void close() {
+        world.close();
+    }
+
+    private void smallFirst() {
+        world.order(QueuePolicy.builder().smallFirst(Duration.ofHours(2)).build());
+    }
+
+    private void remember() {
+        world.order(QueuePolicy.builder().shareHalfLife(Duration.ofHours(8)).build());
+        world.write(QueueSettings.WEIGHTS.put("b", 3, Command.ANY_INDEX));
+    }
+
+    /** Lets the only job run for an hour; returns its namespace. */
+    private String runForAnHour() {
+        JobKey job = world.live().get(0).slot().job();
+        world.pass(HOUR_MS);
+        world.finishAll(job);
+        return job.namespace();
+    }
+
+    @Test
+    void theJobWithTheSmallestProductOfFractionAndTimeStartsFirst() {
+        smallFirst();
+        world.register(1, 4);
+        world.run(batch("first", 1, 4), batch("endless", 1, 3), limited(batch("wide", 1, 4), 4 * HOUR_MS));
+        world.run(limited(batch("narrow", 1, 3), 5 * HOUR_MS), limited(batch("long", 1, 3), 6 * HOUR_MS));
+
+        List<String> started = new ArrayList<>();
+        while (!world.blocked().isEmpty()) {
+            world.finishAll(world.live().get(0).slot().job());
+            started.addAll(world.running());
+        }
+
+        assertEquals(List.of("narrow", "wide", "long", "endless"), started);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, false, small", "2, false, large", "1, true, small", "2, true, large"})
+    void aJobIsPassedOnlyUntilItHasWaitedTheSetTime(int hours, boolean changesLeader, String started) {
+        smallFirst();
+        world.register(1, 4);
+        world.run(batch("first", 1, 4), batch("large", 1, 4));
+        world.pass(hours * HOUR_MS);
+        world.run(limited(batch("small", 1, 1), HOUR_MS));
+        if (changesLeader) {
+            world.changeLeader();
+        }
+
+        world.finish("first");
+
+        assertEquals(Set.of(started), world.running());
+        assertEquals(0, world.repairCount());
+    }
+
+    @Test
+    void aSmallArrivalPassesTheReservationOfALargerJob() {
+        smallFirst();
+        world.reserve(new ReservationConfig(0, true));
+        world.register(1, 4);
+        world.run(batch("first", 1, 1), batch("large", 1, 4), limited(batch("small", 1, 1), HOUR_MS));
+        world.pass(2 * HOUR_MS);
+
+        world.run(limited(batch("late", 1, 1), HOUR_MS));
+
+        assertEquals(Set.of("first", "small"), world.running());
+    }
+
+    @Test
+    void priorityAndServicesComeBeforeSize() {
+        smallFirst();
+        world.register(1, 4);
+        world.run(batch("first", 1, 4), limited(batch("small", 1, 1), HOUR_MS));
+        world.run(batch("web", 1, 2).withType(JobType.SERVICE), batch("urgent", 1, 2).withPriority(60));
+
+        world.finish("first");
+
+        assertEquals(Set.of("web", "urgent"), world.running());
+    }
+
+    @Test
+    void gangsThatFitOnlyAloneTakeTurnsByWeight() {
+        remember();
+        world.register(4, 1);
+        for (String namespace : List.of("a", "b")) {
+            IntStream.range(0, 20).forEach(i -> world.run(in(namespace, gang(batch("j" + i, 3, 1)))));
+        }
+
+        List<String> turns = IntStream.range(0, 16).mapToObj(i -> runForAnHour()).toList();
+
+        assertEquals(List.of("a", "b", "b"), turns.subList(0, 3));
+        assertEquals(4, Collections.frequency(turns, "a"), 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void useCountsAlsoFromTimesWhenNoJobWaited(boolean changesLeader) {
+        remember();
+        world.register(1, 1);
+        world.run(in("b", batch("alone", 1, 1)));
+        runForAnHour();
+        world.pass(HOUR_MS);
+        world.settle();
+        if (changesLeader) {
+            world.changeLeader();
+        }
+        world.run(batch("first", 1, 1), in("b", batch("older", 1, 1)), in("a", batch("younger", 1, 1)));
+
+        world.finish("first");
+
+        assertEquals(Set.of("younger"), world.running());
+    }
+
+    @Test
+    void pastUseHalvesInEachHalfLifeAndIsStoredOnceForEachChange() {
+        remember();
+        world.register(1, 2);
+        world.run(in("a", batch("half", 1, 1)));
+        world.pass(8 * HOUR_MS);
+        world.finishAll(new JobKey("a", "half"));
+        world.pass(HOUR_MS);
+        world.settle();
+        KeyValue row = StoredUse.TABLE.stored(world.view(), "a");
+        world.pass(7 * HOUR_MS);
+        world.run(batch("tick", 1, 9));
+
+        PastUse use = PastUse.storedIn(world.view(), QueueSettings.of(world.view()));
+
+        assertEquals(0.125, use.of("a", "default", world.view().logTimeMs()), 0.001);
+        assertEquals(row, StoredUse.TABLE.stored(world.view(), "a"));
+    }
+
+    @Test
+    void theRowOfFadedUseIsDeleted() {
+        remember();
+        world.register(1, 1);
+        world.run(in("a", batch("early", 1, 1)));
+        runForAnHour();
+        world.pass(HOUR_MS);
+        world.settle();
+        assertNotNull(StoredUse.of(world.view(), "a"));
+        world.pass(300 * HOUR_MS);
+
+        world.run(in("b", batch("late", 1, 1)));
+        world.pass(HOUR_MS);
+        world.settle();
+
+        assertNull(StoredUse.of(world.view(), "a"));
+    }
+}
