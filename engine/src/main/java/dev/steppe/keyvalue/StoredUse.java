@@ -1,11 +1,12 @@
 package dev.steppe.keyvalue;
 
-import java.util.TreeMap;
+import dev.steppe.model.job.OrderedCopy;
+import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.state.StateReads;
 import java.util.SortedMap;
-import dev.steppe.model.job.OrderedCopy;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import dev.steppe.model.keyvalue.KeyValue;
+
 /**
  * What a namespace has used of each node pool, as the leader last stored it for its successors
  * ({@code engine/docs/jobs/queue.md#past-use}).

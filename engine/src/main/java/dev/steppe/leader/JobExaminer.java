@@ -89,7 +89,8 @@ final class JobExaminer {
         planner = own;
         long nodesBefore = own.visitedNodeCount() + own.copiedNodeCount();
         try {
-            String change = inspection.change(own, slice.claims(), QueueReport.positionOf(job.spec(), view, slice.claims()));
+            String change =
+                    inspection.change(own, slice.claims(), QueueReport.positionOf(job.spec(), view, slice.claims()));
             if (change != null) {
                 findings.add(new Finding(job.key(), change));
             }

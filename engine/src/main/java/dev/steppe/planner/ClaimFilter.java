@@ -156,7 +156,10 @@ final class ClaimFilter {
         long endMs = runMs == 0 ? Long.MAX_VALUE : claims.endMs(runMs);
         NodeAmounts need = needOn(ordinal, group);
         NodeAmounts free = freeFor(need, ordinal).minus(ahead);
-        return NodeClaim.spare(free, claim.reservations(), bindsOn(claim), endMs).covers(need) ? null : Claim.RESERVED;
+        return NodeClaim.spare(free, claim.reservations(), bindsOn(claim), endMs)
+                        .covers(need)
+                ? null
+                : Claim.RESERVED;
     }
 
     /** What the jobs ahead leave of {@code free} to allocations without a time limit. */

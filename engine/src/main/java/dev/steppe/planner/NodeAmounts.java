@@ -1,9 +1,6 @@
 package dev.steppe.planner;
 
 import dev.steppe.keyvalue.RegionLimits;
-import dev.steppe.model.quota.LimitStatus;
-import java.util.ArrayList;
-import dev.steppe.state.AllocationCursor;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.TaskGroup;
@@ -12,9 +9,11 @@ import dev.steppe.model.node.DeviceGroup;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.Usage;
+import dev.steppe.model.quota.LimitStatus;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
-import dev.steppe.state.proposal.ProposedState;
 import dev.steppe.state.table.NodeColumns;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;

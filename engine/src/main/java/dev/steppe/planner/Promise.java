@@ -1,9 +1,10 @@
 package dev.steppe.planner;
 
+import dev.steppe.model.job.JobKey;
+import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import java.util.List;
-import dev.steppe.model.job.JobKey;
+
 /** A claim on a node or on an account: against whom it holds, and from when. */
 public interface Promise {
     /** No start is expected, so no allocation is sure to end before it. */

@@ -1,11 +1,12 @@
 package dev.steppe.planner;
 
+import dev.steppe.model.config.QueuePolicy;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.state.StateView;
-import dev.steppe.model.config.QueuePolicy;
 import org.jspecify.annotations.Nullable;
-import dev.steppe.model.job.JobType;
-import dev.steppe.model.job.Job;
+
 /**
  * Gives small, short batch jobs the earlier {@link QueuePosition} among jobs of equal priority that have not waited for
  * long ({@code engine/docs/jobs/queue.md#small-jobs-first}).

@@ -5,13 +5,13 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.state.StateView;
 
 /**
- * The order of jobs that compete for capacity, shares aside: higher priority first, then the smaller
- * size, then the older job.
+ * The order of jobs that compete for capacity, shares aside: higher priority first, then the smaller size, then the
+ * older job.
  *
- * @param size 0 for a job that is ordered by age; see {@link QueueOrder}
+ * @param sizeMs 0 for a job that is ordered by age; see {@link QueueOrder}
  * @param firstEvalId an evaluation id of the entry from which the job's age counts
  */
-public record QueuePosition(int priority, double size, long firstEvalId) implements Comparable<QueuePosition> {
+public record QueuePosition(int priority, double sizeMs, long firstEvalId) implements Comparable<QueuePosition> {
     /** Behind every job. */
     public static final QueuePosition LAST = lastOf(Integer.MIN_VALUE);
 
@@ -21,8 +21,8 @@ public record QueuePosition(int priority, double size, long firstEvalId) impleme
     }
 
     /**
-     * The position by age of the job of {@code evaluation}. It is as old as the submission of its current version, or as its
-     * wait if that began earlier.
+     * The position by age of the job of {@code evaluation}. It is as old as the submission of its current version, or
+     * as its wait if that began earlier.
      */
     public static QueuePosition of(Evaluation evaluation, StateView view) {
         long sinceId = evaluation.blockage().since().evalId();
@@ -49,7 +49,7 @@ public record QueuePosition(int priority, double size, long firstEvalId) impleme
         if (priority != other.priority) {
             return Integer.compare(other.priority, priority);
         }
-        int bySize = Double.compare(size, other.size);
+        int bySize = Double.compare(sizeMs, other.sizeMs);
         return bySize == 0 ? Long.compare(firstEvalId, other.firstEvalId) : bySize;
     }
 }

@@ -1,10 +1,11 @@
 package dev.steppe.planner;
 
-import dev.steppe.model.placement.Usage;
-import java.util.function.Predicate;
-import java.util.List;
-import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.placement.Usage;
+import java.util.List;
+import java.util.function.Predicate;
+
 /** The part of a quota that the queue has granted to a waiting job, or that the job has reserved. */
 public record QuotaClaim(String quota, Precedence precedence, Usage amounts, long startMs) implements Promise {
     /** In place of a quota: the named amounts of the claim are of the region's limits. */

@@ -1,24 +1,25 @@
 package dev.steppe.queue;
 
-import dev.steppe.model.placement.Usage;
-import java.util.TreeMap;
-import dev.steppe.state.StateView;
-import dev.steppe.model.quota.QuotaLimit;
-import dev.steppe.planner.QuotaClaim;
-import dev.steppe.model.quota.QuotaBudget;
-import dev.steppe.planner.QueuePosition;
-import dev.steppe.planner.Promise;
-import java.util.function.Predicate;
-import dev.steppe.planner.Precedence;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 import dev.steppe.model.node.Node;
-import java.util.NavigableMap;
-import java.util.List;
-import java.util.Comparator;
+import dev.steppe.model.placement.Usage;
+import dev.steppe.model.quota.QuotaBudget;
+import dev.steppe.model.quota.QuotaLimit;
 import dev.steppe.planner.Claims;
-import java.util.ArrayList;
+import dev.steppe.planner.Precedence;
+import dev.steppe.planner.Promise;
+import dev.steppe.planner.QueuePosition;
+import dev.steppe.planner.QuotaClaim;
 import dev.steppe.state.AllocationCursor;
+import dev.steppe.state.StateView;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
 /**
  * What one quota or limit has left for waiting jobs: its amount, less allocations, grants and reservations. Owned by
  * {@link Accounts}.
@@ -157,13 +158,16 @@ final class Account {
         Usage taken = used();
         for (int i = 0; i < headrooms.size(); i++) {
             Headroom known = headrooms.get(i);
-            if (known.reservationBits == reservationBits && known.hasGrants == hasGrants && known.priority == priority) {
+            if (known.reservationBits == reservationBits
+                    && known.hasGrants == hasGrants
+                    && known.priority == priority) {
                 return known.budget;
             }
         }
         taken = hasGrants ? taken.plus(granted) : taken;
         for (long bits = reservationBits; bits != 0; bits &= bits - 1) {
-            taken = taken.plus(reserved.get(Long.numberOfTrailingZeros(bits)).claim.amounts());
+            taken = taken.plus(
+                    reserved.get(Long.numberOfTrailingZeros(bits)).claim.amounts());
         }
         QuotaBudget budget = budgetBeside(taken);
         budget.release(evictable(priority));
@@ -251,7 +255,8 @@ final class Account {
         QuotaBudget budget = budgetBeside(used());
         return waiter.failedIndex < changedIndex
                 && waiter.demands.stream()
-                        .anyMatch(demand -> budget.shortage(demand.partOf(id, null).times(demand.count)) != null);
+                        .anyMatch(demand ->
+                                budget.shortage(demand.partOf(id, null).times(demand.count)) != null);
     }
 
     /** Adds {@code amounts}, which may be negative, to the grant of the waiter that has this precedence. */
@@ -285,7 +290,8 @@ final class Account {
             reserved.sort(Comparator.comparing(Reserved::precedence, Precedence.ORDER));
         }
         // With a turn, a new reservation frees its job from those that come after it.
-        onChange(next == null || (before == null ? owner.hasShares() && reserved.size() > 1 : !next.isAsStrictAs(before)));
+        onChange(next == null
+                || (before == null ? owner.hasShares() && reserved.size() > 1 : !next.isAsStrictAs(before)));
         owner.onClaim(this);
         owner.onReservable(this);
     }

@@ -1,15 +1,16 @@
 package dev.steppe.queue;
 
-import dev.steppe.model.placement.Usage;
 import dev.steppe.model.config.SchedulerConfig;
-import dev.steppe.planner.QuotaClaim;
-import dev.steppe.planner.Promise;
-import dev.steppe.rank.preempt.PreemptionSearch;
-import dev.steppe.planner.Precedence;
-import java.util.Map;
-import java.util.List;
-import java.util.LinkedHashMap;
 import dev.steppe.model.job.JobType;
+import dev.steppe.model.placement.Usage;
+import dev.steppe.planner.Precedence;
+import dev.steppe.planner.Promise;
+import dev.steppe.planner.QuotaClaim;
+import dev.steppe.rank.preempt.PreemptionSearch;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
 /** The part of a {@link Hold} that is on quotas and limits. */
 final class AccountHold {
     /** So many ends of an account are read. A start that needs more is not known. */
@@ -100,8 +101,8 @@ final class AccountHold {
             Usage ahead = account.reservedBefore(precedence);
             // Only the first holder counts on an end, or two would count on the same.
             Usage claimed = ahead.equals(Usage.NONE) ? beyondAwaited(account, need, horizon) : need;
-            boolean isAwaited =
-                    isAwaiting && account.budgetBeside(account.used().plus(ahead)).shortage(need) != null;
+            boolean isAwaited = isAwaiting
+                    && account.budgetBeside(account.used().plus(ahead)).shortage(need) != null;
             QuotaClaim claim = new QuotaClaim(account.id.claimName(), precedence, claimed, promisedMs);
             account.reserve(waiter, new Account.Reserved(waiter, claim, need, isAwaited));
         });
@@ -112,7 +113,8 @@ final class AccountHold {
         if (promisedMs <= horizon.nowMs()) {
             return need;
         }
-        SchedulerConfig.Preemption preemption = horizon.calendar().view().config().preemption();
+        SchedulerConfig.Preemption preemption =
+                horizon.calendar().view().config().preemption();
         boolean mayEvict = preemption.isAllowedFor(JobType.BATCH) || preemption.isAllowedFor(JobType.SERVICE);
         int victimMax = mayEvict ? PreemptionSearch.victimPriorityMax(waiter.position.priority()) : Integer.MIN_VALUE;
         Usage left = need;

@@ -1,19 +1,20 @@
 package dev.steppe.queue;
 
-import dev.steppe.model.placement.Usage;
-import dev.steppe.state.StateView;
-import dev.steppe.planner.Shortfall;
-import dev.steppe.keyvalue.RegionLimits;
-import dev.steppe.model.quota.QuotaLimit;
-import dev.steppe.planner.QuotaClaim;
-import dev.steppe.model.quota.QuotaBudget;
 import dev.steppe.keyvalue.Quota;
-import dev.steppe.planner.NodeAmounts;
-import dev.steppe.model.job.NamedAmounts;
-import java.util.List;
-import java.util.ArrayList;
+import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.NamedAmounts;
+import dev.steppe.model.placement.Usage;
+import dev.steppe.model.quota.QuotaBudget;
+import dev.steppe.model.quota.QuotaLimit;
+import dev.steppe.planner.NodeAmounts;
+import dev.steppe.planner.QuotaClaim;
+import dev.steppe.planner.Shortfall;
 import dev.steppe.state.AllocationCursor;
+import dev.steppe.state.StateView;
+import java.util.ArrayList;
+import java.util.List;
+
 /**
  * Something that allocations draw on wherever they run: a quota, or one limit of the region. This is the only place in
  * the queue that tells the two apart.
@@ -50,10 +51,10 @@ record AccountId(boolean isLimit, String name) {
     }
 
     /** False only if the budget lacks room for every allocation of at least this size. */
-    boolean mayHaveRoomFor(Size size, QuotaBudget budget) {
-        NodeAmounts amounts = size.amounts();
+    boolean mayHaveRoomFor(Size least, QuotaBudget budget) {
+        NodeAmounts amounts = least.amounts();
         return isLimit
-                ? budget.mayHaveRoomFor(0, 0, size.limits())
+                ? budget.mayHaveRoomFor(0, 0, least.limits())
                 : budget.mayHaveRoomFor(amounts.cpuMhz(), amounts.memoryMb(), amounts.named());
     }
 

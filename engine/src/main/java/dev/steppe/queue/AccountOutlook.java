@@ -1,15 +1,16 @@
 package dev.steppe.queue;
 
+import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Usage;
-import java.util.TreeSet;
-import java.util.TreeMap;
 import dev.steppe.rank.preempt.PreemptionSearch;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import java.util.NavigableSet;
-import java.util.Map;
-import java.util.HashMap;
-import dev.steppe.model.placement.AllocationId;
+
 /** The live allocations of one account, in the order in which they end. Owned by the {@link Calendar}. */
 final class AccountOutlook {
     private final AccountId account;

@@ -1,19 +1,20 @@
 package dev.steppe.queue;
 
-import java.util.Set;
-import dev.steppe.planner.QuotaClaim;
-import dev.steppe.planner.Precedence;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
-import dev.steppe.model.node.Node;
 import dev.steppe.model.job.NamedAmounts;
-import java.util.Map;
-import java.util.List;
-import java.util.LinkedHashSet;
-import java.util.HashMap;
-import java.util.Collections;
+import dev.steppe.model.node.Node;
 import dev.steppe.planner.Claims;
+import dev.steppe.planner.Precedence;
+import dev.steppe.planner.QuotaClaim;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The quotas and limits that waiting jobs need, and which of them have changed. Valid until a quota or an assignment is
  * written. Owned by {@link JobQueue}.

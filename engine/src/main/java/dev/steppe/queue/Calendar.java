@@ -1,19 +1,20 @@
 package dev.steppe.queue;
 
-import dev.steppe.state.StateView;
-import dev.steppe.rank.preempt.PreemptionSearch;
-import org.jspecify.annotations.Nullable;
-import dev.steppe.planner.NodeAmounts;
-import java.util.Map;
-import java.util.List;
-import org.agrona.collections.Int2ObjectHashMap;
-import java.util.HashMap;
-import dev.steppe.rank.preempt.EvictionIndex;
-import java.util.Collections;
-import java.util.Arrays;
-import java.util.ArrayList;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.planner.NodeAmounts;
+import dev.steppe.rank.preempt.EvictionIndex;
+import dev.steppe.rank.preempt.PreemptionSearch;
 import dev.steppe.state.AllocationCursor;
+import dev.steppe.state.StateView;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.agrona.collections.Int2ObjectHashMap;
+import org.jspecify.annotations.Nullable;
+
 /**
  * What is used over time: when each live allocation ends, by node and by account. {@link ClaimTable} and
  * {@link Account} add what is promised. Owned by one thread.

@@ -1,6 +1,7 @@
 package dev.steppe.queue;
 
 import java.util.Comparator;
+
 /** A waiter as {@link ReservationTracker} knows it. */
 final class Candidate {
     static final Comparator<Candidate> ORDER = Comparator.comparing(candidate -> candidate.waiter, Waiter.ORDER);

@@ -1,37 +1,38 @@
 package dev.steppe.queue;
 
-import dev.steppe.planner.UnsettledNodes;
-import java.util.TreeSet;
-import dev.steppe.state.StateView;
-import java.util.Set;
-import dev.steppe.keyvalue.RegionLimits;
-import dev.steppe.keyvalue.QueueSettings;
-import dev.steppe.planner.QueuePosition;
-import dev.steppe.planner.QueueOrder;
-import java.util.function.Predicate;
-import dev.steppe.feasible.PluginChecks;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
-import dev.steppe.model.node.NodeRow;
-import dev.steppe.planner.NodeAmounts;
-import dev.steppe.model.job.NamedAmounts;
-import java.util.Map;
-import java.util.function.LongConsumer;
-import java.util.List;
-import java.util.LinkedHashSet;
-import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.job.JobType;
-import dev.steppe.model.job.JobKey;
 import dev.steppe.feasible.GroupFeasibility;
-import dev.steppe.rank.preempt.GangChanges;
-import dev.steppe.rank.preempt.EvictionIndex;
-import java.util.Comparator;
-import dev.steppe.planner.Claims;
-import java.util.BitSet;
-import java.util.ArrayList;
-import dev.steppe.state.AllocationCursor;
-import dev.steppe.state.AllocationChanges;
+import dev.steppe.feasible.PluginChecks;
+import dev.steppe.keyvalue.QueueSettings;
+import dev.steppe.keyvalue.RegionLimits;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.NamedAmounts;
+import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.planner.Claims;
+import dev.steppe.planner.NodeAmounts;
+import dev.steppe.planner.QueueOrder;
+import dev.steppe.planner.QueuePosition;
+import dev.steppe.planner.UnsettledNodes;
+import dev.steppe.rank.preempt.EvictionIndex;
+import dev.steppe.rank.preempt.GangChanges;
+import dev.steppe.state.AllocationChanges;
+import dev.steppe.state.AllocationCursor;
+import dev.steppe.state.StateView;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.LongConsumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Keeps the index of the waiters and the {@link Calendar} up to date with the views, and has reservations planned and
  * capacity granted. It lasts only while the settings stay the same and nodes keep their ordinals; a new one begins by
@@ -221,7 +222,8 @@ final class CapacityMatcher {
     private void onExposed(AllocationCursor row) {
         StateView view = parts.view();
         int ordinal = Objects.requireNonNull(view.node(row.nodeId())).ordinal();
-        parts.accounts().onAllocation(AccountId.of(row.job().namespace(), row.held().limits(), view), true);
+        parts.accounts()
+                .onAllocation(AccountId.of(row.job().namespace(), row.held().limits(), view), true);
         parts.calendar().onNode(ordinal);
         claims.freed(ordinal, view.index());
     }
@@ -354,7 +356,7 @@ final class CapacityMatcher {
             return;
         }
         ReclaimRule reclaim = demand.lane.reclaim();
-        NodeAmounts need = demand.shape.size().amounts();
+        NodeAmounts need = demand.shape.need().amounts();
         Predicate<AllocationCursor> isReplaced = live -> live.job().equals(reclaim.replaced());
         GroupFeasibility feasibility = parts.reader().feasibility(needs, view);
         BitSet open = parts.reader().openNodes(needs, feasibility, view);

@@ -1,21 +1,20 @@
 package dev.steppe.queue;
 
-import dev.steppe.planner.Promise;
-import java.util.function.Predicate;
-import java.util.Objects;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.planner.Claims;
 import dev.steppe.planner.NodeAmounts;
 import dev.steppe.planner.NodeClaim;
 import dev.steppe.planner.NodeClaim.Reservation;
 import dev.steppe.planner.Precedence;
+import dev.steppe.planner.Promise;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Objects;
+import java.util.function.Predicate;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -208,7 +207,10 @@ final class ClaimTable {
             changed.set(grant.ordinal);
             // The planner may have chosen other parts than the queue has counted, or have replaced an allocation.
             Demand.Needs needs = grant.demand.needs;
-            if (grant.count > 0 || needs == null || !needs.parts().isEverywhere() || !grant.demand.lane.reclaim().isNone()) {
+            if (grant.count > 0
+                    || needs == null
+                    || !needs.parts().isEverywhere()
+                    || !grant.demand.lane.reclaim().isNone()) {
                 offered.set(grant.ordinal);
             }
         }
@@ -225,7 +227,9 @@ final class ClaimTable {
         NodeAmounts sum = NodeAmounts.NONE;
         List<Reservation> all = reservationsOn(ordinal);
         for (int i = 0; i < all.size(); i++) {
-            sum = all.get(i).precedence().isAheadOf(precedence) ? sum.plus(all.get(i).amounts()) : sum;
+            sum = all.get(i).precedence().isAheadOf(precedence)
+                    ? sum.plus(all.get(i).amounts())
+                    : sum;
         }
         return sum;
     }

@@ -1,14 +1,15 @@
 package dev.steppe.queue;
 
-import java.util.TreeSet;
-import dev.steppe.planner.QueuePosition;
-import org.jspecify.annotations.Nullable;
-import java.util.Map;
-import java.util.List;
-import java.util.LinkedHashMap;
 import dev.steppe.model.job.JobKey;
-import java.util.Collection;
+import dev.steppe.planner.QueuePosition;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The waiters that have the same requirements, of which only the first few reserve. The work on reservations therefore
  * does not grow with the queue, and jobs that wait for one kind of node do not keep the others from reserving. Owned by
@@ -27,7 +28,10 @@ final class Competitors {
     private final Map<List<Object>, Line> lines = new LinkedHashMap<>();
 
     /** An update has its own allocations to count on, so it competes alone. */
-    record Key(RequirementKey requirements, int coreCount, @Nullable JobKey replaced) {
+    record Key(
+            RequirementKey requirements,
+            int coreCount,
+            @Nullable JobKey replaced) {
         static Key of(WaiterIndex.LaneKey lane) {
             return new Key(lane.requirements(), lane.coreCount(), lane.reclaim().replaced());
         }

@@ -1,12 +1,11 @@
 package dev.steppe.queue;
 
-import dev.steppe.model.node.Node;
 import dev.steppe.capacity.GroupUsage;
 import dev.steppe.feasible.PlacementConstraints;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.planner.NodeAmounts;
 import dev.steppe.queue.WaiterIndex.LaneKey;
@@ -69,12 +68,12 @@ final class Demand {
         }
         return account.partOf(
                 node == null ? needs.usage().least() : needs.usage().on(node),
-                shape.size().limits());
+                shape.need().limits());
     }
 
     /** What one allocation adds to the share of its namespace. */
     NodeAmounts shareAmounts() {
-        return shape.size().amounts().plus(NodeAmounts.ofLimits(shape.size().limits()));
+        return shape.need().amounts().plus(NodeAmounts.ofLimits(shape.need().limits()));
     }
 
     boolean isOnEveryNode() {

@@ -1,20 +1,21 @@
 package dev.steppe.queue;
 
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.Resources;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.model.time.Timeline;
-import dev.steppe.model.job.TaskGroup;
-import dev.steppe.state.StateView;
-import dev.steppe.model.job.Resources;
-import dev.steppe.rank.preempt.PreemptionSearch;
 import dev.steppe.planner.NodeAmounts;
-import java.util.List;
-import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.job.JobKey;
-import dev.steppe.model.placement.Held;
-import java.util.Comparator;
-import dev.steppe.model.placement.AllocationId;
+import dev.steppe.rank.preempt.PreemptionSearch;
 import dev.steppe.state.AllocationCursor;
-import dev.steppe.model.placement.Allocation;
+import dev.steppe.state.StateView;
+import java.util.Comparator;
+import java.util.List;
+
 /**
  * A live allocation in the {@link Calendar}.
  *

@@ -1,11 +1,12 @@
 package dev.steppe.queue;
 
-import dev.steppe.planner.Promise;
-import dev.steppe.planner.NodeClaim;
 import dev.steppe.planner.NodeAmounts;
+import dev.steppe.planner.NodeClaim;
+import dev.steppe.planner.Promise;
+import java.util.ArrayList;
 import java.util.List;
 import org.agrona.collections.Int2ObjectHashMap;
-import java.util.ArrayList;
+
 /**
  * Whether the fleet may have room for a whole gang, so that a gang is not planned for each node that comes free. It
  * counts amounts and claims, but no requirements. Nodes with equal room and claims are counted together, as a gang may
@@ -81,7 +82,7 @@ final class FleetRoom {
 
     private boolean mayHold(Demand demand, long nowMs) {
         int priority = demand.lane.reclaim().priority();
-        NodeAmounts need = demand.shape.size().amounts();
+        NodeAmounts need = demand.shape.need().amounts();
         Census census = byPriority.get(priority);
         if (census == null || !need.covers(census.least)) {
             census = new Census(census == null ? need : need.min(census.least));
@@ -113,7 +114,9 @@ final class FleetRoom {
             Kind kind = kinds.get(i);
             if (kind.room.equals(room)
                     && kind.reservations.equals(reservations)
-                    && parts.calendar().free(kind.ordinal).equals(parts.calendar().free(ordinal))
+                    && parts.calendar()
+                            .free(kind.ordinal)
+                            .equals(parts.calendar().free(ordinal))
                     && parts.claims().hasEqualGrants(kind.ordinal, ordinal)) {
                 return kind;
             }
@@ -124,7 +127,7 @@ final class FleetRoom {
     }
 
     private int slotsOf(Kind kind, Demand demand, long nowMs) {
-        Size size = demand.shape.size();
+        Size size = demand.shape.need();
         Waiter waiter = demand.waiter;
         if (!kind.room.covers(size.amounts())) {
             return 0;
@@ -132,7 +135,7 @@ final class FleetRoom {
         NodeAmounts granted = NodeAmounts.NONE;
         for (ClaimTable.Grant grant : parts.claims().grantsOn(kind.ordinal)) {
             if (grant.demand.waiter.position.isBefore(waiter.position)) {
-                granted = granted.plus(grant.demand.shape.size().amounts().times(grant.count));
+                granted = granted.plus(grant.demand.shape.need().amounts().times(grant.count));
             }
         }
         int count = kind.room.minus(granted).fittingCount(size.amounts(), demand.count);

@@ -1,24 +1,25 @@
 package dev.steppe.queue;
 
-import dev.steppe.model.placement.Usage;
-import java.util.stream.Stream;
-import dev.steppe.state.StateView;
-import dev.steppe.model.quota.QuotaBudget;
-import dev.steppe.planner.Precedence;
-import dev.steppe.model.placement.Plan;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
-import dev.steppe.model.node.NodeRow;
-import dev.steppe.planner.NodeAmounts;
 import dev.steppe.model.job.NamedAmounts;
-import java.util.Map;
-import java.util.List;
-import java.util.LinkedHashMap;
-import java.util.HashMap;
-import dev.steppe.planner.FutureView;
-import java.util.stream.Collectors;
-import java.util.ArrayList;
+import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Plan;
+import dev.steppe.model.placement.Usage;
+import dev.steppe.model.quota.QuotaBudget;
+import dev.steppe.planner.FutureView;
+import dev.steppe.planner.NodeAmounts;
+import dev.steppe.planner.Precedence;
+import dev.steppe.state.StateView;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 /**
  * What one waiter reserves. {@link SlotSearch} names the nodes where it can start soonest. Unless amounts alone decide,
  * its planner then plans against a view in which the allocations in its way have ended. Used once.
@@ -55,7 +56,8 @@ final class FuturePlan {
             Usage part = account.partOf(usage, limits);
             return replaced == null
                     ? part
-                    : part.beyond(account.partOf(Usage.of(replaced), replaced.held().limits()));
+                    : part.beyond(
+                            account.partOf(Usage.of(replaced), replaced.held().limits()));
         }
     }
 
@@ -68,8 +70,8 @@ final class FuturePlan {
     }
 
     /**
-     * At most {@code countMax} allocations, those on the best nodes first. A job that is not all-at-once gets as many as
-     * its accounts have room for now, or else the one that it waits for.
+     * At most {@code countMax} allocations, those on the best nodes first. A job that is not all-at-once gets as many
+     * as its accounts have room for now, or else the one that it waits for.
      */
     List<Slot> slots(int countMax) {
         int count = countMax;
@@ -104,7 +106,8 @@ final class FuturePlan {
         if (waiter.replaces() || nowCount >= countMax) {
             return countMax;
         }
-        int laterCount = fittingCount(account, account.budgetBeside(horizon.lasting(account.id).plus(ahead)));
+        int laterCount = fittingCount(
+                account, account.budgetBeside(horizon.lasting(account.id).plus(ahead)));
         return takesAllLater() ? laterCount : Math.min(laterCount, Math.max(1, nowCount));
     }
 
@@ -160,7 +163,9 @@ final class FuturePlan {
                 return List.of();
             }
             if (parts.reader().isPlain(waiter) && ordinals.stream().noneMatch(this::limitsItsAllocations)) {
-                return ordinals.stream().map(ordinal -> slotOf(needs, ordinal, null)).toList();
+                return ordinals.stream()
+                        .map(ordinal -> slotOf(needs, ordinal, null))
+                        .toList();
             }
             ordinals.forEach(ordinal -> best.merge(ordinal, needs.amounts().on(ordinal, view), NodeAmounts::plus));
             searches.add(search);

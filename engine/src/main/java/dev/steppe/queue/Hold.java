@@ -1,21 +1,22 @@
 package dev.steppe.queue;
 
-import java.util.TreeMap;
-import dev.steppe.state.StateView;
-import java.util.Set;
-import dev.steppe.planner.Promise;
-import dev.steppe.planner.Precedence;
-import java.util.Objects;
 import dev.steppe.planner.NodeAmounts;
-import java.util.NavigableMap;
-import java.util.Map;
-import java.util.List;
-import java.util.function.IntConsumer;
-import java.util.HashMap;
-import java.util.Collections;
-import java.util.ArrayList;
 import dev.steppe.planner.NodeClaim.Reservation;
+import dev.steppe.planner.Precedence;
+import dev.steppe.planner.Promise;
 import dev.steppe.queue.FuturePlan.Slot;
+import dev.steppe.state.StateView;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.IntConsumer;
+
 /**
  * What one waiter has reserved of nodes and accounts. It writes these claims, and keeps them true as allocations begin
  * and end. Owned by {@link ReservationTracker}.
@@ -174,7 +175,9 @@ final class Hold {
             NodeAmounts ahead = parts.claims().reservedBefore(precedence, ordinal);
             long allMs = horizon.startMs(ordinal, part.all.plus(ahead));
             boolean isOne = isAllAtOnce || part.slots.size() == 1;
-            firstMs = Math.min(firstMs, isOne ? allMs : horizon.startMs(ordinal, firstOf(part).plus(ahead)));
+            firstMs = Math.min(
+                    firstMs,
+                    isOne ? allMs : horizon.startMs(ordinal, firstOf(part).plus(ahead)));
             lastMs = Math.max(lastMs, allMs);
         });
         firstMs = isAllAtOnce ? lastMs : firstMs;
@@ -285,7 +288,8 @@ final class Hold {
         taken = own == null ? taken : taken.plus(own.all);
         for (Demand demand : waiter.demands) {
             Demand.Needs needs = Objects.requireNonNull(demand.needs);
-            long startMs = horizon.startMs(ordinal, needs.amounts().on(ordinal, view).plus(taken));
+            long startMs =
+                    horizon.startMs(ordinal, needs.amounts().on(ordinal, view).plus(taken));
             // A single allocation that fits now gets a grant.
             boolean isGranted = count == 1
                     && startMs <= horizon.nowMs()

@@ -1,14 +1,15 @@
 package dev.steppe.queue;
 
-import java.util.Set;
-import java.util.PriorityQueue;
-import org.jspecify.annotations.Nullable;
 import dev.steppe.planner.NodeAmounts;
-import java.util.Map;
-import java.util.List;
-import java.util.LinkedHashSet;
-import java.util.HashMap;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Walks the candidates of some {@link Competitors} in the order in which they would start, and names those that
  * reserve. With shares, what a namespace has reserved so far counts as used. Used once.

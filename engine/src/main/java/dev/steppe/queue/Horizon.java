@@ -1,14 +1,15 @@
 package dev.steppe.queue;
 
-import dev.steppe.model.placement.Usage;
-import dev.steppe.state.StateView;
-import java.util.Set;
-import dev.steppe.rank.preempt.PreemptionSearch;
-import java.util.Objects;
-import dev.steppe.planner.NodeAmounts;
-import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.placement.Usage;
+import dev.steppe.planner.NodeAmounts;
+import dev.steppe.rank.preempt.PreemptionSearch;
 import dev.steppe.state.AllocationCursor;
+import dev.steppe.state.StateView;
+import java.util.Objects;
+import java.util.Set;
+
 /**
  * The {@link Calendar} as one waiter sees it at {@code nowMs}.
  *

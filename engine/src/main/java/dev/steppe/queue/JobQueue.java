@@ -1,22 +1,22 @@
 package dev.steppe.queue;
 
-import dev.steppe.model.config.QueuePolicy;
-import dev.steppe.planner.QueueOrder;
-import java.util.List;
-import dev.steppe.model.job.JobVersion;
-import dev.steppe.command.Command;
 import dev.steppe.base.Invariant;
+import dev.steppe.command.Command;
 import dev.steppe.feasible.PluginChecks;
 import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.keyvalue.Quota;
 import dev.steppe.keyvalue.RegionLimits;
+import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.planner.Claims;
+import dev.steppe.planner.QueueOrder;
 import dev.steppe.planner.QueuePosition;
 import dev.steppe.planner.Shortfall;
 import dev.steppe.state.StateView;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.LongConsumer;
@@ -183,7 +183,7 @@ public final class JobQueue {
         }
         Waiter waiter = waiters.get(evaluation.job());
         if (waiter != null) {
-            return new QueuePosition(evaluation.priority(), waiter.position.size(), waiter.position.firstEvalId());
+            return new QueuePosition(evaluation.priority(), waiter.position.sizeMs(), waiter.position.firstEvalId());
         }
         StateView current = Objects.requireNonNull(view);
         QueuePosition byAge = QueuePosition.of(evaluation, current);

@@ -1,18 +1,19 @@
 package dev.steppe.queue;
 
-import dev.steppe.state.StateView;
-import dev.steppe.planner.Shortfall;
-import dev.steppe.planner.QueuePosition;
-import dev.steppe.planner.Promise;
-import java.util.function.Predicate;
-import dev.steppe.planner.Precedence;
-import org.jspecify.annotations.Nullable;
-import dev.steppe.state.table.NodeColumns;
-import dev.steppe.planner.NodeClaim;
-import dev.steppe.planner.NodeAmounts;
-import java.util.List;
 import dev.steppe.feasible.GroupFeasibility;
+import dev.steppe.planner.NodeAmounts;
+import dev.steppe.planner.NodeClaim;
+import dev.steppe.planner.Precedence;
+import dev.steppe.planner.Promise;
+import dev.steppe.planner.QueuePosition;
+import dev.steppe.planner.Shortfall;
+import dev.steppe.state.StateView;
+import dev.steppe.state.table.NodeColumns;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
 /** One ready node while its capacity is offered to the queue: what is left of it, and which demands can use that. */
 final class NodeOffering implements Supply {
     private final QueueParts parts;
@@ -125,7 +126,7 @@ final class NodeOffering implements Supply {
 
     /** What the reservations of the node leave to the demand. */
     private NodeAmounts spare(Demand demand) {
-        long runMs = demand.shape.size().runMs();
+        long runMs = demand.shape.need().runMs();
         if (reservations.isEmpty() || runMs == 0) {
             return NodeAmounts.ALL;
         }

@@ -1,11 +1,12 @@
 package dev.steppe.queue;
 
-import java.util.function.ToLongFunction;
-import java.util.function.Predicate;
-import dev.steppe.planner.NodeAmounts;
-import java.util.List;
-import java.util.ArrayList;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.planner.NodeAmounts;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+
 /** What comes free on one node, and when. Valid for one view. */
 final class NodeOutlook {
     private final List<Ending> endings;

@@ -1,15 +1,16 @@
 package dev.steppe.queue;
 
-import dev.steppe.state.StateView;
 import dev.steppe.capacity.Occupancy;
-import dev.steppe.rank.score.NodeOffer;
-import dev.steppe.planner.NodeAmounts;
-import java.util.List;
-import dev.steppe.model.placement.Held;
-import dev.steppe.rank.score.GroupRequest;
-import java.util.ArrayList;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.placement.Held;
+import dev.steppe.planner.NodeAmounts;
+import dev.steppe.rank.score.GroupRequest;
+import dev.steppe.rank.score.NodeOffer;
 import dev.steppe.state.AllocationCursor;
+import dev.steppe.state.StateView;
+import java.util.ArrayList;
+import java.util.List;
+
 /** What a node has free once a job has reclaimed what it may, less what was taken since. Used by one thread. */
 final class NodeRoom {
     private final StateView view;

@@ -1,13 +1,14 @@
 package dev.steppe.queue;
 
-import dev.steppe.planner.QueuePosition;
-import org.jspecify.annotations.Nullable;
-import dev.steppe.planner.NodeAmounts;
-import java.util.List;
-import java.util.function.IntPredicate;
-import java.util.function.IntFunction;
 import dev.steppe.feasible.GroupFeasibility;
+import dev.steppe.planner.NodeAmounts;
+import dev.steppe.planner.QueuePosition;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Many nodes as one {@link Supply}, for an account that looks for its first demand that fits anywhere. It reads nodes
  * only until one answers yes, so an empty fleet costs little. In a full fleet it skips each node that has no more room
@@ -78,12 +79,12 @@ final class NodeSet implements Supply {
     }
 
     @Override
-    public boolean mayTake(ReclaimRule reclaim, @Nullable String namespace, QueuePosition position, Size size) {
+    public boolean mayTake(ReclaimRule reclaim, @Nullable String namespace, QueuePosition position, Size need) {
         if (reclaim.replaced() != null) {
             return true;
         }
         for (int i = 0; i < largest.size() || findNext(); ) {
-            if (i < largest.size() && largest.get(i++).mayTake(reclaim, namespace, position, size)) {
+            if (i < largest.size() && largest.get(i++).mayTake(reclaim, namespace, position, need)) {
                 return true;
             }
         }
@@ -91,14 +92,14 @@ final class NodeSet implements Supply {
     }
 
     @Override
-    public Suitability suitabilityFor(Demand sample, QueuePosition first, Size size) {
+    public Suitability suitabilityFor(Demand sample, QueuePosition first, Size need) {
         return Suitability.MAYBE;
     }
 
     @Override
     public boolean takes(Demand demand) {
         Waiter waiter = demand.waiter;
-        Size size = demand.shape.size();
+        Size size = demand.shape.need();
         Demand.Needs needs = demand.needs;
         if (!parts.accounts().admit(demand, null, nowMs)) {
             return false;

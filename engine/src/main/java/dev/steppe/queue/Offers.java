@@ -1,25 +1,26 @@
 package dev.steppe.queue;
 
-import dev.steppe.state.StateView;
-import java.util.Set;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
-import dev.steppe.planner.NodeAmounts;
-import java.util.function.LongConsumer;
-import java.util.List;
-import java.util.function.IntPredicate;
-import java.util.function.IntConsumer;
-import java.util.HashSet;
 import dev.steppe.feasible.GroupFeasibility;
+import dev.steppe.planner.NodeAmounts;
+import dev.steppe.state.StateView;
 import java.util.BitSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Grants what has come free to the first demands that can use it, and wakes their jobs. Owned by
  * {@link CapacityMatcher}.
  *
- * <p>Three things can let a waiter start, and each has a search that costs about what has changed. A <em>node</em>
- * that has gained capacity looks for its first demand. An <em>account</em> that has grown looks for its first demand
- * that fits on any node. A <em>new demand</em> looks for nodes. The last two only choose the node: it is then offered
- * to the whole queue, so a job ahead still gets it first.
+ * <p>Three things can let a waiter start, and each has a search that costs about what has changed. A <em>node</em> that
+ * has gained capacity looks for its first demand. An <em>account</em> that has grown looks for its first demand that
+ * fits on any node. A <em>new demand</em> looks for nodes. The last two only choose the node: it is then offered to the
+ * whole queue, so a job ahead still gets it first.
  *
  * <p>For example, the end of an allocation frees node 3 and a licence. The first demand for node 3 is job B, which
  * needs the licence. But job A is ahead of it and needs the licence too, and fits only on node 7. So node 7 is offered
@@ -157,7 +158,7 @@ final class Offers {
         GroupFeasibility feasibility = parts.reader().feasibility(needs, view);
         BitSet open = parts.reader().openNodes(needs, feasibility, view);
         int priority = sample.lane.reclaim().priority();
-        NodeAmounts need = sample.shape.size().amounts();
+        NodeAmounts need = sample.shape.need().amounts();
         for (int ordinal = open.nextSetBit(0); ordinal >= 0 && first != null; ordinal = open.nextSetBit(ordinal + 1)) {
             if (parts.calendar().hasRoom(ordinal, priority, need) && feasibility.meetsRequirements(ordinal)) {
                 NodeOffering offering = offeringOf(ordinal);

@@ -1,23 +1,24 @@
 package dev.steppe.queue;
 
-import java.util.TreeSet;
-import java.util.TreeMap;
-import dev.steppe.keyvalue.StoredUse;
-import dev.steppe.state.StateView;
-import java.util.SortedMap;
-import dev.steppe.keyvalue.QueueSettings;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
-import dev.steppe.model.node.NodeStatus;
-import dev.steppe.model.node.NodeRow;
-import dev.steppe.planner.NodeAmounts;
-import java.util.Map;
-import java.util.List;
-import java.util.HashMap;
 import dev.steppe.command.Command;
-import java.util.ArrayList;
-import dev.steppe.state.AllocationCursor;
+import dev.steppe.keyvalue.QueueSettings;
+import dev.steppe.keyvalue.StoredUse;
+import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.node.NodeStatus;
+import dev.steppe.planner.NodeAmounts;
 import dev.steppe.state.AllocationChanges;
+import dev.steppe.state.AllocationCursor;
+import dev.steppe.state.StateView;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
 /**
  * What namespaces have used of each node pool ({@code engine/docs/jobs/queue.md#past-use}). The leader's follows every
  * view, also while no job waits. Owned by one thread.

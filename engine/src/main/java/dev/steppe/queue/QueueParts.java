@@ -2,6 +2,7 @@ package dev.steppe.queue;
 
 import dev.steppe.state.StateView;
 import org.jspecify.annotations.Nullable;
+
 /**
  * What the offers and the reservations of one {@link CapacityMatcher} both read and write.
  *

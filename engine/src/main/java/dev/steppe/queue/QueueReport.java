@@ -1,7 +1,5 @@
 package dev.steppe.queue;
 
-import dev.steppe.planner.NodeAmounts;
-import dev.steppe.planner.Claims;
 import dev.steppe.capacity.GroupAmounts;
 import dev.steppe.capacity.GroupResources;
 import dev.steppe.feasible.PluginChecks;
@@ -24,7 +22,9 @@ import dev.steppe.model.placement.QueueStatus.WaitingJob;
 import dev.steppe.model.placement.QuotaShortage;
 import dev.steppe.model.placement.Restriction;
 import dev.steppe.model.placement.Usage;
+import dev.steppe.planner.Claims;
 import dev.steppe.planner.GatedJob;
+import dev.steppe.planner.NodeAmounts;
 import dev.steppe.planner.NodeClaim;
 import dev.steppe.planner.QueuePosition;
 import dev.steppe.planner.Shortfall;
@@ -117,7 +117,8 @@ public final class QueueReport {
     /** The position from which {@code job} competes for these claims if it is submitted now. */
     public static QueuePosition positionOf(Job job, StateView view, Claims claims) {
         Evaluation row = blockedOf(job.key(), view);
-        Blockage.Since since = row == null ? Blockage.Since.UNKNOWN : row.blockage().since();
+        Blockage.Since since =
+                row == null ? Blockage.Since.UNKNOWN : row.blockage().since();
         long sinceMs = since.evalId() == 0 ? Long.MAX_VALUE : since.logTimeMs();
         QueuePosition byAge = row == null ? new QueuePosition(job.priority(), Long.MAX_VALUE) : positionOf(job, view);
         return claims.positionOf(byAge, job, sinceMs);
@@ -220,7 +221,8 @@ public final class QueueReport {
             ordered.add(entry);
             groupsOf(entry)
                     .forEach(waiting -> arena.assume(
-                            entry.key().namespace(), NodeAmounts.of(waiting.group())
+                            entry.key().namespace(),
+                            NodeAmounts.of(waiting.group())
                                     .plus(NodeAmounts.ofLimits(waiting.group().limits()))
                                     .times(waiting.count())));
             if (!next.isEmpty()) {

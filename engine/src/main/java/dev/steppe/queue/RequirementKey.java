@@ -1,8 +1,9 @@
 package dev.steppe.queue;
 
+import dev.steppe.feasible.FeasibilityMemo;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import dev.steppe.feasible.FeasibilityMemo;
+
 /** A set of requirements as the key of a map. The index looks it up often, so its hash is computed once. */
 final class RequirementKey {
     /** Of the demands that any node may help. */

@@ -1,34 +1,36 @@
 package dev.steppe.queue;
 
-import java.util.TreeSet;
-import dev.steppe.state.StateView;
-import java.util.SortedSet;
-import java.util.Set;
-import dev.steppe.model.config.ReservationConfig;
-import dev.steppe.keyvalue.QueueSettings;
-import dev.steppe.planner.QueuePosition;
-import dev.steppe.planner.Precedence;
-import dev.steppe.planner.PlannerConfig;
-import java.util.Objects;
-import dev.steppe.planner.NodeClaim;
-import dev.steppe.planner.NodeAmounts;
-import java.util.Map;
-import java.util.List;
-import java.util.LinkedHashSet;
-import java.util.LinkedHashMap;
-import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.job.JobType;
-import dev.steppe.model.job.JobKey;
-import java.util.HashSet;
-import java.util.HashMap;
-import dev.steppe.model.rollout.Deployment;
-import java.util.Comparator;
-import java.util.BitSet;
-import java.util.ArrayList;
-import dev.steppe.state.AllocationCursor;
-import dev.steppe.queue.PlanningBudget.Option;
-import dev.steppe.queue.Horizon.Reach;
 import static dev.steppe.model.config.ReservationConfig.OFF;
+
+import dev.steppe.keyvalue.QueueSettings;
+import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.rollout.Deployment;
+import dev.steppe.planner.NodeAmounts;
+import dev.steppe.planner.NodeClaim;
+import dev.steppe.planner.PlannerConfig;
+import dev.steppe.planner.Precedence;
+import dev.steppe.planner.QueuePosition;
+import dev.steppe.queue.Horizon.Reach;
+import dev.steppe.queue.PlanningBudget.Option;
+import dev.steppe.state.AllocationCursor;
+import dev.steppe.state.StateView;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
 /**
  * Decides which waiters reserve, and when they plan again ({@code engine/docs/jobs/queue.md#reservations}). Owned by
  * {@link CapacityMatcher}.
@@ -65,8 +67,8 @@ final class ReservationTracker {
     private final Map<JobKey, Candidate> candidates = new HashMap<>(); // look-up only, never iterated
     private final TreeSet<Candidate> notYetDue = new TreeSet<>(
             Comparator.comparingLong((Candidate candidate) -> candidate.dueMs).thenComparing(Candidate.ORDER));
-    private final TreeSet<Competitors> unsettled = new TreeSet<>(
-            Comparator.comparing((Competitors group) -> Objects.requireNonNull(group.unsettledBy))
+    private final TreeSet<Competitors> unsettled =
+            new TreeSet<>(Comparator.comparing((Competitors group) -> Objects.requireNonNull(group.unsettledBy))
                     .thenComparingLong(group -> group.number));
     /** Of all competitors, including those that the holders ahead have left nothing. */
     private final Set<Candidate> holders = new LinkedHashSet<>();
@@ -102,7 +104,11 @@ final class ReservationTracker {
         Candidate known = candidates.get(waiter.job);
         if (known == null || !known.lane.equals(first.lane) || !known.line.accounts.equals(waiter.accounts)) {
             remove(waiter);
-            add(waiter, first.needs == null ? OFF : settings.reservationIn(first.needs.job().nodePool()));
+            add(
+                    waiter,
+                    first.needs == null
+                            ? OFF
+                            : settings.reservationIn(first.needs.job().nodePool()));
         } else if (known.isHolder) {
             boolean hasProgressed = known.plannedFor != waiter.allocationCount();
             if (waiter.allocationCount() < known.hold.count()
@@ -605,7 +611,9 @@ final class ReservationTracker {
         int countMax = Math.min(wantedCount, PlannerConfig.DEFAULT.rowsMax());
         if (!isBelowShare) {
             // It is another's turn, but it still holds against lower priorities.
-            return rivals.namespaces().size() > 1 && candidate.waiter.position.priority() <= lowestPriority ? 1 : countMax;
+            return rivals.namespaces().size() > 1 && candidate.waiter.position.priority() <= lowestPriority
+                    ? 1
+                    : countMax;
         }
         int low = 1;
         int high = countMax;

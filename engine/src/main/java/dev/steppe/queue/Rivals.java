@@ -1,16 +1,17 @@
 package dev.steppe.queue;
 
-import java.util.TreeSet;
-import java.util.TreeMap;
-import java.util.SortedSet;
-import java.util.Set;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 import dev.steppe.planner.NodeAmounts;
-import java.util.Map;
-import java.util.List;
-import java.util.HashMap;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The namespaces that have waiters, and how the share of a candidate compares with theirs. Without weights there are no
  * rivals. Owned by {@link ReservationTracker}.
@@ -184,7 +185,10 @@ final class Rivals {
                     && (hasYielded
                             || arrived.contains(rival)
                             || (waiterCounts.containsKey(rival)
-                                    && arena.share(rival, holder.waiter.demands.get(0).shareAmounts()) <= own));
+                                    && arena.share(
+                                                    rival,
+                                                    holder.waiter.demands.get(0).shareAmounts())
+                                            <= own));
             if (yields != hasYielded) {
                 after = after == null ? new TreeSet<>(before) : after;
                 if (yields) {

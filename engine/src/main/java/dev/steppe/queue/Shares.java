@@ -1,24 +1,25 @@
 package dev.steppe.queue;
 
-import java.util.TreeMap;
-import java.util.function.Supplier;
-import dev.steppe.state.StateView;
-import java.util.SortedMap;
 import dev.steppe.keyvalue.QueueSettings;
-import org.jspecify.annotations.Nullable;
-import dev.steppe.model.node.NodeStatus;
-import dev.steppe.planner.NodeAmounts;
 import dev.steppe.model.node.Node;
-import java.util.Map;
-import java.util.List;
-import java.util.function.IntPredicate;
-import org.agrona.collections.Int2ObjectHashMap;
+import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Held;
-import java.util.HashMap;
-import java.util.BitSet;
-import java.util.ArrayList;
-import dev.steppe.state.AllocationCursor;
+import dev.steppe.planner.NodeAmounts;
 import dev.steppe.state.AllocationChanges;
+import dev.steppe.state.AllocationCursor;
+import dev.steppe.state.StateView;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.IntPredicate;
+import java.util.function.Supplier;
+import org.agrona.collections.Int2ObjectHashMap;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Dominant-resource fairness between namespaces, measured on the nodes that they compete for and on the limits of the
  * region ({@code engine/docs/jobs/queue.md#shares}). Exists only while a namespace has a weight and jobs wait. Owned by
@@ -257,10 +258,14 @@ final class Shares {
             return;
         }
         String namespace = demand.waiter.job.namespace();
-        Size size = demand.shape.size();
+        Size size = demand.shape.need();
         add(namespace, ordinal, NodeAmounts.NONE, size.amounts().times(count));
         if (!size.limits().isEmpty()) {
-            add(namespace, LIMITS, NodeAmounts.NONE, NodeAmounts.ofLimits(size.limits()).times(count));
+            add(
+                    namespace,
+                    LIMITS,
+                    NodeAmounts.NONE,
+                    NodeAmounts.ofLimits(size.limits()).times(count));
         }
     }
 

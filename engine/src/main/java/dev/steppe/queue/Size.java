@@ -1,7 +1,8 @@
 package dev.steppe.queue;
 
-import dev.steppe.planner.NodeAmounts;
 import dev.steppe.model.job.NamedAmounts;
+import dev.steppe.planner.NodeAmounts;
+
 /**
  * What one allocation needs and for how long: the key of the {@link WaiterIndex}.
  *

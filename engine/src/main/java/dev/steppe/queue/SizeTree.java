@@ -3,7 +3,6 @@ package dev.steppe.queue;
 import dev.steppe.planner.QueuePosition;
 import java.util.BitSet;
 import java.util.Objects;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,20 +1,21 @@
 package dev.steppe.queue;
 
-import dev.steppe.state.StateView;
-import java.util.Set;
-import java.util.PriorityQueue;
-import dev.steppe.planner.Precedence;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
-import dev.steppe.planner.NodeAmounts;
-import java.util.Map;
-import java.util.List;
-import java.util.LinkedHashSet;
 import dev.steppe.feasible.GroupFeasibility;
-import java.util.Comparator;
-import java.util.BitSet;
-import java.util.Arrays;
+import dev.steppe.planner.NodeAmounts;
+import dev.steppe.planner.Precedence;
+import dev.steppe.state.StateView;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.PriorityQueue;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Finds the places in the {@link Calendar} where the allocations of one demand can start soonest. Used once.
  *
@@ -62,7 +63,8 @@ final class SlotSearch {
     }
 
     /** {@code taken}: what the waiter's other demands need of the nodes, by ordinal. */
-    SlotSearch(Demand demand, Horizon horizon, Precedence precedence, QueueParts parts, Map<Integer, NodeAmounts> taken) {
+    SlotSearch(
+            Demand demand, Horizon horizon, Precedence precedence, QueueParts parts, Map<Integer, NodeAmounts> taken) {
         this.demand = demand;
         this.horizon = horizon;
         this.precedence = precedence;

@@ -2,6 +2,7 @@ package dev.steppe.queue;
 
 import dev.steppe.planner.QueuePosition;
 import org.jspecify.annotations.Nullable;
+
 /** One node or many, for which the {@link WaiterIndex} finds the first demand. */
 interface Supply {
     /** Whether the demands of a lane are worth a search. */

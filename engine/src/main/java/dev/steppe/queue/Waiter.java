@@ -1,19 +1,18 @@
 package dev.steppe.queue;
 
-import dev.steppe.planner.QuotaClaim;
-import java.util.Map;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Blockage;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.planner.Claims;
 import dev.steppe.planner.QueuePosition;
+import dev.steppe.planner.QuotaClaim;
 import dev.steppe.planner.Shortfall;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A job in the queue: its blocked evaluation, its demands and its claims. Owned by {@link JobQueue}. */

@@ -1,16 +1,17 @@
 package dev.steppe.queue;
 
-import java.util.TreeSet;
-import java.util.TreeMap;
 import dev.steppe.planner.QueuePosition;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
-import java.util.NavigableMap;
-import java.util.Map;
-import java.util.List;
-import java.util.HashMap;
-import java.util.Comparator;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The demands that still need grants, arranged so that finding the first one for a {@link Supply} does not depend on
  * their number. Owned by {@link JobQueue}.
@@ -36,7 +37,7 @@ final class WaiterIndex {
             List<Account> accounts) {}
 
     /** {@code distinction}: a value that differs between demands whose placement depends on more than their size. */
-    record ShapeKey(Size size, @Nullable Object distinction) {}
+    record ShapeKey(Size need, @Nullable Object distinction) {}
 
     private static final class Lane {
         private final LaneKey key;
@@ -137,7 +138,7 @@ final class WaiterIndex {
             lane.tree.remove(Objects.requireNonNull(shape.entry));
             lane.shapes.remove(key);
         } else if (shape.entry == null) {
-            shape.entry = lane.tree.add(shape, key.size(), shape.demands.first().waiter.position);
+            shape.entry = lane.tree.add(shape, key.need(), shape.demands.first().waiter.position);
         } else {
             lane.tree.move(shape.entry, shape.demands.first().waiter.position);
         }
@@ -162,8 +163,7 @@ final class WaiterIndex {
             }
         } else if (!lane.entries.get(0).first().equals(root.first())) {
             for (int i = 0; i < lane.entries.size(); i++) {
-                Objects.requireNonNull(lane.forests.get(i).trees.get(priority))
-                        .move(lane.entries.get(i), root.first());
+                Objects.requireNonNull(lane.forests.get(i).trees.get(priority)).move(lane.entries.get(i), root.first());
             }
         }
     }
@@ -215,7 +215,7 @@ final class WaiterIndex {
                 return true;
             }
             QueuePosition other = best.waiter.position;
-            return byShare == 0 || position.priority() != other.priority() ? position.isBefore(other) : byShare < 0;
+            return (byShare == 0 || position.priority() != other.priority()) ? position.isBefore(other) : byShare < 0;
         }
 
         @Override

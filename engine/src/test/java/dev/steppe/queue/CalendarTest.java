@@ -1,20 +1,5 @@
 package dev.steppe.queue;
 
-import org.junit.jupiter.api.Test;
-import java.util.Set;
-import dev.steppe.model.config.ReservationConfig;
-import dev.steppe.keyvalue.QueueSettings;
-import dev.steppe.planner.NodeAmounts;
-import java.util.Map;
-import java.util.List;
-import dev.steppe.model.job.JobType;
-import dev.steppe.model.job.JobKey;
-import dev.steppe.model.job.Job;
-import java.util.stream.IntStream;
-import dev.steppe.command.Command;
-import java.util.ArrayList;
-import dev.steppe.model.placement.Allocation;
-import org.junit.jupiter.api.AfterEach;
 import static dev.steppe.queue.QueueWorld.batch;
 import static dev.steppe.queue.QueueWorld.gang;
 import static dev.steppe.queue.QueueWorld.in;
@@ -22,6 +7,22 @@ import static dev.steppe.queue.QueueWorld.limited;
 import static dev.steppe.queue.QueueWorld.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.steppe.command.Command;
+import dev.steppe.keyvalue.QueueSettings;
+import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobType;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.planner.NodeAmounts;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 
 /** Reservations follow the ends of allocations, and cost nothing while nothing changes. */
 final class CalendarTest {
@@ -80,7 +81,8 @@ final class CalendarTest {
         world.register(3, 1);
         world.run(batch("first", 3, 1), gang(batch("gang", 2, 1)), batch("filler", 9, 1));
         Allocation unheld = world.live().stream()
-                .filter(row -> !world.reservations().getOrDefault(row.nodeId(), "").contains("gang"))
+                .filter(row ->
+                        !world.reservations().getOrDefault(row.nodeId(), "").contains("gang"))
                 .findFirst()
                 .orElseThrow();
 
@@ -179,7 +181,8 @@ final class CalendarTest {
         CapacityMatcher matcher = fullFleet(200);
         long units = matcher.planningUnits();
 
-        IntStream.range(0, 100).forEach(i -> matcher.match(Integer.MAX_VALUE, world.view().logTimeMs() + 5_000L * i));
+        IntStream.range(0, 100)
+                .forEach(i -> matcher.match(Integer.MAX_VALUE, world.view().logTimeMs() + 5_000L * i));
 
         assertEquals(units, matcher.planningUnits());
     }

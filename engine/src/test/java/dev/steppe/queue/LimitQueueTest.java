@@ -1,17 +1,5 @@
 package dev.steppe.queue;
 
-import org.junit.jupiter.api.Test;
-import java.util.Set;
-import dev.steppe.model.config.ReservationConfig;
-import dev.steppe.keyvalue.RegionLimits;
-import dev.steppe.keyvalue.QueueSettings;
-import java.util.Map;
-import java.util.List;
-import dev.steppe.model.job.JobType;
-import java.util.stream.IntStream;
-import dev.steppe.command.Command;
-import java.util.ArrayList;
-import org.junit.jupiter.api.AfterEach;
 import static dev.steppe.queue.QueueWorld.batch;
 import static dev.steppe.queue.QueueWorld.in;
 import static dev.steppe.queue.QueueWorld.limited;
@@ -19,6 +7,19 @@ import static dev.steppe.queue.QueueWorld.node;
 import static dev.steppe.queue.QueueWorld.seated;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.steppe.command.Command;
+import dev.steppe.keyvalue.QueueSettings;
+import dev.steppe.keyvalue.RegionLimits;
+import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.model.job.JobType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 
 /** The queue treats a limit of the region like a quota. */
 final class LimitQueueTest {
@@ -56,7 +57,9 @@ final class LimitQueueTest {
         world.reserve(ReservationConfig.BY_PRIORITY);
         world.register(1, 2);
         seats(1);
-        world.run(seated(batch("sweep", 9, 1), 1).withPriority(20), batch("other", 9, 1).withPriority(10));
+        world.run(
+                seated(batch("sweep", 9, 1), 1).withPriority(20),
+                batch("other", 9, 1).withPriority(10));
         world.run(seated(batch("urgent", 1, 2), 1));
 
         world.finish("sweep");

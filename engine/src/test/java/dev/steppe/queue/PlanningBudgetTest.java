@@ -1,10 +1,11 @@
 package dev.steppe.queue;
 
-import org.junit.jupiter.api.Test;
-import java.util.stream.Stream;
-import java.util.List;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 
 /** Planning gets a tenth of the time, however much there is to plan. */
 final class PlanningBudgetTest {

@@ -1,31 +1,32 @@
 package dev.steppe.queue;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.api.Test;
-import dev.steppe.keyvalue.StoredUse;
-import java.util.Set;
-import dev.steppe.model.config.ReservationConfig;
-import dev.steppe.keyvalue.QueueSettings;
-import dev.steppe.model.config.QueuePolicy;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.List;
-import dev.steppe.model.keyvalue.KeyValue;
-import dev.steppe.model.job.JobType;
-import dev.steppe.model.job.JobKey;
-import java.util.stream.IntStream;
-import java.time.Duration;
-import org.junit.jupiter.params.provider.CsvSource;
-import dev.steppe.command.Command;
-import java.util.Collections;
-import java.util.ArrayList;
-import org.junit.jupiter.api.AfterEach;
 import static dev.steppe.queue.QueueWorld.batch;
 import static dev.steppe.queue.QueueWorld.gang;
 import static dev.steppe.queue.QueueWorld.in;
 import static dev.steppe.queue.QueueWorld.limited;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import dev.steppe.command.Command;
+import dev.steppe.keyvalue.QueueSettings;
+import dev.steppe.keyvalue.StoredUse;
+import dev.steppe.model.config.QueuePolicy;
+import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobType;
+import dev.steppe.model.keyvalue.KeyValue;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Small jobs first, and shares that remember. */
 final class QueuePolicyTest {
@@ -107,7 +108,9 @@ final class QueuePolicyTest {
         smallFirst();
         world.register(1, 4);
         world.run(batch("first", 1, 4), limited(batch("small", 1, 1), HOUR_MS));
-        world.run(batch("web", 1, 2).withType(JobType.SERVICE), batch("urgent", 1, 2).withPriority(60));
+        world.run(
+                batch("web", 1, 2).withType(JobType.SERVICE),
+                batch("urgent", 1, 2).withPriority(60));
 
         world.finish("first");
 
@@ -122,7 +125,8 @@ final class QueuePolicyTest {
             IntStream.range(0, 20).forEach(i -> world.run(in(namespace, gang(batch("j" + i, 3, 1)))));
         }
 
-        List<String> turns = IntStream.range(0, 16).mapToObj(i -> runForAnHour()).toList();
+        List<String> turns =
+                IntStream.range(0, 16).mapToObj(i -> runForAnHour()).toList();
 
         assertEquals(List.of("a", "b", "b"), turns.subList(0, 3));
         assertEquals(4, Collections.frequency(turns, "a"), 1);

@@ -1,7 +1,5 @@
 package dev.steppe.queue;
 
-import dev.steppe.model.config.QueuePolicy;
-import dev.steppe.feasible.PluginChecks;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.feasible.PluginChecks;
 import dev.steppe.keyvalue.QueueSettings;
+import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -194,7 +194,8 @@ final class QueueWorld implements ServerWatch, AutoCloseable {
     /** Each allocation of the job also needs so many of the limit {@code seat}. */
     static Job seated(Job job, int count) {
         TaskGroup group = job.groups().get(0);
-        return job.withGroups(List.of(group.withTasks(List.of(group.tasks().get(0).withLimit("seat", count)))));
+        return job.withGroups(
+                List.of(group.withTasks(List.of(group.tasks().get(0).withLimit("seat", count)))));
     }
 
     /** The nodes n0, n1 and so on. */

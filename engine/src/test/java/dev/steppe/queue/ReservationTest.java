@@ -558,7 +558,6 @@ final class ReservationTest {
         IntStream.range(0, 16).forEach(i -> world.run(batch("huge" + i, 1, 9)));
         world.run(batch("large", 1, 4), batch("small", 1, 1).withPriority(45));
 
-
         world.register(node("tiny", 0.5));
         world.settle();
         assertEquals(Set.of("first"), world.running());

@@ -1,9 +1,9 @@
 package dev.steppe.queue;
 
-import dev.steppe.planner.NodeAmounts;
-import dev.steppe.model.job.NamedAmounts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.steppe.model.job.NamedAmounts;
+import dev.steppe.planner.NodeAmounts;
 import dev.steppe.planner.QueuePosition;
 import java.util.ArrayList;
 import java.util.List;

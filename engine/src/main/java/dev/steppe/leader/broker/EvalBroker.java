@@ -1,11 +1,11 @@
 package dev.steppe.leader.broker;
 
-import dev.steppe.model.job.JobVersion;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
 import dev.steppe.feasible.PluginChecks;
 import dev.steppe.leader.broker.TrackedEvaluation.Phase;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Evaluation.Status;
 import dev.steppe.model.placement.Evaluation.Trigger;

@@ -112,7 +112,11 @@ public final class QuotaBudget {
         for (int i = 0; hasRoom && i < amounts.size(); i++) {
             String name = amounts.nameAt(i);
             hasRoom = amounts.amountAt(i)
-                    <= left(limit.amounts().get(name), 1, before.amounts().get(name), used.amounts().get(name));
+                    <= left(
+                            limit.amounts().get(name),
+                            1,
+                            before.amounts().get(name),
+                            used.amounts().get(name));
         }
         return hasRoom;
     }
