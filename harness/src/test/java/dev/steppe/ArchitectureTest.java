@@ -30,7 +30,7 @@ final class ArchitectureTest extends ArchitectureContract {
             warmup       | IO | cluster
             demo         | IO | agent.dev cluster
             place        | IO | place.world
-            replay       | IO | text.table
+            replay       | IO | cluster text.table
             bench.raft   | IO | doctor meter
             bench.place  | IO | cluster
             load         | IO | agent.remote cluster doctor meter text.table

@@ -2,8 +2,8 @@
  * How would Steppe have placed a published workload?
  *
  * <p>Reads the tables of a trace and submits its pods or virtual machines to a region of one production server, with
- * its log in memory or on disk. Reports how much was placed, how fast, and whether anything was allocated twice. Owned
- * by the calling thread.
+ * its log in memory or on disk. Reports how much was placed, how fast, and whether anything was allocated twice. For
+ * the log of a batch system, reports how long its jobs wait. Owned by the calling thread.
  *
  * <p>Not here: generated load with clients ({@code load}), options and output ({@code cli.tools}).
  */

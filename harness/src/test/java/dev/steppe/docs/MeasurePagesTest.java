@@ -51,8 +51,9 @@ final class MeasurePagesTest {
         return switch (word) {
             case "nodes.csv" -> "src/test/resources/traces/small-machines.csv";
             case "pods.csv" -> "src/test/resources/traces/small-pods.csv";
+            case "jobs.swf" -> "src/test/resources/traces/small-jobs.swf";
             case "/var/lib/steppe" -> directory.toString();
-            case "base.jar", "head.jar", "load-report" ->
+            case "base.jar", "head.jar", "load-report", "swf-report" ->
                 directory.resolve(word).toString();
             default -> word.startsWith("harness/") ? "../" + word : word;
         };
@@ -84,6 +85,7 @@ final class MeasurePagesTest {
         "demo.md,     0, --speed 200 --servers 1",
         "demo.md,     1, --seed 1",
         "replay.md,   0, --rounds 1",
+        "replay.md,   1, --count 4",
         "sim.md,      0, --seed 1 --seconds 1",
         "workload.md, 0, --seed 1 --replicas 1 --warm-up 0"
     })

@@ -37,7 +37,7 @@ public final class JobRules {
     public static final int COUNT_MAX = 50_000;
 
     /** Most allocations of an all-at-once job: its plan is one log entry. */
-    static final int ALL_AT_ONCE_MAX = 4_096;
+    public static final int ALL_AT_ONCE_MAX = 4_096;
     /** Most cron expressions of a job. */
     static final int CRONS_MAX = 32;
     /** Longest duration in an update policy: a thousand days. */

@@ -21,7 +21,12 @@ import picocli.CommandLine.Spec;
                     + " a note."
         },
         mixinStandardHelpOptions = true,
-        subcommands = {ReplayOpenbCommand.class, ReplayAzureCommand.class, ReplayQueueCommand.class},
+        subcommands = {
+            ReplayOpenbCommand.class,
+            ReplayAzureCommand.class,
+            ReplayQueueCommand.class,
+            ReplaySwfCommand.class
+        },
         exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
 public final class ReplayCommand implements Runnable {
     @Spec
@@ -29,7 +34,7 @@ public final class ReplayCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "which trace? name openb, azure or queue");
+        throw new ParameterException(spec.commandLine(), "which trace? name openb, azure, queue or swf");
     }
 
     /** The exit code of a replay. Violated invariants are reported on standard error. */

@@ -1,5 +1,5 @@
 /**
- * How does an engineer see what a load run or the benchmark suite found out?
+ * How does an engineer see what a load run, a replay or the benchmark suite found out?
  *
  * <p>Turns the JSON documents of one or two runs into tables and charts: one page of HTML that needs nothing else,
  * Markdown, or plain text. Fields that a document lacks are left out, so that runs of other versions can be compared.

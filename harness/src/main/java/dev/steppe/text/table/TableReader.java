@@ -306,7 +306,7 @@ public final class TableReader implements AutoCloseable {
         }
     }
 
-    private static OperatingFault unreadable(Path file, long lineBefore, IOException cause) {
+    static OperatingFault unreadable(Path file, long lineBefore, IOException cause) {
         String after = lineBefore == 0 ? "" : " after line " + lineBefore;
         if (cause instanceof EOFException || cause instanceof ZipException) {
             return new OperatingFault(file + " cannot be unpacked" + after + "; fetch it anew", cause);

@@ -1,0 +1,130 @@
+package dev.steppe.cli.tools;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.replay.BatchWaits;
+import dev.steppe.replay.SwfLog;
+import dev.steppe.replay.SwfLog.BatchJob;
+import dev.steppe.replay.SwfReplay;
+import java.util.List;
+import java.util.Locale;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.OptionalDouble;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The document of {@code replay swf}, {@code steppe/replay-swf/v1}.
+ *
+ * <ul>
+ *   <li>{@code log}, {@code nodes}, {@code processorsPerNode} and {@code exactEstimates} describe the input. Of its
+ *       {@code usableJobs}, {@code jobs} were played, beginning with number {@code first}.
+ *   <li>{@code leftOut} counts the other {@code jobs} of the whole log by {@code cause}, with a {@code text} for people
+ *       and the {@code firstLine}.
+ *   <li>Each of {@code runs} has a {@code name}, {@code meanWaitS}, {@code meanBoundedSlowdown}, {@code maxWaitS},
+ *       {@code meanWideWaitS} (null without wide jobs) and {@code usedPct} (null if all jobs come at once).
+ *   <li>A run's {@code percentiles} have the {@code waitS} at each {@code pct}. Its {@code widths} have {@code jobs},
+ *       {@code meanWaitS} and {@code maxWaitS} for the jobs of up to 1, 2, 4 and so on {@code nodes}, each job in the
+ *       first that holds it. With {@code --users}, its {@code users} have the same for each {@code user}, and
+ *       {@code weights} lists those that were given.
+ *   <li>The {@code scheduler} of the last run is {@code easy}. The others are {@code steppe}, and also have
+ *       {@code reserveAfterMs} (null = never), {@code reserveByPriority}, {@code smallFirstMs},
+ *       {@code shareHalfLifeMs}, the {@code command} that sets these, {@code cpuUsPerJob} and {@code entriesPerJob}.
+ * </ul>
+ */
+final class SwfDocument {
+    private static final List<Double> PERCENTILES =
+            List.of(0.0, 25.0, 50.0, 60.0, 70.0, 80.0, 90.0, 95.0, 98.0, 99.0, 99.5, 99.8, 99.9, 99.95, 99.99);
+
+    private final ObjectNode root = JsonNodeFactory.instance.objectNode();
+    private final ArrayNode runs;
+    private final int jobCount;
+    private final boolean hasUsers;
+
+    /** {@code weights} is null unless users are namespaces. */
+    SwfDocument(String name, SwfLog log, SwfLog.Selection selection, @Nullable SortedMap<Long, Integer> weights) {
+        jobCount = log.jobs().size();
+        hasUsers = weights != null;
+        root.put("schema", "steppe/replay-swf/v1")
+                .put("log", name)
+                .put("nodes", log.nodeCount())
+                .put("processorsPerNode", log.processorsPerNode())
+                .put("exactEstimates", selection.hasExactEstimates())
+                .put("usableJobs", log.usableCount())
+                .put("first", selection.skipCount() + 1)
+                .put("jobs", jobCount);
+        ArrayNode leftOut = root.putArray("leftOut");
+        log.leftOut()
+                .forEach((cause, omitted) -> leftOut.addObject()
+                        .put("cause", cause.name().toLowerCase(Locale.ROOT))
+                        .put("text", cause.text())
+                        .put("jobs", omitted.jobCount())
+                        .put("firstLine", omitted.firstLine()));
+        if (weights != null) {
+            ArrayNode given = root.putArray("weights");
+            weights.forEach(
+                    (user, weight) -> given.addObject().put("user", user).put("weight", weight));
+        }
+        runs = root.putArray("runs");
+    }
+
+    void add(QueueSetting setting, SwfReplay.Result result) {
+        long afterMs = setting.reservation().afterMs();
+        ObjectNode run = runs.addObject()
+                .put("name", setting.name())
+                .put("scheduler", "steppe")
+                .put("reserveAfterMs", afterMs == ReservationConfig.NEVER ? null : (Long) afterMs)
+                .put("reserveByPriority", setting.reservation().byPriority())
+                .put("smallFirstMs", setting.policy().smallFirstMs())
+                .put("shareHalfLifeMs", setting.policy().shareHalfLifeMs())
+                .put("command", setting.command())
+                .put("cpuUsPerJob", rounded((double) result.engineCpuNs() / 1_000 / jobCount))
+                .put("entriesPerJob", rounded((double) result.entryCount() / jobCount));
+        write(run, result.waits());
+    }
+
+    void addReference(BatchWaits waits) {
+        write(runs.addObject().put("name", "EASY (reference)").put("scheduler", "easy"), waits);
+    }
+
+    private void write(ObjectNode run, BatchWaits waits) {
+        run.put("meanWaitS", rounded(waits.meanWaitS()))
+                .put("meanBoundedSlowdown", rounded(waits.meanBoundedSlowdown()))
+                .put("maxWaitS", waits.waitAtPercentileS(100))
+                .put("meanWideWaitS", rounded(waits.meanWideWaitS()))
+                .put("usedPct", rounded(waits.usedPct()));
+        ArrayNode percentiles = run.putArray("percentiles");
+        for (double pct : PERCENTILES) {
+            if (Math.round((100 - pct) * jobCount) >= 100) { // At least one job lies beyond it.
+                percentiles.addObject().put("pct", pct).put("waitS", waits.waitAtPercentileS(pct));
+            }
+        }
+        write(run.putArray("widths"), "nodes", waits.waitsBy(job -> Long.highestOneBit(2L * job.nodeCount() - 1)));
+        if (hasUsers) {
+            write(run.putArray("users"), "user", waits.waitsBy(BatchJob::user));
+        }
+    }
+
+    private static void write(ArrayNode list, String key, Map<Long, LongSummaryStatistics> groups) {
+        groups.forEach((value, waitsS) -> list.addObject()
+                .put(key, value)
+                .put("jobs", waitsS.getCount())
+                .put("meanWaitS", rounded(waitsS.getAverage()))
+                .put("maxWaitS", waitsS.getMax()));
+    }
+
+    private static @Nullable Double rounded(OptionalDouble value) {
+        return value.isPresent() ? rounded(value.getAsDouble()) : null;
+    }
+
+    private static double rounded(double value) {
+        return Math.rint(value * 1_000) / 1_000;
+    }
+
+    ObjectNode root() {
+        return root;
+    }
+}

@@ -1,0 +1,307 @@
+package dev.steppe.replay;
+
+import dev.steppe.base.OperatingFault;
+import dev.steppe.model.job.JobRules;
+import dev.steppe.replay.SwfLog.BatchJob;
+import dev.steppe.replay.SwfLog.Omission;
+import dev.steppe.replay.SwfLog.Omitted;
+import dev.steppe.text.table.LineReader;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the Standard Workload Format: a line of 18 numbers for each job, where a negative number is unknown, and
+ * comments that begin with a semicolon. Some of the comments describe the machine. Used once, by one thread.
+ */
+final class SwfReader {
+    private static final List<String> FIELDS = List.of(
+            "job number",
+            "submit time",
+            "wait time",
+            "run time",
+            "allocated processors",
+            "processor time",
+            "used memory",
+            "requested processors",
+            "requested time",
+            "requested memory",
+            "status",
+            "user",
+            "group",
+            "executable",
+            "queue",
+            "partition",
+            "preceding job",
+            "think time");
+
+    private static final int JOB_NUMBER = 0;
+    private static final int SUBMIT_TIME = 1;
+    private static final int RUN_TIME = 3;
+    private static final int ALLOCATED_PROCESSORS = 4;
+    private static final int REQUESTED_PROCESSORS = 7;
+    private static final int REQUESTED_TIME = 8;
+    private static final int STATUS = 10;
+    private static final int USER = 11;
+
+    // The states from 2 to 4 mark the parts of a job that was interrupted.
+    private static final int FIRST_PARTIAL_STATUS = 2;
+    private static final int LAST_PARTIAL_STATUS = 4;
+    private static final int CANCELED_STATUS = 5;
+
+    /** Admits Unix times, and the largest unsigned int, which some logs have for an estimate without a limit. */
+    private static final long VALUE_MAX = 1L << 32;
+
+    private static final long TIME_MAX_S = TimeUnit.MILLISECONDS.toSeconds(JobRules.TIME_MAX_MS);
+    private static final int JOBS_MAX = 20_000_000;
+    private static final int NUMBER_MAX_CHARS = 40;
+
+    private static final Pattern NUMBER = Pattern.compile("[-+]?(\\d++\\.?+\\d*+|\\.\\d++)([eE][-+]?\\d++)?");
+    private static final Pattern MACHINE =
+            Pattern.compile("[\\W_]*+Max(Nodes|Procs)\\h*+:\\h*+(\\d[\\d,]*+)", Pattern.CASE_INSENSITIVE);
+
+    private final Path file;
+    private final SwfLog.Selection selection;
+    private final List<Row> rows = new ArrayList<>();
+    private final Map<Omission, Omitted> leftOut = new EnumMap<>(Omission.class);
+    private final Matcher numberMatcher = NUMBER.matcher("");
+    private long line;
+
+    /** Of the first job; 0 before it. Some converters add fields of their own. */
+    private int fieldCount;
+
+    // 0 = the header does not say.
+    private long headerNodeCount;
+    private long headerProcessorCount;
+
+    private record Row(long line, long number, long submitS, long runS, long limitS, long processorCount, long user) {}
+
+    SwfReader(Path file, SwfLog.Selection selection) {
+        this.file = file;
+        this.selection = selection;
+    }
+
+    SwfLog read() throws OperatingFault, IOException {
+        try (LineReader lines = LineReader.open(file)) {
+            for (String text = lines.next(); text != null; text = lines.next()) {
+                line = lines.number();
+                List<String> fields = fieldsOf(text);
+                if (fields.isEmpty()) {
+                    readComment(text);
+                } else if (!lines.isTerminated() && isCutOff(fields)) {
+                    omit(Omission.CUT_OFF, line);
+                } else {
+                    readJob(fields);
+                }
+            }
+        }
+        if (rows.isEmpty()) {
+            throw withoutJobs();
+        }
+        return select();
+    }
+
+    /** The words before a comment. */
+    private static List<String> fieldsOf(String text) {
+        List<String> fields = new ArrayList<>(FIELDS.size());
+        int at = 0;
+        while (at < text.length() && text.charAt(at) != ';' && text.charAt(at) != '#') {
+            int start = at;
+            while (at < text.length() && !isBlank(text.charAt(at))) {
+                at++;
+            }
+            if (at > start) {
+                fields.add(text.substring(start, at));
+            }
+            at++;
+        }
+        return fields;
+    }
+
+    /** Includes the byte order mark of a second file that was appended, and the end-of-file mark of DOS. */
+    private static boolean isBlank(char c) {
+        return Character.isWhitespace(c) || Character.isSpaceChar(c) || c == 0xFEFF || c == 0x1A;
+    }
+
+    private void readComment(String text) {
+        Matcher machine = MACHINE.matcher(text);
+        if (machine.lookingAt()) {
+            long count = (long) Double.parseDouble(machine.group(2).replace(",", ""));
+            if (machine.group(1).equalsIgnoreCase("Nodes")) {
+                headerNodeCount = Math.min(count, VALUE_MAX);
+            } else {
+                headerProcessorCount = Math.min(count, VALUE_MAX);
+            }
+        }
+    }
+
+    /** Whether the fields are the beginning of a line like those before. */
+    private boolean isCutOff(List<String> fields) {
+        int last = fields.size() - 1;
+        boolean isShort = fields.size() < fieldCount || (fields.size() == fieldCount && !isNumber(fields.get(last)));
+        return isShort && fields.subList(0, last).stream().allMatch(this::isNumber) && isNumber(fields.get(last) + "0");
+    }
+
+    private boolean isNumber(String text) {
+        return text.length() <= NUMBER_MAX_CHARS && numberMatcher.reset(text).matches();
+    }
+
+    private void readJob(List<String> fields) throws OperatingFault {
+        checkForm(fields);
+        long runS = value(fields, RUN_TIME, TIME_MAX_S);
+        long estimateS = Math.min(value(fields, REQUESTED_TIME, VALUE_MAX), TIME_MAX_S);
+        long limitS = selection.hasExactEstimates() ? runS : estimateS;
+        long requested = value(fields, REQUESTED_PROCESSORS, VALUE_MAX);
+        long allocated = value(fields, ALLOCATED_PROCESSORS, VALUE_MAX);
+        Row row = new Row(
+                line,
+                value(fields, JOB_NUMBER, Long.MAX_VALUE),
+                value(fields, SUBMIT_TIME, VALUE_MAX),
+                Math.min(runS, limitS),
+                limitS,
+                requested > 0 ? requested : allocated,
+                value(fields, USER, VALUE_MAX));
+        Omission omission = omissionOf(row, runS, value(fields, STATUS, VALUE_MAX));
+        if (omission != null) {
+            omit(omission, line);
+        } else if (rows.size() == JOBS_MAX) {
+            throw badLine("the log has more than " + JOBS_MAX + " jobs; split it");
+        } else {
+            rows.add(row);
+        }
+    }
+
+    private static @Nullable Omission omissionOf(Row row, long runS, long status) {
+        if (status >= FIRST_PARTIAL_STATUS && status <= LAST_PARTIAL_STATUS) {
+            return Omission.PARTIAL_RUN;
+        } else if (runS <= 0) {
+            return status == CANCELED_STATUS ? Omission.CANCELED : Omission.NO_RUN_TIME;
+        } else if (row.submitS() < 0) {
+            return Omission.NO_SUBMIT_TIME;
+        } else if (row.processorCount() <= 0) {
+            return Omission.NO_PROCESSORS;
+        }
+        return row.limitS() <= 0 ? Omission.NO_ESTIMATE : null;
+    }
+
+    private void checkForm(List<String> fields) throws OperatingFault {
+        for (int field = 0; field < Math.min(fields.size(), FIELDS.size()); field++) {
+            if (!isNumber(fields.get(field))) {
+                throw badField(
+                        fields,
+                        field,
+                        "write numbers such as 12 or 1.5 with blanks between them, -1 if unknown, and ; before a"
+                                + " comment");
+            }
+        }
+        if (fields.size() < FIELDS.size()) {
+            throw badLine("it has only " + fields.size() + " of the " + FIELDS.size()
+                    + " fields; write -1 for each that is unknown");
+        }
+        fieldCount = fieldCount == 0 ? fields.size() : fieldCount;
+        if (fields.size() != fieldCount) {
+            throw badLine("it has " + fields.size() + " fields, and the first job has " + fieldCount
+                    + "; give each job one line with the same fields");
+        }
+    }
+
+    /** Without its fraction; -1 = unknown. */
+    private long value(List<String> fields, int field, long max) throws OperatingFault {
+        double value = Double.parseDouble(fields.get(field));
+        if (value > (double) max) {
+            throw badField(fields, field, "it may be at most " + max + ", and times are in seconds");
+        }
+        return value < 0 ? -1 : (long) value;
+    }
+
+    private OperatingFault badField(List<String> fields, int field, String remedy) {
+        String text = fields.get(field);
+        String shown = text.length() > NUMBER_MAX_CHARS ? text.substring(0, NUMBER_MAX_CHARS) + "..." : text;
+        return badLine("field " + (field + 1) + " (" + FIELDS.get(field) + ") is \"" + shown.replaceAll("\\p{C}", "?")
+                + "\"; " + remedy);
+    }
+
+    private OperatingFault badLine(String cause) {
+        return new OperatingFault(file + ", line " + line + ": " + cause);
+    }
+
+    private void omit(Omission omission, long jobLine) {
+        leftOut.merge(omission, new Omitted(1, jobLine), Omitted::plus);
+    }
+
+    private OperatingFault withoutJobs() {
+        String causes = leftOut.entrySet().stream()
+                .map(entry -> entry.getValue().jobCount() + " with this cause: "
+                        + entry.getKey().text())
+                .collect(Collectors.joining("; "));
+        return new OperatingFault(
+                leftOut.isEmpty()
+                        ? file + " has no jobs: name a log in the Standard Workload Format"
+                        : "all jobs of " + file + " are left out; " + causes);
+    }
+
+    private SwfLog select() throws OperatingFault {
+        long ofHeader = headerNodeCount == 0 ? 1 : Math.max(1, headerProcessorCount / headerNodeCount);
+        int perNode =
+                Objects.requireNonNullElse(selection.processorsPerNode(), (int) Math.min(ofHeader, Integer.MAX_VALUE));
+        int nodeCount = nodeCount(perNode);
+        List<Row> usable = new ArrayList<>();
+        for (Row row : rows) {
+            long width = nodesFor(row.processorCount(), perNode);
+            if (width > Math.min(nodeCount, JobRules.ALL_AT_ONCE_MAX)) {
+                omit(width > nodeCount ? Omission.WIDER_THAN_FLEET : Omission.WIDER_THAN_GANG, row.line());
+            } else {
+                usable.add(row);
+            }
+        }
+        if (usable.isEmpty()) {
+            throw withoutJobs();
+        } else if (selection.skipCount() >= usable.size()) {
+            throw new OperatingFault(file + " has only " + usable.size() + " usable jobs: lower --first");
+        }
+        usable.sort(Comparator.comparingLong(Row::submitS).thenComparingLong(Row::number));
+        long zeroS = usable.get(selection.skipCount()).submitS();
+        List<BatchJob> jobs = usable.stream()
+                .skip(selection.skipCount())
+                .limit(selection.jobCountMax())
+                .map(row -> new BatchJob(
+                        row.line(),
+                        row.submitS() - zeroS,
+                        row.runS(),
+                        row.limitS(),
+                        (int) nodesFor(row.processorCount(), perNode),
+                        row.user()))
+                .toList();
+        return new SwfLog(nodeCount, perNode, jobs, usable.size(), Collections.unmodifiableMap(leftOut));
+    }
+
+    private int nodeCount(int perNode) throws OperatingFault {
+        Integer given = selection.nodeCount();
+        if (given != null) {
+            return given;
+        }
+        long count = headerProcessorCount == 0 ? headerNodeCount : nodesFor(headerProcessorCount, perNode);
+        if (count == 0) {
+            throw new OperatingFault(file + " has neither MaxNodes nor MaxProcs in its header: give --nodes");
+        } else if (count > SwfLog.NODES_MAX) {
+            throw new OperatingFault("the header of " + file + " describes more than " + SwfLog.NODES_MAX
+                    + " nodes: give --nodes, or raise --processors-per-node");
+        }
+        return (int) count;
+    }
+
+    private static long nodesFor(long processorCount, int perNode) {
+        return (processorCount + perNode - 1) / perNode;
+    }
+}
