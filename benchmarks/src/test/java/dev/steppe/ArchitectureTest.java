@@ -8,7 +8,7 @@ final class ArchitectureTest extends ArchitectureContract {
     protected PackageTable table() {
         return PackageTable.under("dev.steppe").ofOtherModules("""
                 agent.config agent.process agent.remote api applier archive bench bench.place bench.raft client.jobcheck codec
-                child command console
+                child cluster command console
                 feasible fsm gate gate.fork gateway jobspec keyvalue load meter model.condition model.config model.job
                 model.job.need model.job.policy model.node model.placement model.quota model.retention planner raft.api
                 raft.api.machine raft.log raft.snapshot raft.storage raft.storage.file replay runtime server
