@@ -293,7 +293,9 @@ final class JobCommands {
     static @Nullable Refusal violation(StateReads state, Job job, ValidJobs valid) {
         JobRules.Bounds bounds =
                 state.follows(ApplyRule.JOBS_HAVE_WIDE_BOUNDS) ? JobRules.Bounds.WIDE : JobRules.Bounds.NARROW;
-        bounds = state.follows(ApplyRule.RUNS_HAVE_OUTCOMES) ? JobRules.Bounds.WIDEST : bounds;
+        if (state.follows(ApplyRule.RUNS_HAVE_OUTCOMES) && state.follows(ApplyRule.GANGS_MAY_BE_LARGE)) {
+            bounds = JobRules.Bounds.WIDEST;
+        }
         List<JobProblem> problems = JobRules.check(job, ImpossibleConditions.NONE, valid, bounds);
         if (problems.isEmpty()) {
             return null;

@@ -244,6 +244,9 @@ final class RequestHandler {
         Command.SubmitJob command = new Command.SubmitJob(submit.job(), submit.checkIndex(), submit.submitTimeMs());
         Refusal refusal = validator.refusal(submit, command, view, pendingRegistrations);
         refusal = refusal == null ? CommandRules.levelOf(command, view, level) : refusal;
+        if (refusal == null && submit.job().isGang()) {
+            refusal = LargeGangs.refusal(command, view, validator.maxEntryBytes());
+        }
         if (refusal != null) {
             onResponse.accept(new Refused(submit.requestId(), refusal));
             return;
@@ -268,6 +271,7 @@ final class RequestHandler {
         Command command = new Command.SubmitJob(submit.job(), Command.ANY_INDEX, submit.submitTimeMs());
         Refusal refusal = validator.refusal(command, view, pendingRegistrations);
         refusal = refusal == null ? CommandRules.levelOf(command, view, view.level()) : refusal;
+        refusal = refusal == null ? LargeGangs.refusal(command, view, validator.maxEntryBytes()) : refusal;
         if (refusal == null) {
             submissions.flush();
             FederationState.Submission submission = new FederationState.Submission(
@@ -312,6 +316,7 @@ final class RequestHandler {
         if (refusal == null && command instanceof Command.RegisterNodes register) {
             refusal = ClonedNodes.refusal(register.nodes(), view);
         }
+        refusal = refusal == null ? LargeGangs.refusal(command, view, validator.maxEntryBytes()) : refusal;
         if (refusal != null) {
             onResponse.accept(new Refused(propose.requestId(), refusal));
             return;

@@ -512,14 +512,10 @@ public final class Planner {
             if (sparesVictims) {
                 draft.spareVictims();
             }
-            if (draft.sizeBytes() > bytesMax) {
-                return FaultReport.tooLong(evaluation, view, draft.sizeBytes(), bytesMax, allAtOnce);
-            }
             if (isAccount) {
                 counts = new Counts(wanted.desiredUpdates(), draft.queued(job), draft.preemptions());
             }
             PlanPlacements placed = draft.placements();
-            latestPlacements = placed;
             Plan plan = new Plan(
                     evaluation.id(),
                     evaluation.job(),
@@ -532,6 +528,12 @@ public final class Planner {
                     draft.marksWith(marks),
                     draft.evictions(),
                     wanted.followUps());
+            // The draft's count is rough, and costs nothing.
+            long excessBytes = draft.sizeBytes() > bytesMax ? PlanSize.of(plan) - config.bytesMax() : 0;
+            if (excessBytes > 0) {
+                return FaultReport.tooLong(evaluation, view, bytesMax + excessBytes, bytesMax, allAtOnce);
+            }
+            latestPlacements = placed;
             return concluded(plan, wanted, draft, job, system);
         }
 

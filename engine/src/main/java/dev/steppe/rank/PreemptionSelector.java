@@ -82,7 +82,7 @@ final class PreemptionSelector {
     /** The capacity that preemption makes on the node under the current plan. */
     Capacity on(int ordinal, Wish request) {
         Victims victims = search.victims(request, needs, ordinal, proposal);
-        return victims == null ? NO_CAPACITY : new Capacity(victims, VictimTerm.of(victims.priorities()));
+        return victims == null ? NO_CAPACITY : new Capacity(victims, victims.term());
     }
 
     /** Invalidates the result for a node whose allocations changed. */

@@ -4,18 +4,29 @@ import dev.steppe.model.placement.Allocation;
 import java.util.List;
 
 /**
- * Allocations to preempt for another allocation on one node.
+ * Allocations to preempt for another allocation on one node. The nodes of a gang share the list of its members, so that
+ * comparing them all costs no more than the gang has members.
  *
  * @param allocations those on the node, the least important first; at least one
- * @param elsewhere the members of their gangs on other nodes
- * @param priorities one for each of all these allocations
+ * @param gangs for each of their gangs with several members, these members on all nodes
+ * @param term the {@code VictimTerm} of all these allocations
  * @param loss the {@link PreemptionLoss} of all
  */
-public record Victims(List<Allocation> allocations, List<Allocation> elsewhere, List<Integer> priorities, long loss) {
-    /** Takes ordered copies. */
+public record Victims(List<Allocation> allocations, List<List<Allocation>> gangs, int term, long loss) {
+    /** Takes ordered copies; the lists of members must not be modified. */
     public Victims {
         allocations = List.copyOf(allocations);
-        elsewhere = List.copyOf(elsewhere);
-        priorities = List.copyOf(priorities);
+        gangs = List.copyOf(gangs);
+    }
+
+    /** The members of the gangs on other nodes. */
+    public List<Allocation> elsewhere() {
+        String nodeId = allocations.get(0).nodeId();
+        return gangs.isEmpty()
+                ? List.of()
+                : gangs.stream()
+                        .flatMap(List::stream)
+                        .filter(member -> !member.nodeId().equals(nodeId))
+                        .toList();
     }
 }

@@ -143,16 +143,33 @@ final class EvictionCheck {
 
     /** The live allocations that are evicted for place {@code row}. Those that have ended already need no eviction. */
     static List<Allocation> victims(PlanContext context, int row) {
-        if (context.plan().evictions().isEmpty()) {
+        List<Plan.Eviction> evictions = context.plan().evictions();
+        if (evictions.isEmpty()) {
             return List.of();
         }
         List<Allocation> victims = new ArrayList<>();
-        for (Plan.Eviction eviction : context.plan().evictions()) {
-            Allocation victim = eviction.place() == row ? context.view().allocation(eviction.id()) : null;
+        for (int i = firstFrom(row, evictions);
+                i < evictions.size() && evictions.get(i).place() == row;
+                i++) {
+            Allocation victim = context.view().allocation(evictions.get(i).id());
             if (victim != null && !victim.isTerminal()) {
                 victims.add(victim);
             }
         }
         return victims;
+    }
+
+    /** The position of the first eviction for {@code row} or a later place; {@link #refusal} has checked the order. */
+    private static int firstFrom(int row, List<Plan.Eviction> evictions) {
+        int from = 0;
+        for (int to = evictions.size(); from < to; ) {
+            int middle = (from + to) >>> 1;
+            if (evictions.get(middle).place() < row) {
+                from = middle + 1;
+            } else {
+                to = middle;
+            }
+        }
+        return from;
     }
 }

@@ -9,6 +9,7 @@ import com.sun.management.ThreadMXBean;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Blockage;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Held;
@@ -86,6 +87,39 @@ final class CommandCodecTest {
         int length = codec.encode(entry, buffer, OFFSET);
         long boundBytes = PlanSize.ENTRY_BYTES + PlanSize.of(plan);
         assertTrue(length <= boundBytes && boundBytes < 1.02 * length, length + " bytes, bound " + boundBytes);
+    }
+
+    @Test
+    void knowsTheLengthOfTheLargestPlansToAFewBytes() {
+        Held port = new Held(List.of(new Held.Port("http", 20_000, 80, "10.0.0.1", false)), List.of(), List.of(), 0);
+        for (int period : new int[] {1, 3}) {
+            List<Plan.Place> places = new ArrayList<>();
+            List<Plan.Stop> stops = new ArrayList<>();
+            List<Plan.Eviction> evictions = new ArrayList<>();
+            for (int i = 0; i < 5_000; i++) {
+                AllocationId previous = AllocationId.of(2, 700, i);
+                Held held = i % period == 1 ? port : Held.NONE;
+                places.add(new Plan.Place("g", i, "n" + i / 2, 1, 0, true, previous, 0, held, false, i % period == 2));
+                stops.add(new Plan.Stop(previous, false, Plan.StopReason.UPDATED));
+                evictions.add(new Plan.Eviction(AllocationId.of(3, 9_000, i), i));
+            }
+            Plan plan = new Plan(
+                    1,
+                    JobKey.of("app"),
+                    new Plan.Basis(1, 0, 0, 0, 0),
+                    true,
+                    places,
+                    stops,
+                    List.of(),
+                    Plan.DeploymentChange.NONE,
+                    List.of(),
+                    evictions,
+                    List.of());
+            Command.CommitPlans.Numbered numbered = new Command.CommitPlans.Numbered(1, plan.concludingAt(9));
+            int length = codec.encode(new Command.CommitPlans(1, List.of(numbered)), buffer, OFFSET);
+            long boundBytes = PlanSize.ENTRY_BYTES + PlanSize.of(plan);
+            assertTrue(length <= boundBytes && boundBytes < length + 200, length + " bytes, bound " + boundBytes);
+        }
     }
 
     @Property(tries = 40, edgeCases = EdgeCasesMode.NONE)

@@ -398,6 +398,9 @@ public enum ApplyRule {
     /** Each claim of a volume enters the state's hash by itself. Before, a volume is hashed with all its claims. */
     HASHES_CLAIMS(4),
 
+    /** An all-at-once job may have 10,000 allocations. Before, 4,096. */
+    GANGS_MAY_BE_LARGE(4),
+
     /** The stops of several jobs may share an entry. Before, each has its own. */
     STOPS_SHARE_ENTRIES(4);
 

@@ -37,7 +37,9 @@ public final class JobRules {
     public static final int COUNT_MAX = 50_000;
 
     /** Most allocations of an all-at-once job: its plan is one log entry. */
-    public static final int ALL_AT_ONCE_MAX = 4_096;
+    public static final int ALL_AT_ONCE_MAX = 10_000;
+    /** The same within narrower bounds than {@link Bounds#WIDEST}. */
+    public static final int ALL_AT_ONCE_NARROW_MAX = 4_096;
     /** Most cron expressions of a job. */
     static final int CRONS_MAX = 32;
     /** Longest duration in an update policy: a thousand days. */
@@ -56,6 +58,7 @@ public final class JobRules {
     private static final FieldPath META = FieldPath.of("Meta");
 
     private final Job job;
+    private final int allAtOnceMax;
     private final JobProblems problems;
     private final ConditionRules conditions;
 
@@ -68,12 +71,13 @@ public final class JobRules {
          * may be equal, and a scaling block may allow more than a group can have.
          */
         WIDE,
-        /** The same, and only the size of the whole job bounds a list of dependencies. */
+        /** The same with larger all-at-once jobs, and only the size of the whole job bounds a list of dependencies. */
         WIDEST
     }
 
     private JobRules(Job job, ImpossibleConditions review, Bounds bounds) {
         this.job = job;
+        allAtOnceMax = bounds == Bounds.WIDEST ? ALL_AT_ONCE_MAX : ALL_AT_ONCE_NARROW_MAX;
         problems = new JobProblems(bounds);
         conditions = new ConditionRules(problems, review, job.type().isOnEveryNode());
     }
@@ -312,12 +316,12 @@ public final class JobRules {
         }
         if (total > COUNT_MAX) {
             problems.add(field, "ask for " + total + " allocations" + where + "; a job may have at most " + COUNT_MAX);
-        } else if (job.allAtOnce() && total > ALL_AT_ONCE_MAX) {
+        } else if (job.allAtOnce() && total > allAtOnceMax) {
             problems.add(
                     field,
                     "ask for " + total + " allocations all at once" + where
                             + "; that many can be placed only if AllAtOnce" + " is left out, or the counts are "
-                            + ALL_AT_ONCE_MAX + " or less together");
+                            + allAtOnceMax + " or less together");
         }
     }
 

@@ -2,14 +2,18 @@ package dev.steppe.model.placement;
 
 import dev.steppe.base.Internal;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobRules;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.placement.Plan.GroupGoal;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Upper bounds for the bytes that a plan takes in the log, without encoding it. Planners and the applier use them to
  * keep entries below the log's limit. The bound of a plan is at most a few percent above its length if it places
- * allocations on many nodes or with many devices.
+ * allocations on many nodes or with many devices. A larger plan than can be split off, which only an all-at-once job
+ * has, is measured to the byte in each row.
  */
 @Internal
 public final class PlanSize {
@@ -28,11 +32,20 @@ public final class PlanSize {
     /** Flags of a placement that is not plain. */
     private static final int FLAG_BYTES = 3;
 
+    // The lengths of rows in the log.
+    private static final int PLACE_ROW_BYTES = 21;
+    private static final int STOP_ROW_BYTES = 18;
+    /** The flags of a placement that is a canary, is rescheduled or holds anything. */
+    private static final int DETAIL_BYTES = 4;
+
     private PlanSize() {}
 
     /** The most bytes that {@code plan} adds to an entry. */
     public static long of(Plan plan) {
         long bytes = ofFrame(plan.job(), plan.deployment(), plan.followUps().size());
+        if (plan.places().size() > JobRules.ALL_AT_ONCE_NARROW_MAX) {
+            return bytes + ofManyPlaces(PlaceColumns.of(plan.places()), plan.basis().jobVersion()) + ofManyRows(plan);
+        }
         long rowCount = (long) plan.stops().size()
                 + plan.updates().size()
                 + plan.marks().size()
@@ -58,6 +71,52 @@ public final class PlanSize {
             }
         }
         return bytes;
+    }
+
+    /** An entry has each id and name once, and details for all placements or none. */
+    private static long ofManyPlaces(PlaceColumns places, long jobVersion) {
+        Set<String> words = new HashSet<>(); // never iterated
+        long bytes = (long) PLACE_ROW_BYTES * places.size();
+        int plainCount = 0;
+        for (int row = 0; row < places.size(); row++) {
+            bytes += words.add(places.nodeId(row)) ? ofWord(places.nodeId(row)) : 0;
+            bytes += words.add(places.group(row)) ? ofWord(places.group(row)) : 0;
+            bytes += places.previous(row) != null || places.jobVersion(row) != jobVersion ? EXCEPTION_BYTES : 0;
+            if (!places.held(row).isNone()) {
+                bytes += DETAIL_BYTES + ofHeld(places.held(row));
+            } else if (places.canary(row) || places.rescheduled(row)) {
+                bytes += DETAIL_BYTES;
+            } else {
+                plainCount++;
+            }
+        }
+        return bytes + (plainCount == places.size() ? 0 : plainCount);
+    }
+
+    private static long ofManyRows(Plan plan) {
+        long bytes = (long) ROW_BYTES * (plan.updates().size() + plan.marks().size());
+        boolean hasFollowUps = plan.stops().stream().anyMatch(stop -> stop.followUp() != 0);
+        for (Plan.Stop stop : plan.stops()) {
+            bytes += STOP_ROW_BYTES + (hasFollowUps ? number(stop.followUp()) : 0);
+        }
+        for (Plan.Eviction eviction : plan.evictions()) {
+            bytes += number(eviction.id().term()) + number(eviction.id().sequence()) + number(eviction.place());
+        }
+        return bytes;
+    }
+
+    /**
+     * In a plan of more than {@link JobRules#ALL_AT_ONCE_NARROW_MAX} placements: the bytes of one that stops and
+     * replaces an allocation, without the id of its node and the name of its group.
+     */
+    public static long ofReplacement(Held held) {
+        long bytes = (long) PLACE_ROW_BYTES + EXCEPTION_BYTES + STOP_ROW_BYTES;
+        return held.isNone() ? bytes : bytes + DETAIL_BYTES + ofHeld(held);
+    }
+
+    /** The most bytes of the id of a node or the name of a group, which an entry stores once. */
+    public static long ofWord(String word) {
+        return 1 + text(word);
     }
 
     /** The most bytes of a plan besides those of its allocations. */
@@ -91,7 +150,7 @@ public final class PlanSize {
 
     /** The most bytes of the name of a group, which an entry stores once. */
     public static long ofGroup(String group) {
-        return 1 + text(group);
+        return ofWord(group);
     }
 
     private static long ofAmounts(NamedAmounts amounts) {

@@ -6,6 +6,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.rank.PreemptionLoss;
 import dev.steppe.rank.Victims;
+import dev.steppe.rank.score.VictimTerm;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -138,16 +139,20 @@ final class NodePreemption {
         }
         victims.sort(Victim.LEAST_IMPORTANT);
         List<Allocation> here = new ArrayList<>();
-        List<Allocation> elsewhere = new ArrayList<>();
-        List<Integer> priorities = new ArrayList<>();
+        List<List<Allocation>> gangs = new ArrayList<>();
+        int count = 0;
+        long prioritySum = 0;
         for (Victim victim : victims) {
-            for (Allocation member : victim.members()) {
-                (member.nodeId().equals(node.id()) ? here : elsewhere).add(member);
-                priorities.add(victim.priority());
+            here.addAll(onNode(victim));
+            if (victim.members().size() > 1) {
+                gangs.add(victim.members());
             }
+            count += victim.members().size();
+            prioritySum += (long) victim.members().size() * victim.priority();
         }
+        int term = VictimTerm.of(victims.get(victims.size() - 1).priority(), prioritySum);
         long amount = victims.stream().mapToLong(Victim::amount).sum();
-        return new Victims(here, elsewhere, priorities, PreemptionLoss.of(highest, priorities.size(), amount));
+        return new Victims(here, gangs, term, PreemptionLoss.of(highest, count, amount));
     }
 
     private void readOptions(int highest) {

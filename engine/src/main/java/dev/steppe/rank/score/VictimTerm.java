@@ -25,12 +25,25 @@ public final class VictimTerm {
             highest = Math.max(highest, priority);
             sum += priority;
         }
+        return netPriority(highest, sum);
+    }
+
+    private static long netPriority(long highest, long sum) {
         return highest * 1_000 + sum * 1_000 / highest;
     }
 
     /** The term, 0..1,000,000 in millionths; close to 1,000,000 for all valid priorities. */
     public static int of(List<Integer> priorities) {
-        double over = netPriority(priorities) / 1_000.0 - MIDDLE;
+        return ofNet(netPriority(priorities));
+    }
+
+    /** The same from the highest of the priorities and their sum. */
+    public static int of(int highest, long sum) {
+        return ofNet(netPriority(Math.max(1, highest), sum));
+    }
+
+    private static int ofNet(long netPriority) {
+        double over = netPriority / 1_000.0 - MIDDLE;
         return (int) StrictMath.rint(Millionths.ONE / (1 + StrictMath.exp(STEEPNESS * over)));
     }
 }

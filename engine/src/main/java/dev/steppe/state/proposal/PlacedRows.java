@@ -119,7 +119,9 @@ final class PlacedRows {
         if (range == null) {
             throw Invariant.broken("withdrew an allocation that was not placed", id.toString());
         }
-        range.isWithdrawn = Arrays.copyOf(range.isWithdrawn, range.count);
+        if (range.isWithdrawn.length < range.count) {
+            range.isWithdrawn = Arrays.copyOf(range.isWithdrawn, range.count);
+        }
         range.isWithdrawn[(int) (id.sequence() - range.firstSequence)] = true;
         withdrawnCount++;
     }

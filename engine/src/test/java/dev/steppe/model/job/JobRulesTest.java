@@ -49,6 +49,7 @@ final class JobRulesTest {
 
     @Test
     void boundsWhatIsPlacedAllAtOnce() {
+        assertEquals(10_000, JobRules.ALL_AT_ONCE_MAX);
         Job large =
                 Job.of("large", TaskGroup.of("web", JobRules.ALL_AT_ONCE_MAX + 1, Task.of("server", "exec", 1, 10)));
         Job allAtOnce = new Job(
