@@ -69,9 +69,22 @@ public final class FeasibilityMemo {
         return new GroupFeasibility(view, partitions, volumeNodes, verdicts, constraintsOf(job, group, view));
     }
 
+    /** The same for the members of a gang that are kept in some domains of the view. */
+    public GroupFeasibility of(Job job, TaskGroup group, StateView view, Confinement confinement) {
+        FamilyVerdictCache verdicts = verdictsOf(job, group, ConditionParser.in(view::follows));
+        PlacementConstraints own = new PlacementConstraints(job, group, neighbourChecks, confinement);
+        own.use(new ProposedState(view), 0);
+        return new GroupFeasibility(view, partitions, volumeNodes, verdicts, own);
+    }
+
+    /** The nodes of the view by their values of {@code attribute}. Costs what has changed since an earlier call. */
+    public Domains domains(String attribute, StateView view) {
+        return new Domains(attribute, partitions.by(List.of(attribute), view), view);
+    }
+
     private PlacementConstraints constraintsOf(Job job, TaskGroup group, StateView view) {
         if (PlacementConstraints.matter(job, group) || !neighbourChecks.isEmpty()) {
-            PlacementConstraints own = new PlacementConstraints(job, group, neighbourChecks);
+            PlacementConstraints own = new PlacementConstraints(job, group, neighbourChecks, null);
             own.use(new ProposedState(view), 0);
             return own;
         }

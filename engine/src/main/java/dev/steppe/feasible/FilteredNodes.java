@@ -47,6 +47,15 @@ public final class FilteredNodes {
         }
     }
 
+    /** Only the feasible ones of these nodes, which ascend, as if there were no other candidates. */
+    FilteredNodes among(int[] ordinals) {
+        FilteredNodes few = new FilteredNodes(cohorts);
+        few.admit(Arrays.stream(ordinals)
+                .filter(ordinal -> Arrays.binarySearch(admitted, ordinal) >= 0)
+                .toArray());
+        return few;
+    }
+
     /** A copy that also excludes each node for whose ordinal {@code reasons} is not null. */
     FilteredNodes narrowedBy(IntFunction<@Nullable String> reasons) {
         FilteredNodes narrowed = new FilteredNodes(cohorts);

@@ -115,7 +115,7 @@ public final class FleetFeasibility {
     }
 
     /** The candidates that the requirements exclude. */
-    FilteredNodes refusals() {
+    public FilteredNodes refusals() {
         return filteredNodes;
     }
 

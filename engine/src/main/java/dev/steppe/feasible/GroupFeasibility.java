@@ -113,9 +113,11 @@ public final class GroupFeasibility {
         return onlyNodes;
     }
 
-    /** The same for the allocation in {@link #use}, which may also need a host volume that few nodes have. */
+    /** The same for the allocation in {@link #use}, which may also need a rare host volume or a small domain. */
     public int @Nullable [] onlyNodesOfAllocation() {
+        Confinement confinement = placementConstraints.confinement();
         int[] named = onlyNodes();
+        named = named == null && confinement != null ? confinement.fewNodes() : named;
         return named == null ? placementConstraints.volumes().onlyNodes(volumeNodes, ONLY_NODES_MAX, view) : named;
     }
 
@@ -195,7 +197,8 @@ public final class GroupFeasibility {
      * The infeasible candidates of the survey. Checks each candidate if the group has volumes or distinct constraints.
      */
     public FilteredNodes refusals() {
-        FilteredNodes filtered = survey().refusals();
+        Confinement confinement = placementConstraints.confinement();
+        FilteredNodes filtered = confinement == null ? survey().refusals() : confinement.reported(survey().refusals());
         return placementConstraints.isEmpty() ? filtered : filtered.narrowedBy(this::reason);
     }
 

@@ -16,22 +16,24 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The requirements of a group that depend on other allocations: volumes, {@code distinct_hosts} and
- * {@code distinct_property} ({@code engine/docs/reference/feasibility.md}). Owned by the planner that makes a plan, or
- * by its verification.
+ * {@code distinct_property} ({@code engine/docs/reference/feasibility.md}), and for planners the {@link Confinement} of
+ * a gang. Owned by the planner that makes a plan, or by its verification.
  */
 public final class PlacementConstraints {
     private final VolumeRequirements volumes;
     private final DistinctRules distinctRules;
     private final @Nullable NeighbourRules neighbourRules;
+    private final @Nullable Confinement confinement;
     private @Nullable ProposedRows proposal;
 
     /** The requirements of {@code group} of {@code job}, with the volumes of the view in use. */
     public PlacementConstraints(Job job, TaskGroup group) {
-        this(job, group, List.of());
+        this(job, group, List.of(), null);
     }
 
-    /** The same with checks of the embedder, which only planners run. */
-    PlacementConstraints(Job job, TaskGroup group, List<NeighbourCheck> checks) {
+    /** The same with checks of the embedder, which only planners run, and perhaps with a confinement. */
+    PlacementConstraints(Job job, TaskGroup group, List<NeighbourCheck> checks, @Nullable Confinement confinement) {
+        this.confinement = confinement;
         neighbourRules = checks.isEmpty() ? null : new NeighbourRules(checks, job, group);
         volumes = new VolumeRequirements(job.key(), group);
         distinctRules = new DistinctRules(job, group);
@@ -58,6 +60,14 @@ public final class PlacementConstraints {
     /** Whether the group has {@code distinct_property}, by which an allocation excludes nodes other than its own. */
     public static boolean hasDistinctProperty(Job job, TaskGroup group) {
         return has(job, group, Operator.DISTINCT_PROPERTY);
+    }
+
+    /** Whether these constraints of a job or a group allow only one of its allocations on a node. */
+    public static boolean keepHostsDistinct(List<Constraint> constraints) {
+        return constraints.stream()
+                .filter(constraint -> constraint.operator() == Operator.DISTINCT_HOSTS)
+                .limit(1)
+                .anyMatch(first -> !Boolean.FALSE.equals(BooleanText.of(first.right())));
     }
 
     private static boolean has(Job job, TaskGroup group, Operator operator) {
@@ -95,7 +105,12 @@ public final class PlacementConstraints {
 
     /** Whether the group has no such requirement. */
     boolean isEmpty() {
-        return volumes.isEmpty() && distinctRules.isEmpty() && neighbourRules == null;
+        return volumes.isEmpty() && distinctRules.isEmpty() && neighbourRules == null && confinement == null;
+    }
+
+    @Nullable
+    Confinement confinement() {
+        return confinement;
     }
 
     VolumeRequirements volumes() {
@@ -104,9 +119,14 @@ public final class PlacementConstraints {
 
     /** Whether the node is feasible. Allocates nothing unless the group has volumes. */
     boolean admit(NodeRow node) {
-        return (volumes.isEmpty() || volumes.refusal(node) == null)
+        return (confinement == null || confinement.has(node.ordinal()))
+                && (volumes.isEmpty() || volumes.refusal(node) == null)
                 && distinctRules.admit(node)
                 && ofNeighbours(node) == null;
+    }
+
+    private @Nullable String ofTopology(NodeRow node) {
+        return confinement == null ? null : confinement.refusal(node.ordinal());
     }
 
     private @Nullable String ofNeighbours(NodeRow node) {
@@ -117,6 +137,7 @@ public final class PlacementConstraints {
     public @Nullable String refusal(NodeRow node) {
         String reason = volumes.refusal(node);
         reason = reason == null ? distinctRules.refusal(node) : reason;
+        reason = reason == null ? ofTopology(node) : reason;
         return reason == null ? ofNeighbours(node) : reason;
     }
 
@@ -128,14 +149,15 @@ public final class PlacementConstraints {
             reasons.add(ofVolumes);
         }
         reasons.addAll(distinctRules.refusals(node));
+        Optional.ofNullable(ofTopology(node)).ifPresent(reasons::add);
         Optional.ofNullable(ofNeighbours(node)).ifPresent(reasons::add);
         return reasons;
     }
 
-    /** The distinct constraints that exclude the node; null if a volume or a check excludes it. */
+    /** The distinct constraints that exclude the node; null if anything else excludes it. */
     @Nullable
     List<Constraint> unmetConstraints(NodeRow node) {
-        return volumes.refusal(node) != null || ofNeighbours(node) != null
+        return volumes.refusal(node) != null || ofTopology(node) != null || ofNeighbours(node) != null
                 ? null
                 : distinctRules.allUnmet(node).stream()
                         .map(DistinctRule::written)

@@ -2,6 +2,7 @@ package dev.steppe.feasible;
 
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.condition.Preferences;
+import dev.steppe.model.job.AmountMeta;
 import dev.steppe.model.job.ImpossibleConditions;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobProblem;
@@ -12,6 +13,7 @@ import dev.steppe.model.job.SchedulingMeta;
 import dev.steppe.model.job.StrategyFields;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.Topology;
 import dev.steppe.model.job.ValidJobs;
 import dev.steppe.model.job.need.DeviceAsk;
 import dev.steppe.model.job.need.NetworkAsk;
@@ -59,9 +61,34 @@ public final class SubmissionRules {
             return List.of(problem);
         }
         String violation = memberLossViolation(job);
-        return violation.isEmpty()
-                ? checkStrategy(job)
-                : List.of(new JobProblem("Meta", "Meta sets " + MemberLoss.META_KEY + violation));
+        if (!violation.isEmpty()) {
+            return List.of(new JobProblem("Meta", "Meta sets " + MemberLoss.META_KEY + violation));
+        }
+        violation = AmountMeta.mayHaveSettings(job.meta()) ? topologyViolation(job) : "";
+        return violation.isEmpty() ? checkStrategy(job) : List.of(new JobProblem("Meta", "Meta " + violation));
+    }
+
+    private static String topologyViolation(Job job) {
+        boolean isRequired = job.meta().containsKey(Topology.REQUIRE_KEY);
+        if (isRequired && job.meta().containsKey(Topology.PREFER_KEY)) {
+            return "sets both " + Topology.REQUIRE_KEY + " and " + Topology.PREFER_KEY + "; keep one of them";
+        }
+        String key = isRequired ? Topology.REQUIRE_KEY : Topology.PREFER_KEY;
+        String attribute = job.meta().get(key);
+        if (attribute == null) {
+            return "";
+        } else if (!job.isGang()) {
+            return "sets " + key + whyNoGang(job);
+        }
+        String violation = whyNoAttribute(attribute);
+        return violation.isEmpty() ? "" : "has a " + key + " that " + violation;
+    }
+
+    /** Why a {@link Topology} cannot have this attribute, to go on after the name of its field; empty if it can. */
+    public static String whyNoAttribute(String attribute) {
+        return attribute.isEmpty()
+                ? "is empty; name an attribute, such as ${meta.rack}"
+                : SATISFIABILITY.ofTarget(attribute);
     }
 
     private static String memberLossViolation(Job job) {
@@ -81,7 +108,7 @@ public final class SubmissionRules {
         return whyNoGang(job);
     }
 
-    /** Why the job cannot choose a {@link MemberLoss}, as a clause that begins with a comma; empty if it can. */
+    /** Why the job cannot have the settings of a gang, as a clause that begins with a comma; empty if it can. */
     public static String whyNoGang(Job job) {
         if (job.type().isOnEveryNode()) {
             return ", which is for jobs of type service and batch only; remove it";

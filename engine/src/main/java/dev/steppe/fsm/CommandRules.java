@@ -14,6 +14,7 @@ import dev.steppe.model.job.LossMeta;
 import dev.steppe.model.job.Multiregion;
 import dev.steppe.model.job.OrderedCopy;
 import dev.steppe.model.job.SchedulingMeta;
+import dev.steppe.model.job.Topology;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRules;
 import dev.steppe.model.placement.AllocationId;
@@ -70,6 +71,9 @@ public final class CommandRules {
         if (refusal == null && !ApplyRule.LOSSES_ARE_BOUNDED.holdsAt(level) && boundsLosses(command, state)) {
             return Refusal.of(RefusalCode.LEVEL_TOO_LOW, "bound losses");
         }
+        if (refusal == null && !ApplyRule.GANGS_HAVE_TOPOLOGY.holdsAt(level) && setsTopology(command, state)) {
+            return Refusal.of(RefusalCode.LEVEL_TOO_LOW, "keep a gang on one value of an attribute");
+        }
         if (refusal != null || ApplyRule.AMOUNTS_HAVE_NAMES.holdsAt(level)) {
             return refusal;
         }
@@ -91,6 +95,17 @@ public final class CommandRules {
             }
         }
         return false;
+    }
+
+    private static boolean setsTopology(Command command, StateReads state) {
+        for (RequestedJob job : RequestedJob.allOf(command, state)) {
+            JobVersion current = state.job(job.spec().key());
+            if (!Topology.of(job.spec()).isNone() && (current == null || !RequestedJob.isWithin(job.spec(), current))) {
+                return true;
+            }
+        }
+        Job child = childOf(command, state);
+        return child != null && !child.coordination().topology().isNone();
     }
 
     private static boolean writes(Command command, KeyValueTable<?, ?> table) {

@@ -53,7 +53,8 @@ final class LargeGangs {
         for (int i = 0; i < jobs.size(); i++) { // Every report passes here: an iterator would be garbage.
             RequestedJob requested = jobs.get(i);
             Refusal refusal = refusal(requested.spec(), view, entryMaxBytes);
-            JobVersion current = refusal == null ? null : view.job(requested.spec().key());
+            JobVersion current =
+                    refusal == null ? null : view.job(requested.spec().key());
             if (refusal != null && (current == null || !RequestedJob.isWithin(requested.spec(), current))) {
                 return refusal;
             }

@@ -10,6 +10,7 @@ import dev.steppe.model.job.LossMeta;
 import dev.steppe.model.job.Multiregion;
 import dev.steppe.model.job.Multiregion.RegionSpec;
 import dev.steppe.model.job.SchedulingMeta;
+import dev.steppe.model.job.Topology;
 import dev.steppe.model.rollout.RolloutMembership;
 import dev.steppe.model.rollout.RolloutVerb;
 import dev.steppe.model.rollout.StatusReason;
@@ -183,6 +184,13 @@ final class Submission implements IntentOutbox.ResponseHandler {
         return seen.equals(probe) ? levelConflict() : "";
     }
 
+    private boolean hasTopologyIn(String region) {
+        return multiregion.regions().stream()
+                .filter(spec -> spec.name().equals(region))
+                .anyMatch(spec -> !Topology.of(Interpolation.copyFor(submitted.job(), spec))
+                        .isNone());
+    }
+
     /** A region of an older release would accept these jobs, and ignore what it does not know. */
     private String levelConflict() {
         for (String region : multiregion.regionNames()) {
@@ -198,6 +206,10 @@ final class Submission implements IntentOutbox.ResponseHandler {
             if (!ApplyRule.LOSSES_ARE_BOUNDED.holdsAt(level) && LossMeta.isUsedBy(submitted.job())) {
                 return "region " + region + " is at apply level " + level + ", and would ignore the job's max_losses:"
                         + " upgrade all its servers and remove their max_level, or remove that bound";
+            }
+            if (!ApplyRule.GANGS_HAVE_TOPOLOGY.holdsAt(level) && hasTopologyIn(region)) {
+                return "region " + region + " is at apply level " + level + ", and would ignore the job's topology:"
+                        + " upgrade all its servers and remove their max_level, or remove the topology";
             }
         }
         return "";

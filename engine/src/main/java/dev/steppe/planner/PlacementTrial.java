@@ -1,14 +1,18 @@
 package dev.steppe.planner;
 
 import dev.steppe.feasible.ConditionParser;
+import dev.steppe.feasible.Confinement;
+import dev.steppe.feasible.Domains;
 import dev.steppe.feasible.FeasibilityMemo;
 import dev.steppe.feasible.GroupFeasibility;
+import dev.steppe.feasible.MemberValues;
 import dev.steppe.feasible.PluginChecks;
 import dev.steppe.model.condition.Preferences;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.Topology;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.History;
@@ -233,6 +237,23 @@ public final class PlacementTrial {
         SchedulerConfig packing = new SchedulerConfig(
                 SchedulerConfig.Algorithm.BINPACK, config.preemption(), config.memoryOversubscription(), false, false);
         return new GroupContext(
-                work.version(), work.group(), packs ? packing : config, feasibilityOf(work), null, null, null);
+                work.version(), work.group(), packs ? packing : config, withMembers(work), null, null, null);
+    }
+
+    /** Work that requires a topology goes only where its gang runs in the view, and so nowhere if it does not run. */
+    private GroupFeasibility withMembers(Work work) {
+        StateView view = proposal.view();
+        Topology topology = Domains.topologyOf(work.version().spec(), view);
+        if (!topology.isRequired()) {
+            return feasibilityOf(work);
+        }
+        Domains domains = memo.domains(topology.attribute(), view);
+        List<Integer> main = new MemberValues(work.version(), view, id -> false)
+                .in(domains).stream().limit(1).toList();
+        return memo.of(
+                work.version().spec(),
+                work.group(),
+                view,
+                new Confinement(domains, main, Confinement.Cause.MEMBERS, 1));
     }
 }

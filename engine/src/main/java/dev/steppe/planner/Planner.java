@@ -350,6 +350,7 @@ public final class Planner {
         private long runMs = Long.MAX_VALUE; // within which the job ends, as far as claims ask
         private @Nullable ClaimFilter claims;
         private @Nullable GroupOrder groupOrder; // null unless the job is a gang
+        private @Nullable TopologySearch topology; // null unless the gang has one
         private @Nullable ChangedNodes changed; // null unless only they are reconciled
         private @Nullable QuotaBudget quota;
         private @Nullable LimitBudget regionLimits; // null until a group needs it
@@ -418,17 +419,53 @@ public final class Planner {
                         ? GatedJob.waiting(rest, wanted, gate.reasons(view, evaluation.job()), evaluation)
                         : rest;
             }
-            groupOrder =
-                    job != null && job.spec().isGang() ? new GroupOrder(wanted.placements(), this, packsGangs) : null;
+            if (job != null && job.spec().isGang()) {
+                chooseDomains(job, wanted);
+                groupOrder = new GroupOrder(wanted.placements(), this, packsGangs);
+            }
             return plan(job, wanted, unused -> {}, null);
+        }
+
+        private @Nullable TopologySearch topologyOf(JobVersion job) {
+            topology = topology == null ? TopologySearch.of(job, view, memo) : topology;
+            return topology;
+        }
+
+        private void chooseDomains(JobVersion job, ReconcileResult wanted) {
+            TopologySearch domains = wanted.placements().isEmpty() ? null : topologyOf(job);
+            if (domains != null) {
+                var tools =
+                        new TopologySearch.Tools(this, search(), shard, () -> restart(job), () -> trial(job, wanted));
+                domains.choose(wanted, tools, !inFlight.isEmpty());
+                visitedBefore += domains.visitedCount();
+                restart(job);
+            }
+        }
+
+        /** A draft with all members of the gang; null if one finds no node. */
+        private @Nullable PlanDraft trial(JobVersion job, ReconcileResult wanted) {
+            restart(job);
+            for (GroupOrder order = new GroupOrder(wanted.placements(), this, packsGangs); ; restart(job)) {
+                PlanDraft draft = new PlanDraft(proposal, search(), this, PlanLimits.NONE, false);
+                draft.stop(wanted.stops(), quota);
+                draft.place(order.placements(), job.version(), Integer.MAX_VALUE);
+                if (!order.tryAgain(draft, view, claims)) {
+                    return draft.failedTerms().isEmpty() ? draft : null;
+                }
+            }
         }
 
         /** Forgets the draft, and plans the gang again in the new order of its groups. */
         private PlanAttempt planAgain(@Nullable JobVersion job, ReconcileResult wanted) {
+            restart(job);
+            return plan(job, wanted, unused -> {}, null);
+        }
+
+        private ProposedState restart(@Nullable JobVersion job) {
             proposal = proposalOn(view);
             readQuota();
             yieldTo(allClaims, job, position);
-            return plan(job, wanted, unused -> {}, null);
+            return proposal;
         }
 
         /** The reconciler needs to know which nodes have capacity: {@code engine/docs/jobs/system-jobs.md}. */
@@ -478,9 +515,8 @@ public final class Planner {
             boolean allAtOnce = job != null && job.spec().allAtOnce();
             int followUpCount = wanted.followUps().size();
             long bytesMax = config.bytesMax() - PlanSize.ofFrame(evaluation.job(), wanted.deployment(), followUpCount);
-            PlanLimits limits = allAtOnce && !wanted.placements().isEmpty()
-                    ? PlanLimits.NONE
-                    : new PlanLimits(config.rowsMax(), bytesMax);
+            boolean isWhole = allAtOnce && !wanted.placements().isEmpty();
+            PlanLimits limits = isWhole ? PlanLimits.NONE : new PlanLimits(config.rowsMax(), bytesMax);
             boolean isGuess = explanations == null && !inFlight.isEmpty();
             PlanDraft draft = new PlanDraft(proposal, search(), this, limits, isGuess);
             draft.stop(wanted.stops(), quota);
@@ -528,13 +564,17 @@ public final class Planner {
                     draft.marksWith(marks),
                     draft.evictions(),
                     wanted.followUps());
-            // The draft's count is rough, and costs nothing.
-            long excessBytes = draft.sizeBytes() > bytesMax ? PlanSize.of(plan) - config.bytesMax() : 0;
-            if (excessBytes > 0) {
-                return FaultReport.tooLong(evaluation, view, bytesMax + excessBytes, bytesMax, allAtOnce);
-            }
-            latestPlacements = placed;
-            return concluded(plan, wanted, draft, job, system);
+            PlanAttempt tooLong = draft.sizeBytes() > bytesMax ? reportIfTooLong(plan, bytesMax) : null;
+            latestPlacements = tooLong == null ? placed : null;
+            return tooLong == null ? concluded(plan, wanted, draft, job, system) : tooLong;
+        }
+
+        /** For a plan that exceeds {@code bytesMax} by the rough count of its draft; null if it fits after all. */
+        private @Nullable PlanAttempt reportIfTooLong(Plan plan, long bytesMax) {
+            long excessBytes = PlanSize.of(plan) - config.bytesMax();
+            return excessBytes > 0
+                    ? FaultReport.tooLong(evaluation, view, bytesMax + excessBytes, bytesMax, plan.allAtOnce())
+                    : null;
         }
 
         /** For a draft in which every allocation that was tried has found a node. */
@@ -629,6 +669,10 @@ public final class Planner {
             if (node == null || (!checks.isEmpty() && checks.refusal(node.node(), version.spec(), group) != null)) {
                 return false;
             }
+            TopologySearch domains = topologyOf(version);
+            if (domains != null && !domains.letsStay(node.node())) {
+                return false;
+            }
             GroupContext groupContext = inPlaceTerms;
             if (groupContext == null || !groupContext.areOf(version, group.name())) {
                 groupContext = terms(version, group.name());
@@ -680,9 +724,11 @@ public final class Planner {
         @Override
         public GroupContext terms(JobVersion version, String group) {
             TaskGroup spec = version.spec().group(group).orElseThrow();
-            GroupFeasibility feasibility = memo.of(version, spec, view);
+            GroupFeasibility feasibility =
+                    topology == null ? memo.of(version, spec, view) : topology.feasibility(version, spec);
             feasibility.use(proposal, 0);
             SchedulerConfig ofPool = view.config().in(view.pool(version.spec().nodePool()));
+            ofPool = topology == null ? ofPool : topology.config(ofPool);
             QuotaFilter filter =
                     quota == null ? null : new QuotaFilter(quota, GroupUsage.of(spec, ofPool, view.level()), view);
             return new GroupContext(version, spec, ofPool, feasibility, claims, filter, limitsFor(spec));

@@ -302,7 +302,9 @@ public final class PlacementSearch {
         }
         StateView view = attempt().proposal().view();
         PlacementChoice best = null;
-        for (int i = from; i < (isOnly ? from + 1 : nodes.nodeCount()); i++) {
+        int[] few = isOnly ? new int[] {from} : nodes.isIndexed() ? filter.onlyNodes() : null;
+        for (int at = 0; at < (few == null ? nodes.nodeCount() : few.length); at++) {
+            int i = few == null ? at : few[at];
             boolean isOption = (isOnly || nodes.isEligible(i))
                     && hasCapacity(i, terms.requested())
                     && view.shuttingDownCursorOn(i).count() > 0
@@ -311,7 +313,7 @@ public final class PlacementSearch {
             if (isOption
                     && terms.assignable().on(i, List.of(), request.ordinal(), true) instanceof NodeOffer.Given given) {
                 int score = terms.scoreWith(given, i, Scorer.ABSENT, null);
-                if (best == null || score > best.score()) {
+                if (best == null || score > best.score() || (score == best.score() && i < best.nodeOrdinal())) {
                     best = new PlacementChoice(rows.row(i), i, score, terms.requestedOn(i), given.held(), List.of());
                 }
             }

@@ -5,6 +5,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.rank.score.GroupRequest;
 import dev.steppe.rank.score.VictimTerm;
 import dev.steppe.state.proposal.ProposedState;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
@@ -118,13 +119,14 @@ final class PreemptionSelector {
     private long findOptions(Wish request, NodeFilter filter, GroupTerms terms, NodeSearch nodes, BitSet options) {
         long known = PreemptionLoss.NONE_HELP;
         BitSet changed = nodes.changedNodes();
+        int[] few = nodes.isIndexed() ? filter.onlyNodes() : null;
         for (Map.Entry<Integer, BitSet> tier : search.tiers(request, proposal).entrySet()) {
             if (tier.getKey() > PreemptionLoss.highestPriority(known)) {
                 break;
             }
             int first = NodeSearch.NONE;
             long least = known;
-            Tier members = new Tier(search, terms.requested(), tier.getValue(), changed);
+            Tier members = new Tier(search, terms.requested(), among(few, tier.getValue()), changed);
             for (int i = members.after(-1, least - 1); i >= 0; i = members.after(i, least - 1)) {
                 if (roughBoundOn(i, terms) < least && isOption(i, filter, nodes) && boundOn(i, request) < least) {
                     first = i;
@@ -139,6 +141,11 @@ final class PreemptionSelector {
             }
         }
         return known;
+    }
+
+    /** The nodes of the tier that are among {@code few}; null = all. */
+    private static BitSet among(int @Nullable [] few, BitSet tier) {
+        return few == null ? tier : Arrays.stream(few).filter(tier::get).collect(BitSet::new, BitSet::set, BitSet::or);
     }
 
     /** A lower bound of the loss that does not read the node. */

@@ -2,6 +2,7 @@ package dev.steppe.rebalance;
 
 import dev.steppe.fsm.MoveCommands;
 import dev.steppe.model.job.MemberLoss;
+import dev.steppe.model.job.Topology;
 import dev.steppe.model.job.need.GroupNeeds;
 import dev.steppe.model.job.need.VolumeAsk;
 import dev.steppe.model.node.NodeStatus;
@@ -70,7 +71,7 @@ final class MoveDraft {
                 .toList();
     }
 
-    /** Null if the allocation must stay: a move would lose its work or its data, or restart its gang. */
+    /** Null if the allocation must stay: a move would lose its work or its data, or restart or scatter its gang. */
     @Nullable
     Movable movable(Allocation row, int node) {
         if (view.nodeAt(node).status() != NodeStatus.READY || MoveCommands.obstacle(view, row, true) != null) {
@@ -78,7 +79,9 @@ final class MoveDraft {
         }
         Work work = Work.of(row, view);
         GroupNeeds needs = work.group().needs();
+        Topology topology = Topology.of(work.version().spec()); // The trial knows only one that is required.
         boolean isBound = MemberLoss.of(work.version().spec()) == MemberLoss.RESTART
+                || (!topology.isNone() && !topology.isRequired())
                 || (needs.stickyDisk() && !needs.migrateDisk())
                 || needs.volumes().stream()
                         .anyMatch(volume -> volume.kind() == VolumeAsk.Kind.HOST && !volume.readOnly());

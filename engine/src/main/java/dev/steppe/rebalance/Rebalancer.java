@@ -12,6 +12,7 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Resources;
+import dev.steppe.model.job.Topology;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Move;
@@ -59,6 +60,11 @@ public record Rebalancer(List<Scorer> scorers, PluginChecks checks) {
         String violation = job.type().isOnEveryNode()
                 ? "it runs on every node; let it preempt instead"
                 : SubmissionRules.refusal(job, current == null ? null : current.spec());
+        if (violation.isEmpty()
+                && Topology.of(job).isRequired()
+                && !view.cursorOfJob(job.key()).hasLive(row -> true)) {
+            violation = "it requires a topology, and no member runs yet; let it reserve or preempt instead";
+        }
         Refusal unknown = violation.isEmpty() ? JobReferences.check(view, job) : null;
         if (!violation.isEmpty() || unknown != null) {
             throw new IllegalArgumentException("no room can be made for job " + job.key() + ": "

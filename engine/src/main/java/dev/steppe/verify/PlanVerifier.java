@@ -32,9 +32,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The whole plan is refused if its evaluation has concluded; if the job, its active deployment or its placement
  * index has changed, so that two planners with one evaluation never both place; or if it stops, replaces or evicts an
- * allocation that it may not change, or a part of an all-at-once job. A place is refused if its node is not ready, has
- * changed or lacks capacity; if a constraint, a volume or another allocation of the job excludes the node; or if its
- * name is not wanted, or its group would exceed its count or quota.
+ * allocation that it may not change, or a part of an all-at-once job; or if it splits a gang that requires a topology.
+ * A place is refused if its node is not ready, has changed or lacks capacity; if a constraint, a volume or another
+ * allocation of the job excludes the node; or if its name is not wanted, or its group would exceed its count or quota.
  */
 public final class PlanVerifier implements Verifier {
     private final NodeFreeCapacity capacity = new NodeFreeCapacity();
@@ -83,6 +83,9 @@ public final class PlanVerifier implements Verifier {
         }
         if (reason == null) {
             reason = EvictionCheck.refusal(context);
+        }
+        if (reason == null) {
+            reason = TopologyCheck.refusal(context);
         }
         if (reason != null) {
             return new PlanVerdict.Refused(reason);

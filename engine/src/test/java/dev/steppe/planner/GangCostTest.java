@@ -45,21 +45,29 @@ final class GangCostTest {
         Planner planner = new Planner(PlannerConfig.DEFAULT.withEntryBytes(ENTRY_MAX_BYTES));
         region.allowPreemption();
         region.world.nodes(IntStream.range(0, count)
-                .mapToObj(number -> Node.of(new UUID(0, number).toString(), "dc1", node("n", 2).capacity()))
+                .mapToObj(number -> Node.of(
+                        new UUID(0, number).toString(), "dc1", node("n", 2).capacity()))
                 .toArray(Node[]::new));
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long startBytes = threads.getCurrentThreadAllocatedBytes();
         Job job = gang(batch("gang", 50, count, 2));
-        assertEquals(count, commit(region.world.submit(job), planner, region).places().size());
-        Job changed = SteppedFleet.each(job, group -> group.toBuilder().diskMb(500).build());
-        assertEquals(count, commit(region.world.submit(changed), planner, region).stops().size());
+        assertEquals(
+                count,
+                commit(region.world.submit(job), planner, region).places().size());
+        Job changed =
+                SteppedFleet.each(job, group -> group.toBuilder().diskMb(500).build());
+        assertEquals(
+                count,
+                commit(region.world.submit(changed), planner, region).stops().size());
 
         EngineFsm restored = new EngineFsm(view -> {});
         restored.restore(ImageBytes.source(ImageBytes.of(new StateImage(region.view())), 1 << 16));
         assertEquals(region.view().stateHash(), restored.stateHash());
 
         Job urgent = batch("urgent", 90, 1, 2);
-        assertEquals(count, commit(region.world.submit(urgent), planner, region).evictions().size());
+        assertEquals(
+                count,
+                commit(region.world.submit(urgent), planner, region).evictions().size());
         region.write(new Command.StopJob(urgent.key()));
         commit(region.world.requestEvaluation(urgent.key()), planner, region);
         commit(region.world.requestEvaluation(job.key()), planner, region);

@@ -47,7 +47,8 @@ final class LargeGangTest {
         return region;
     }
 
-    private static GatewayMessage.Answer answer(SteppedRegion region, CompletableFuture<GatewayMessage.Answer> request) {
+    private static GatewayMessage.Answer answer(
+            SteppedRegion region, CompletableFuture<GatewayMessage.Answer> request) {
         region.settle();
         return request.getNow(null);
     }
@@ -69,7 +70,9 @@ final class LargeGangTest {
                     "TaskGroups ask for 10000 allocations all at once, whose plan may take 1066790 bytes of the log, and"
                             + " an entry has room for 1048576; ask for fewer allocations, ports or devices, or leave"
                             + " out AllAtOnce",
-                    assertInstanceOf(GatewayMessage.Refused.class, answer).refusal().message());
+                    assertInstanceOf(GatewayMessage.Refused.class, answer)
+                            .refusal()
+                            .message());
 
             Job small = Job.batch("small", gang(1).groups().get(0));
             run(region, small);
@@ -80,7 +83,11 @@ final class LargeGangTest {
             answer(region, region.propose(new Command.StopJob(small.key())));
             assertEquals(10_000, live(region).size());
             assertEquals(
-                    1, live(region).stream().map(Allocation::createIndex).distinct().count());
+                    1,
+                    live(region).stream()
+                            .map(Allocation::createIndex)
+                            .distinct()
+                            .count());
         }
     }
 

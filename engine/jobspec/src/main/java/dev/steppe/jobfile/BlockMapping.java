@@ -29,6 +29,7 @@ final class BlockMapping {
     private static final Map<String, String> ADVICE = Map.of(
             "after", "move it to the job",
             "on_member_loss", "move it to the job",
+            "topology", "move it to the job",
             "max_losses", "move it to a group",
             "max_run_duration", "move it to a group",
             "amounts", "move it to the resources of a task",

@@ -12,6 +12,7 @@ import dev.steppe.model.job.OrderedCopy;
 import dev.steppe.model.job.SchedulingMeta;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.Topology;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,13 +22,16 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 
 /**
- * The fields for dependencies, member loss, scored disk, the bound on losses, amounts and limits, which Nomad lacks.
- * Its tools drop them and earlier releases ignore them, so a job is shown and sent on with their spelling in
+ * The fields for dependencies, member loss, topology, scored disk, the bound on losses, amounts and limits, which Nomad
+ * lacks. Its tools drop them and earlier releases ignore them, so a job is shown and sent on with their spelling in
  * {@code Meta}. A document may have both forms of a setting if they agree.
  */
 public final class SettingFields {
     private static final String AFTER = "After";
     private static final String ON_MEMBER_LOSS = "OnMemberLoss";
+    private static final String TOPOLOGY = "Topology";
+    private static final String REQUIRE = "Require";
+    private static final String PREFER = "Prefer";
     private static final String SCORED = "Scored";
     private static final String MAX_LOSSES = "MaxLosses";
     private static final String AMOUNTS = "Amounts";
@@ -37,7 +41,7 @@ public final class SettingFields {
 
     /** Whether a field of the job itself adds to its meta. */
     static boolean addToMetaOf(Json.Obj job) {
-        return job.field(AFTER) != null || job.field(ON_MEMBER_LOSS) != null;
+        return job.field(AFTER) != null || job.field(ON_MEMBER_LOSS) != null || job.field(TOPOLOGY) != null;
     }
 
     /** The whole meta of a job. */
@@ -54,7 +58,31 @@ public final class SettingFields {
                     .text();
             meta = with(meta, MemberLoss.META_KEY, text, job, ON_MEMBER_LOSS);
         }
-        return meta;
+        ObjectReader topology = job.object(TOPOLOGY);
+        return topology == null ? meta : withTopology(meta, topology, job);
+    }
+
+    private static SortedMap<String, String> withTopology(
+            SortedMap<String, String> meta, ObjectReader topology, ObjectReader job) {
+        String required = topology.text(REQUIRE, "");
+        String preferred = topology.text(PREFER, "");
+        topology.refuseRest();
+        if (required.isEmpty() == preferred.isEmpty()) {
+            job.problem(TOPOLOGY, "must either require or prefer an attribute, such as ${meta.rack}");
+            return meta;
+        }
+        boolean isRequired = !required.isEmpty();
+        String field = isRequired ? REQUIRE : PREFER;
+        String attribute = isRequired ? required : preferred;
+        String otherKey = isRequired ? Topology.PREFER_KEY : Topology.REQUIRE_KEY;
+        String violation = meta.containsKey(otherKey)
+                ? "contradicts " + otherKey + " in Meta; keep one of them"
+                : SubmissionRules.whyNoAttribute(attribute);
+        if (!violation.isEmpty()) {
+            topology.problem(field, violation);
+            return meta;
+        }
+        return with(meta, isRequired ? Topology.REQUIRE_KEY : Topology.PREFER_KEY, attribute, topology, field);
     }
 
     private static SortedMap<String, String> withDependencies(
@@ -76,9 +104,13 @@ public final class SettingFields {
         if (!ofDependencies.isEmpty()) {
             fields.problem(AFTER, ofDependencies);
         }
-        String ofMemberLoss = fields.says(ON_MEMBER_LOSS) ? SubmissionRules.whyNoGang(job) : "";
-        if (!ofMemberLoss.isEmpty()) {
-            fields.problem(ON_MEMBER_LOSS, "is set" + ofMemberLoss);
+        checkGang(fields, ON_MEMBER_LOSS, job);
+        checkGang(fields, TOPOLOGY, job);
+    }
+
+    private static void checkGang(ObjectReader fields, String field, Job job) {
+        if (fields.says(field) && !job.isGang()) {
+            fields.problem(field, "is set" + SubmissionRules.whyNoGang(job));
         }
     }
 
@@ -140,7 +172,9 @@ public final class SettingFields {
     /** {@code document} with the spelling in place of these fields; {@code job} was read from it. */
     public static Json.Obj spelledInMeta(Json.Obj document, Job job) {
         Json.Obj spelled = withItems(document, "TaskGroups", job.groups(), SettingFields::spelledGroup);
-        return addToMetaOf(document) ? withMeta(without(spelled, AFTER, ON_MEMBER_LOSS), job.meta()) : spelled;
+        return addToMetaOf(document)
+                ? withMeta(without(spelled, AFTER, ON_MEMBER_LOSS, TOPOLOGY), job.meta())
+                : spelled;
     }
 
     private static Json.Obj spelledGroup(Json.Obj document, TaskGroup group) {

@@ -16,6 +16,7 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.MemberLoss;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.Topology;
 import dev.steppe.model.job.UnknownSettings;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The blocks for dependencies, member loss, scored disk, amounts and limits, and their spelling in meta. */
+/** The blocks for dependencies, member loss, topology, scored disk, amounts and limits, and their spelling in meta. */
 final class SettingBlocksTest {
     private static final String GANG = "type = \"batch\"\nall_at_once = true\n";
     private static final String BLOCKS = file(
@@ -111,6 +112,21 @@ final class SettingBlocksTest {
     }
 
     @Test
+    void topologyIsABlockOfTheJobThatIsSentAsMeta() throws Exception {
+        JobFileReading.Accepted racked = accepted(file(GANG + "topology { require = \"${meta.rack}\" }", "", ""));
+        assertEquals(Topology.require("${meta.rack}"), Topology.of(racked.job()));
+        assertEquals(
+                racked.job(),
+                accepted(file(GANG + "meta { steppe_topology_require = \"${meta.rack}\" }", "", ""))
+                        .job());
+        assertFalse(racked.document().contains("Topology"), racked.document());
+        assertEquals(racked.job(), received(new JobRequestReader(), racked.document()));
+        assertEquals(List.of(), UnknownSettings.of(racked.job()));
+        String json = JSON.replace("\"After\"", "\"Topology\": {\"Prefer\": \"${node.datacenter}\"}, \"After\"");
+        assertEquals(Topology.prefer("${node.datacenter}"), Topology.of(received(new JobRequestReader(), json)));
+    }
+
+    @Test
     void aFileThatMovesFromMetaToBlocksIsNoNewVersion() {
         Job stored = accepted(META).job();
         assertEquals(stored, StoredSpelling.of(accepted(BLOCKS).job(), stored));
@@ -140,6 +156,10 @@ final class SettingBlocksTest {
             | after { success = ["a"] } | group.g.task.t has no block after; move it to the job
             | limits { a = 1 } | group.g.task.t has no block limits; move it to the resources of a task
             on_member_loss = "restart" | | on_member_loss is set, which needs all_at_once; set all_at_once = true, or remove it
+            topology { prefer = "${meta.rack}" } | | topology is set, which needs all_at_once; set all_at_once = true, or remove it
+            all_at_once = true~topology {} | | topology must either require or prefer an attribute, such as ${meta.rack}
+            all_at_once = true~topology { require = "${metta.rack}" } | | topology.require is ${metta.rack}, which no node has; write ${meta.rack}, or another one of ${node.unique.id}, ${node.unique.name}, ${node.datacenter}, ${node.class}, ${node.pool}, ${attr.NAME} and ${meta.NAME}
+            all_at_once = true~topology { require = "${meta.a}" }~meta { steppe_topology_prefer = "${meta.a}" } | | topology.require contradicts steppe_topology_prefer in meta; keep one of them
             all_at_once = true~on_member_loss = "stop" | | on_member_loss is stop; write replace or restart
             | resources { amounts { mbit = -1 } } | group.g.task.t.resources.amounts.mbit is -1; it must be 0 or more
             | resources { amounts { cpu = 1 } } | group.g.task.t.resources.amounts.cpu is invalid: cpu is built in; choose another name

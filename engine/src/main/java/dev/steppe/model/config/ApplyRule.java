@@ -400,6 +400,8 @@ public enum ApplyRule {
 
     /** An all-at-once job may have 10,000 allocations. Before, 4,096. */
     GANGS_MAY_BE_LARGE(4),
+    /** A plan keeps a gang on one value of the attribute that it requires. Before, such meta has no effect. */
+    GANGS_HAVE_TOPOLOGY(4),
 
     /** The stops of several jobs may share an entry. Before, each has its own. */
     STOPS_SHARE_ENTRIES(4);

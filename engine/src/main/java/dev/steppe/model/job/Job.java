@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param opaque fields that Steppe does not read
  * @param nodePool pool of the nodes that it may run on; {@code all} = every node
  * @param lineage whether it is a periodic or parameterized parent, or the child of one
- * @param coordination the jobs that it awaits, and its reaction to a lost member
+ * @param coordination the jobs that it awaits, its reaction to a lost member, and its topology
  */
 public record Job(
         JobKey key,
@@ -90,7 +90,7 @@ public record Job(
         this.groups = TypeDefaults.of(type, Required.list("Job.groups", groups));
     }
 
-    /** A job with the dependencies and the reaction to a lost member that {@code meta} spells. */
+    /** A job with the coordination that {@code meta} spells. */
     public Job(
             JobKey key,
             String name,
@@ -327,7 +327,7 @@ public record Job(
         return Dependency.END.addTo(this, ids);
     }
 
-    /** The same job with exactly these dependencies and this reaction to a lost member. */
+    /** The same job with exactly these dependencies, this reaction to a lost member and this topology. */
     public Job withCoordination(Coordination newCoordination) {
         return toBuilder().coordination(newCoordination).build();
     }
@@ -418,6 +418,13 @@ public record Job(
         public Builder onMemberLoss(MemberLoss value) {
             coordination = coordination.with(value);
             meta = OrderedCopy.with(meta, MemberLoss.META_KEY, value.text());
+            return this;
+        }
+
+        /** Also replaces what the meta spells so far. The job must be all-at-once. */
+        public Builder topology(Topology value) {
+            coordination = coordination.with(value);
+            meta = Topology.removedFrom(meta);
             return this;
         }
 

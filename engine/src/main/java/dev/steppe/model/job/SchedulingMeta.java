@@ -103,6 +103,8 @@ public final class SchedulingMeta {
             return "task";
         } else if (key.equals(Dependency.SUCCESS.metaKey()) || key.equals(Dependency.END.metaKey())) {
             return "job";
+        } else if (key.equals(Topology.REQUIRE_KEY) || key.equals(Topology.PREFER_KEY)) {
+            return "job";
         }
         return key.equals(AmountMeta.SCORES_DISK) || key.equals(LossMeta.KEY) ? "group" : "";
     }

@@ -23,6 +23,8 @@ public final class UnknownSettings {
             Dependency.SUCCESS.metaKey(),
             Dependency.END.metaKey(),
             MemberLoss.META_KEY,
+            Topology.REQUIRE_KEY,
+            Topology.PREFER_KEY,
             AmountMeta.SCORES_DISK,
             LossMeta.KEY);
 

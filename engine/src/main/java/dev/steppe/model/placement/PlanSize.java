@@ -44,7 +44,9 @@ public final class PlanSize {
     public static long of(Plan plan) {
         long bytes = ofFrame(plan.job(), plan.deployment(), plan.followUps().size());
         if (plan.places().size() > JobRules.ALL_AT_ONCE_NARROW_MAX) {
-            return bytes + ofManyPlaces(PlaceColumns.of(plan.places()), plan.basis().jobVersion()) + ofManyRows(plan);
+            return bytes
+                    + ofManyPlaces(PlaceColumns.of(plan.places()), plan.basis().jobVersion())
+                    + ofManyRows(plan);
         }
         long rowCount = (long) plan.stops().size()
                 + plan.updates().size()

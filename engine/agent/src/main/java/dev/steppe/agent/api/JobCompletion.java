@@ -53,6 +53,7 @@ public enum JobCompletion {
             "job.vault",
             "job.after",
             "job.on_member_loss",
+            "job.topology",
             "ephemeral_disk.scored",
             "resources.amounts",
             "resources.limits",

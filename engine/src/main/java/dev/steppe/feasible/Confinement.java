@@ -1,0 +1,85 @@
+package dev.steppe.feasible;
+
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the members of a gang in some {@link Domains}. Searches then look only at the nodes of these domains, if that
+ * is cheaper than the index. Immutable.
+ */
+public final class Confinement {
+    /** So many nodes are compared one by one, however many members there are. */
+    private static final int FEW_NODES = 64;
+
+    private final Domains domains;
+    private final BitSet chosen = new BitSet();
+    private final int[] nodes;
+    private final boolean isListed;
+    private final Cause cause;
+    private final String prefix;
+    private final String elsewhere;
+
+    /** Why the gang is kept in these domains. */
+    public enum Cause {
+        /** To find out whether it fits there. The reasons of other nodes are not needed. */
+        TRIAL("which is being tried"),
+        CHOICE("which the gang has chosen"),
+        MEMBERS("where the other members run"),
+        /** It fits nowhere, and this is where it comes closest. */
+        MOST_ROOM("which has the most room");
+
+        private final String clause;
+
+        Cause(String clause) {
+            this.clause = clause;
+        }
+    }
+
+    /** {@code memberCount} allocations are to be placed in the {@code chosen} domains, each of which has a node. */
+    public Confinement(Domains domains, List<Integer> chosen, Cause cause, int memberCount) {
+        this.domains = domains;
+        this.cause = cause;
+        chosen.forEach(this.chosen::set);
+        nodes = chosen.stream()
+                .flatMapToInt(domain -> Arrays.stream(domains.nodesOf(domain)))
+                .sorted()
+                .toArray();
+        // A list is read for each member, whereas the index passes over the other nodes about once.
+        isListed = nodes.length <= FEW_NODES || (long) nodes.length * memberCount <= 2L * domains.nodeCount();
+        prefix = "topology: " + TargetNames.shown(domains.attribute());
+        if (chosen.size() == 1) {
+            elsewhere = prefix + " is not " + TargetNames.shown(domains.valueOf(chosen.get(0))) + ", " + cause.clause;
+        } else {
+            elsewhere = prefix
+                    + (chosen.isEmpty() ? " has no value that suits the gang" : " has a value that is not needed");
+        }
+    }
+
+    /** Why the node is infeasible; null if it is in one of the domains. */
+    @Nullable
+    String refusal(int ordinal) {
+        int domain = domains.ofNode(ordinal);
+        if (domain == Domains.NONE) {
+            return prefix + " is missing";
+        }
+        return chosen.get(domain) ? null : elsewhere;
+    }
+
+    /** Whether the node is in one of the domains. Allocates nothing. */
+    boolean has(int ordinal) {
+        int domain = domains.ofNode(ordinal);
+        return domain != Domains.NONE && chosen.get(domain);
+    }
+
+    /** The nodes, if a search should compare them one by one; else null. Must not be modified. */
+    int @Nullable [] fewNodes() {
+        return isListed ? nodes : null;
+    }
+
+    /** The part of {@code all} that a report has to count. */
+    FilteredNodes reported(FilteredNodes all) {
+        return cause == Cause.TRIAL ? all.among(nodes) : all;
+    }
+}
