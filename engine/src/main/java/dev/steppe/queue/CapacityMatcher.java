@@ -61,7 +61,10 @@ final class CapacityMatcher {
             Comparator.comparingLong((Waiter waiter) -> waiter.sinceMs).thenComparingLong(waiter -> waiter.evalId));
     /** Waiters that mount volumes, which become free without a change of the node that they could use. */
     private final TreeSet<Waiter> mounting = new TreeSet<>(Waiter.ORDER);
-    /** Waiters that need every node at once or within an account, and so may fit when a node is lost. */
+    /**
+     * Waiters that may fit when a node is lost or changes that has no room for them: they need every node at once or
+     * within an account, or the value that the nodes of their live members have.
+     */
     private final TreeSet<Waiter> everywhere = new TreeSet<>(Waiter.ORDER);
     /** Waiters with accounts whose rolling update has allocations left to replace. */
     private final TreeSet<Waiter> updating = new TreeSet<>(Waiter.ORDER);
@@ -388,6 +391,9 @@ final class CapacityMatcher {
             if (demand.isOnEveryNode() && (demand.isAllAtOnce() || hasAccounts)) {
                 everywhere.add(waiter);
             }
+        }
+        if (waiter.topology.isRequired() && parts.view().cursorOfJob(waiter.job).hasLive(member -> true)) {
+            everywhere.add(waiter);
         }
         if (hasAccounts && isUpdating(waiter)) {
             updating.add(waiter);

@@ -5,8 +5,10 @@ import dev.steppe.capacity.GroupAmounts;
 import dev.steppe.capacity.GroupResources;
 import dev.steppe.capacity.GroupUsage;
 import dev.steppe.feasible.ConditionParser;
+import dev.steppe.feasible.Domains;
 import dev.steppe.feasible.FeasibilityMemo;
 import dev.steppe.feasible.GroupFeasibility;
+import dev.steppe.feasible.MemberValues;
 import dev.steppe.feasible.PluginChecks;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;
@@ -14,6 +16,7 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.Topology;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.planner.Claims;
@@ -57,7 +60,8 @@ final class DemandReader {
             GroupResources resources,
             List<NamedAmounts> amounts,
             int count,
-            long runMs) {}
+            long runMs,
+            Topology topology) {}
 
     /** A reader for views at the level of {@code view}. */
     DemandReader(StateView view, Accounts accounts, PluginChecks checks, UnsettledNodes.Cache unsettled) {
@@ -72,6 +76,8 @@ final class DemandReader {
     List<Demand> demandsOf(Waiter waiter, StateView view) {
         Shortfall shortfall = waiter.shortfall == null ? recover(waiter.row, view) : waiter.shortfall;
         waiter.shortfall = shortfall;
+        JobVersion current = view.job(waiter.job);
+        waiter.topology = current == null ? Topology.NONE : Domains.topologyOf(current.spec(), view);
         String namespace = waiter.job.namespace();
         String partition = accounts.hasShares() || view.quotaOf(namespace) != null ? namespace : "";
         List<Demand> demands = guarded(
@@ -82,6 +88,7 @@ final class DemandReader {
         if (!demands.isEmpty()) {
             return demands;
         }
+        waiter.topology = Topology.NONE;
         WaiterIndex.LaneKey lane = new WaiterIndex.LaneKey(
                 partition, RequirementKey.UNKNOWN, 0, ReclaimRule.NONE, accounts.of(namespace, NamedAmounts.NONE));
         Size size = new Size(NodeAmounts.NONE, NamedAmounts.NONE, Size.UNLIMITED);
@@ -91,6 +98,18 @@ final class DemandReader {
 
     GroupFeasibility feasibility(Demand.Needs needs, StateView view) {
         return memo.of(needs.job(), needs.group(), view);
+    }
+
+    /** The domains of the waiter's topology. */
+    Domains domainsOf(Waiter waiter, StateView view) {
+        return memo.domains(waiter.topology.attribute(), view);
+    }
+
+    /** The domain in which the live members of a gang with a topology run; {@link Domains#NONE} if there is none. */
+    static int homeOf(Waiter waiter, Domains domains, StateView view) {
+        JobVersion job = view.job(waiter.job);
+        String value = job == null ? null : new MemberValues(job, view, id -> false).main();
+        return value == null ? Domains.NONE : domains.withValue(value);
     }
 
     /** See {@link Shortfall#openNodes}. */
@@ -111,6 +130,7 @@ final class DemandReader {
                 && !needs.isOnePerNode()
                 && !needs.mountsVolumes()
                 && !waiter.replaces()
+                && waiter.topology.isNone()
                 && checks.isEmpty();
     }
 
@@ -209,7 +229,8 @@ final class DemandReader {
                                 GroupAmounts.ofNode(each.group(), view.level()),
                                 GroupAmounts.ofLimits(each.group(), view.level())),
                         each.count(),
-                        each.group().policies().maxRunDurationMs()))
+                        each.group().policies().maxRunDurationMs(),
+                        Topology.of(job)))
                 .toList();
     }
 }

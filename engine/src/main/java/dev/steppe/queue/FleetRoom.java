@@ -18,6 +18,7 @@ final class FleetRoom {
 
     private final QueueParts parts;
     private final Int2ObjectHashMap<Census> byPriority = new Int2ObjectHashMap<>(); // look-up only
+    private final DomainGate domains;
     private long round;
 
     /** Nodes that are equal for the queue. */
@@ -47,11 +48,13 @@ final class FleetRoom {
 
     FleetRoom(QueueParts parts) {
         this.parts = parts;
+        domains = new DomainGate(parts, this);
     }
 
     /** Capacity may have come free. */
     void beginRound(long number) {
         round = number;
+        domains.beginRound();
         onGrant();
     }
 
@@ -67,8 +70,25 @@ final class FleetRoom {
         return waiter.refusedRound == round;
     }
 
+    /** Whether a grant on the node may help the all-at-once job to start. */
+    boolean admits(Waiter waiter, int ordinal, long nowMs) {
+        return waiter.topology.isRequired()
+                ? domains.admits(waiter, ordinal, nowMs)
+                : !waiter.grants.isEmpty() || mayHold(waiter, nowMs);
+    }
+
+    /** For how many allocations of the demand the node may have room. */
+    int slotsOn(int ordinal, Demand demand, long nowMs) {
+        int priority = demand.lane.reclaim().priority();
+        if (!parts.calendar().hasRoom(ordinal, priority, demand.shape.need().amounts())) {
+            return 0;
+        }
+        NodeAmounts room = parts.calendar().room(ordinal, priority);
+        return slotsOf(new Kind(room, parts.claims().reservationsOn(ordinal), ordinal), demand, nowMs);
+    }
+
     /** Whether there is room for each group of the all-at-once job, taken by itself. */
-    boolean mayHold(Waiter waiter, long nowMs) {
+    private boolean mayHold(Waiter waiter, long nowMs) {
         for (Demand demand : waiter.demands) {
             if (!waiter.replaces() && !mayHold(demand, nowMs)) {
                 waiter.refusedRound = round;

@@ -11,6 +11,7 @@ import dev.steppe.planner.NodeAmounts;
 import dev.steppe.planner.Precedence;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -81,7 +82,7 @@ final class FuturePlan {
         if (count < (waiter.isAllAtOnce() ? countMax : 1)) {
             return List.of();
         }
-        List<Slot> slots = onNodes(count);
+        List<Slot> slots = waiter.topology.isNone() ? onNodes(count, null) : inOneDomain(count);
         for (Account account : waiter.accounts) {
             slots = admitted(slots, account);
         }
@@ -150,11 +151,27 @@ final class FuturePlan {
         return fitting;
     }
 
-    private List<Slot> onNodes(int countMax) {
+    /** A gang that only prefers one domain reserves anywhere if none can ever hold it. */
+    private List<Slot> inOneDomain(int count) {
+        DomainChoice choice = new DomainChoice(horizon, precedence, parts);
+        List<BitSet> options = choice.options();
+        isBehindOthers |= choice.isBehindOthers();
+        units += choice.units();
+        for (BitSet nodes : options) {
+            List<Slot> slots = onNodes(count, nodes);
+            if (slots.size() == count) {
+                return slots;
+            }
+        }
+        return waiter.topology.isRequired() ? List.of() : onNodes(count, null);
+    }
+
+    /** {@code nodes}: the only ones to reserve; null = all. */
+    private List<Slot> onNodes(int countMax, @Nullable BitSet nodes) {
         Map<Integer, NodeAmounts> best = new LinkedHashMap<>(); // what should come free on each node
         List<SlotSearch> searches = new ArrayList<>();
         for (Demand demand : waiter.demands) {
-            SlotSearch search = new SlotSearch(demand, horizon, precedence, parts, best);
+            SlotSearch search = new SlotSearch(demand, horizon, precedence, parts, best).within(nodes);
             List<Integer> ordinals = search.slots(Math.min(countMax, demand.count));
             isBehindOthers |= search.isBehindOthers();
             units += search.units();

@@ -176,7 +176,7 @@ final class NodeOffering implements Supply {
                 && spare(demand).covers(needs.amounts().on(ordinal, view))
                 && parts.accounts().admit(demand, view.nodeAt(ordinal).node(), nowMs)
                 && (!needs.isOnePerNode() || takesSibling(demand, needs))
-                && (!demand.isAllAtOnce() || !waiter.grants.isEmpty() || fleet.mayHold(waiter, nowMs));
+                && (!demand.isAllAtOnce() || fleet.admits(waiter, ordinal, nowMs));
     }
 
     /** Whether the node or an account may have more than the waiter's planner found. */

@@ -2,6 +2,7 @@ package dev.steppe.queue;
 
 import dev.steppe.capacity.GroupAmounts;
 import dev.steppe.capacity.GroupResources;
+import dev.steppe.feasible.Domains;
 import dev.steppe.feasible.PluginChecks;
 import dev.steppe.keyvalue.JobGate;
 import dev.steppe.keyvalue.QueueSettings;
@@ -11,6 +12,7 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.Topology;
 import dev.steppe.model.placement.Blockage;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
@@ -266,7 +268,7 @@ public final class QueueReport {
                 .toList();
     }
 
-    private static List<String> waitsFor(Evaluation row, @Nullable QuotaShortage shortage, List<String> limits) {
+    private List<String> waitsFor(Evaluation row, @Nullable QuotaShortage shortage, List<String> limits) {
         Set<String> reasons = new LinkedHashSet<>(row.blockage().missing());
         boolean lackedLimit = false;
         for (GroupFailure failure : row.failures()) {
@@ -287,6 +289,11 @@ public final class QueueReport {
                     reasons.add("its turn");
                 }
             }
+        }
+        Topology topology =
+                Domains.topologyOf(Objects.requireNonNull(view.job(row.job())).spec(), view);
+        if (topology.isRequired() && row.failures().stream().anyMatch(failure -> failure.nodesExhausted() > 0)) {
+            reasons.add("room on one value of " + topology.attribute());
         }
         if (shortage != null) {
             reasons.add(shortage.reason());

@@ -193,6 +193,13 @@ final class ReservationTracker {
         outdated.set(ordinal);
         sooner.set(ordinal);
         onGrowth();
+        for (NodeClaim.Reservation reservation : parts.claims().reservationsOn(ordinal)) {
+            Candidate holder = Objects.requireNonNull(
+                    candidates.get(reservation.precedence().job()));
+            if (!holder.waiter.topology.isNone()) {
+                replan(holder); // The node may have left the holder's domain.
+            }
+        }
     }
 
     /** There may be more than before when all batch work has ended. */

@@ -42,6 +42,8 @@ final class SlotSearch {
     private final Demand.Needs needs;
     private final Map<Integer, NodeAmounts> taken;
     private PriorityQueue<Offer> offers = new PriorityQueue<>();
+    private @Nullable BitSet onlyNodes;
+    private long lastMs = Ending.NEVER;
     private boolean isBehindOthers;
     private long units;
 
@@ -73,6 +75,17 @@ final class SlotSearch {
         needs = Objects.requireNonNull(demand.needs);
     }
 
+    /** Searches only these nodes; null = all. */
+    SlotSearch within(@Nullable BitSet nodes) {
+        onlyNodes = nodes;
+        return this;
+    }
+
+    /** When the last of the {@link #slots} is free. */
+    long lastMs() {
+        return lastMs;
+    }
+
     /** The ordinal of each slot, at most {@code count}, the best first. */
     List<Integer> slots(int count) {
         offers = new PriorityQueue<>(firstOffers(count));
@@ -80,7 +93,7 @@ final class SlotSearch {
         while (chosen.size() < count && !offers.isEmpty()) {
             chosen.add(takeNext());
         }
-        long lastMs = chosen.isEmpty() ? Ending.NEVER : chosen.get(chosen.size() - 1).startMs;
+        lastMs = chosen.isEmpty() ? Ending.NEVER : chosen.get(chosen.size() - 1).startMs;
         boolean startsAtOnce = demand.isAllAtOnce() && demand.waiter.demands.size() == 1;
         if (startsAtOnce && chosen.size() == count && lastMs > horizon.nowMs() && lastMs < Ending.SOME_TIME) {
             // Twice the count is enough to replace every slot that is earlier.
@@ -146,6 +159,10 @@ final class SlotSearch {
         StateView view = parts.view();
         GroupFeasibility feasibility = parts.reader().feasibility(needs, view);
         BitSet open = parts.reader().openNodes(needs, feasibility, view);
+        if (onlyNodes != null) {
+            open = (BitSet) open.clone();
+            open.and(onlyNodes);
+        }
         boolean isPlain = parts.reader().isPlain(demand.waiter);
         long[] keys = new long[open.cardinality()]; // the lack, then the ordinal
         int keyCount = 0;

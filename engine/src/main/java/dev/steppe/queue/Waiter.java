@@ -1,6 +1,7 @@
 package dev.steppe.queue;
 
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Topology;
 import dev.steppe.model.placement.Blockage;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Usage;
@@ -34,6 +35,8 @@ final class Waiter {
     Shortfall shortfall;
 
     List<Demand> demands = List.of();
+    /** None unless it is known what the demands need. */
+    Topology topology = Topology.NONE;
     /** Those of all its demands. */
     List<Account> accounts = List.of();
 

@@ -1,0 +1,71 @@
+package dev.steppe.queue;
+
+import dev.steppe.feasible.Domains;
+import dev.steppe.feasible.GroupFeasibility;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * Whether a node is of use to a gang that requires a topology: its domain must have room for the whole gang. Free nodes
+ * that are scattered over many racks therefore wake no such gang. Owned by {@link FleetRoom}.
+ */
+final class DomainGate {
+    private final QueueParts parts;
+    private final FleetRoom fleet;
+    private final Map<Waiter, Refusals> refusals = new HashMap<>(); // look-up only
+
+    /** The domain of a gang's live members or {@link Domains#NONE}, and the domains that are too small. */
+    private record Refusals(Domains domains, int home, BitSet tooSmall) {}
+
+    DomainGate(QueueParts parts, FleetRoom fleet) {
+        this.parts = parts;
+        this.fleet = fleet;
+    }
+
+    /** Capacity may have come free, and nodes may have changed. */
+    void beginRound() {
+        if (!refusals.isEmpty()) {
+            refusals.clear();
+        }
+    }
+
+    /** Costs a pass over the node's domain, which is not repeated in this round if that is too small. */
+    boolean admits(Waiter waiter, int ordinal, long nowMs) {
+        Refusals known = refusals.computeIfAbsent(waiter, this::noRefusals);
+        int domain = known.domains.ofNode(ordinal);
+        if (domain == Domains.NONE
+                || known.tooSmall.get(domain)
+                || (known.home != Domains.NONE && domain != known.home)) {
+            return false;
+        }
+        if (!waiter.grants.isEmpty()) {
+            return known.domains.ofNode(waiter.grants.get(0).ordinal) == domain;
+        }
+        int[] nodes = known.domains.nodesOf(domain);
+        if (waiter.replaces() || waiter.demands.stream().allMatch(demand -> hasRoom(nodes, demand, nowMs))) {
+            return true;
+        }
+        known.tooSmall.set(domain);
+        waiter.failedUnder = null; // The node that completes the room may have nothing new for it.
+        return false;
+    }
+
+    /** An update that replaces every member may leave its domain. */
+    private Refusals noRefusals(Waiter waiter) {
+        Domains domains = parts.reader().domainsOf(waiter, parts.view());
+        int home = waiter.replaces() ? Domains.NONE : DemandReader.homeOf(waiter, domains, parts.view());
+        return new Refusals(domains, home, new BitSet());
+    }
+
+    private boolean hasRoom(int[] nodes, Demand demand, long nowMs) {
+        GroupFeasibility feasibility = parts.reader().feasibility(Objects.requireNonNull(demand.needs), parts.view());
+        long slotCount = 0;
+        for (int i = 0; i < nodes.length && slotCount < demand.count; i++) {
+            int count = fleet.slotsOn(nodes[i], demand, nowMs);
+            slotCount += count > 0 && feasibility.meetsRequirements(nodes[i]) ? count : 0;
+        }
+        return slotCount >= demand.count;
+    }
+}

@@ -1,0 +1,174 @@
+package dev.steppe.queue;
+
+import static dev.steppe.queue.QueueWorld.batch;
+import static dev.steppe.queue.QueueWorld.limited;
+import static dev.steppe.queue.QueueWorld.node;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.steppe.command.Command;
+import dev.steppe.model.condition.Constraint;
+import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.Topology;
+import dev.steppe.model.node.Node;
+import dev.steppe.model.node.NodeStatus;
+import dev.steppe.model.placement.Allocation;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Gangs with a topology in the queue. Each node has one core, and its id begins with its rack. */
+final class TopologyQueueTest {
+    private static final long MINUTE_MS = 60_000;
+    private static final ReservationConfig AT_ONCE = new ReservationConfig(0, false);
+    private static final Topology ONE_RACK = Topology.require("${meta.rack}");
+
+    private final QueueWorld world = new QueueWorld();
+
+    @AfterEach
+    void close() {
+        world.close();
+    }
+
+    private static Node inRack(String id, String rack) {
+        return node(id, 1).withMeta("rack", rack);
+    }
+
+    private void register(String... ids) {
+        world.register(Stream.of(ids).map(id -> inRack(id, id.substring(0, 1))).toArray(Node[]::new));
+    }
+
+    private static Job gang(String id, int count, Topology topology) {
+        return batch(id, count, 1).toBuilder()
+                .allAtOnce(true)
+                .topology(topology)
+                .build();
+    }
+
+    /** Fills the node with a job of the same name; 0 minutes = without a time limit. */
+    private void occupy(String nodeId, int minutes) {
+        Job job = batch(nodeId, 1, 1).withConstraints(List.of(new Constraint("${node.unique.id}", "=", nodeId)));
+        world.run(minutes == 0 ? job : limited(job, minutes * MINUTE_MS));
+    }
+
+    private void registerBusy(String... ids) {
+        register(ids);
+        Stream.of(ids).forEach(id -> occupy(id, 0));
+    }
+
+    private List<String> nodesOf(String jobId) {
+        return world.live(jobId).stream().map(Allocation::nodeId).sorted().toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void holdsTheRackInWhichItCanStartSoonest(boolean isRequired) {
+        world.reserve(AT_ONCE);
+        register("a0", "a1", "b0", "b1", "c0");
+        occupy("a0", 10);
+        occupy("a1", 60);
+        occupy("b0", 30);
+        occupy("b1", 40);
+        occupy("c0", 5);
+        world.run(gang("gang", 2, isRequired ? ONE_RACK : Topology.prefer("${meta.rack}")));
+        assertEquals(Set.of("b0", "b1"), world.reservations().keySet());
+
+        world.finish("a1");
+        assertEquals(Set.of("a0", "a1"), world.reservations().keySet());
+    }
+
+    @Test
+    void aPreferenceThatNoRackCanMeetStillReserves() {
+        world.reserve(AT_ONCE);
+        registerBusy("a0", "b0");
+        world.run(gang("never", 2, ONE_RACK), gang("gang", 2, Topology.prefer("${meta.rack}")));
+        assertEquals(List.of("gang", "gang"), List.copyOf(world.reservations().values()));
+    }
+
+    @Test
+    void aStreamOfSmallJobsDoesNotStarveItAndKeepsTheOtherRacksBusy() {
+        world.reserve(AT_ONCE);
+        registerBusy("a0", "b0", "c0", "a1", "b1", "c1", "a2", "b2", "c2");
+        world.run(gang("gang", 3, ONE_RACK));
+        for (int round = 0; world.live("gang").isEmpty(); round++) {
+            assertTrue(round < 9, "each allocation that was in its way has ended");
+            assertEquals(
+                    List.of("a0", "a1", "a2"),
+                    world.reservations().entrySet().stream()
+                            .filter(node -> node.getValue().contains("gang"))
+                            .map(Map.Entry::getKey)
+                            .toList());
+            world.run(batch("small" + round, 1, 1));
+            world.end(world.live().stream()
+                    .min(Comparator.comparing(Allocation::id))
+                    .orElseThrow());
+            world.settle();
+            assertEquals(
+                    6,
+                    world.live().stream()
+                            .filter(live -> !live.nodeId().startsWith("a"))
+                            .count());
+        }
+        assertEquals(List.of("a0", "a1", "a2"), nodesOf("gang"));
+    }
+
+    @Test
+    void isWokenOnlyWhenOneRackMayHaveRoom() {
+        registerBusy("a0", "a1", "b0", "b1", "c0", "c1");
+        world.run(gang("gang", 2, ONE_RACK));
+        int before = world.attemptCount();
+        Stream.of("a0", "b0", "c0").forEach(world::finish);
+        assertEquals(before, world.attemptCount());
+
+        world.finish("b1");
+        assertEquals(List.of("b0", "b1"), nodesOf("gang"));
+        assertEquals(before + 1, world.attemptCount());
+    }
+
+    @Test
+    void doesNotHideAnEqualGangWithoutATopology() {
+        registerBusy("a0", "a1", "b0", "b1");
+        world.run(gang("racked", 2, ONE_RACK), gang("anywhere", 2, Topology.NONE));
+        Stream.of("a0", "b0").forEach(world::finish);
+        assertEquals(List.of("a0", "b0"), nodesOf("anywhere"));
+    }
+
+    @Test
+    void aReplacementWaitsAndReservesWhereTheOthersRun() {
+        world.reserve(AT_ONCE);
+        register("a0", "a1");
+        world.run(gang("gang", 2, ONE_RACK));
+        register("a2", "b0");
+        occupy("a2", 10);
+        occupy("b0", 5);
+        world.apply(new Command.SetNodeStatus(List.of("a0"), NodeStatus.DOWN));
+        world.settle();
+        int before = world.attemptCount();
+        world.finish("b0");
+        assertEquals(before, world.attemptCount());
+        assertEquals(Set.of("a2"), world.reservations().keySet());
+
+        world.register(inRack("a1", "b"));
+        world.settle();
+        assertEquals(List.of("a1", "b0"), nodesOf("gang"));
+    }
+
+    @Test
+    void leavesARackThatHasLostANode() {
+        world.reserve(AT_ONCE);
+        registerBusy("a0", "a1", "b0", "b1");
+        world.run(gang("gang", 2, ONE_RACK));
+        assertEquals(Set.of("a0", "a1"), world.reservations().keySet());
+
+        world.register(inRack("a1", "c"));
+        world.settle();
+        assertEquals(Set.of("b0", "b1"), world.reservations().keySet());
+    }
+}
