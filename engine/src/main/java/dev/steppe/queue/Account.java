@@ -39,6 +39,7 @@ final class Account {
     private QuotaLimit limit;
     private Usage used;
     private long usedIndex;
+    private long version;
     private Usage granted = Usage.NONE;
     /** The view in which it last got something back. */
     private long freedIndex;
@@ -99,7 +100,13 @@ final class Account {
         onAllocation(true);
     }
 
+    /** Grows with each change of its usage or its claims. */
+    long version() {
+        return version;
+    }
+
     private void onChange(boolean hasGrown) {
+        version++;
         headrooms.clear();
         if (hasGrown && hasRefused) {
             hasRefused = false;

@@ -53,9 +53,10 @@ record AccountId(boolean isLimit, String name) {
     /** False only if the budget lacks room for every allocation of at least this size. */
     boolean mayHaveRoomFor(Size least, QuotaBudget budget) {
         NodeAmounts amounts = least.amounts();
+        int count = least.count();
         return isLimit
-                ? budget.mayHaveRoomFor(0, 0, least.limits())
-                : budget.mayHaveRoomFor(amounts.cpuMhz(), amounts.memoryMb(), amounts.named());
+                ? budget.mayHaveRoomFor(0, 0, least.limits().times(count))
+                : budget.mayHaveRoomFor(count * amounts.cpuMhz(), count * amounts.memoryMb(), amounts.named().times(count));
     }
 
     QuotaLimit limitIn(StateView view) {

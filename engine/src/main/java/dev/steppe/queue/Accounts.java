@@ -43,6 +43,11 @@ final class Accounts {
                         .toList();
     }
 
+    /** The account of a limit that a waiter needs. */
+    Account limit(String name) {
+        return Objects.requireNonNull(byId.get(new AccountId(true, name)));
+    }
+
     /** An allocation with these accounts has changed in the current view. */
     void onAllocation(List<AccountId> ids, boolean hasFreed) {
         for (AccountId id : ids) {

@@ -188,7 +188,8 @@ final class DemandReader {
         Size size = new Size(
                 needs.amounts().withoutPorts(),
                 parts.limits(),
-                job.type().isOnEveryNode() ? 0 : runMs == 0 ? Size.UNLIMITED : runMs);
+                job.type().isOnEveryNode() ? 0 : runMs == 0 ? Size.UNLIMITED : runMs,
+                job.allAtOnce() && !shortfall.replaces() ? unplaced.count() : 1);
         int coreCount = usage.resources().coreCount();
         List<Account> drawnOn = accounts.of(waiter.job.namespace(), parts.limits());
         WaiterIndex.LaneKey lane = new WaiterIndex.LaneKey(partition, keyOf(job, group), coreCount, reclaim, drawnOn);

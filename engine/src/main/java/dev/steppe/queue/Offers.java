@@ -65,6 +65,7 @@ final class Offers {
         }
         nowMs = newNowMs;
         fleet.beginRound(++round);
+        grown.forEach(index::unpark);
         unserved.addAll(grown);
         entered.forEach(demand -> unserved.addAll(demand.lane.accounts()));
         serveNodes();
@@ -107,11 +108,45 @@ final class Offers {
             if (demand.ungrantedCount == 0) {
                 index.remove(demand);
             }
+            if (demand.isAllAtOnce() && !demand.waiter.replaces()) {
+                grantRestOfGang(demand.waiter, offering);
+            }
             if (!demand.waiter.isWoken) {
                 wake.accept(demand.waiter.evalId);
             }
         }
         return NONE;
+    }
+
+    /** A gang takes its turn whole: free capacity first, and then what it may evict. */
+    private void grantRestOfGang(Waiter gang, NodeOffering current) {
+        gang.failedUnder = null; // It is planned anyway, and needs the nodes that it has tried before.
+        for (Demand demand : gang.demands) {
+            if (demand.ungrantedCount > 0) {
+                index.remove(demand);
+                grantAnywhere(demand, 0, current);
+                if (demand.lane.reclaim().priority() != 0) {
+                    grantAnywhere(demand, demand.lane.reclaim().priority(), current);
+                }
+                demand.ungrantedCount = 0;
+            }
+        }
+    }
+
+    private void grantAnywhere(Demand demand, int priority, NodeOffering current) {
+        StateView view = parts.view();
+        GroupFeasibility feasibility = parts.reader().feasibility(Objects.requireNonNull(demand.needs), view);
+        NodeAmounts need = demand.shape.need().amounts();
+        ReclaimRule rule = new ReclaimRule(priority, null);
+        for (int ordinal = 0; ordinal < view.nodeCount() && demand.ungrantedCount > 0; ordinal++) {
+            if (parts.calendar().hasRoom(ordinal, priority, need) && feasibility.meetsRequirements(ordinal)) {
+                NodeOffering offering = ordinal == current.ordinal() ? current : offeringOf(ordinal);
+                offering.countGrantsBefore(demand.waiter);
+                while (demand.ungrantedCount > 0 && offering.room(rule).left().covers(need) && offering.takes(demand)) {
+                    grant(offering, demand);
+                }
+            }
+        }
     }
 
     /** Another node on which a job ahead of the demand can use one of its accounts; else {@link #NONE}. */
@@ -129,7 +164,7 @@ final class Offers {
             }
         }
         // Room only shrinks in a round. Without shares the order stays too, so the answer holds for its further nodes.
-        chosen = parts.shares() == null || demand.isAllAtOnce() ? demand : null;
+        chosen = parts.shares() == null ? demand : null;
         return NONE;
     }
 

@@ -74,8 +74,10 @@ final class ReservationTracker {
     private final Set<Candidate> holders = new LinkedHashSet<>();
     /** Holders that may find earlier nodes. */
     private final TreeSet<Candidate> movable = new TreeSet<>(Candidate.ORDER);
-    /** Candidates for which nothing can come free, in the order in which they try again. */
-    private final Set<Candidate> unplaceable = new LinkedHashSet<>();
+    /** Unplaceable candidates that amounts alone keep out, which the end of batch work does not change. */
+    private final Retries tooLarge = new Retries();
+    /** The other unplaceable candidates. Any end may satisfy their rules about siblings or volumes. */
+    private final Retries ruledOut = new Retries();
     /** The competitors of which a candidate does not reserve, because a holder waits for the account. */
     private final Map<Account, Set<Competitors>> behindAccounts = new HashMap<>(); // look-up only
     /** Nodes whose claims have to be written again. */
@@ -84,7 +86,6 @@ final class ReservationTracker {
     private final BitSet sooner = new BitSet();
 
     private int lowestPriority = Integer.MAX_VALUE;
-    private int retryCount; // of the first unplaceable candidates, which have not seen the latest change
     private long lastNumber;
     private long serviceStopMs;
     private long serviceWaitEndMs = Long.MAX_VALUE;
@@ -119,7 +120,7 @@ final class ReservationTracker {
             } else if (hasProgressed && !known.hold.awaitsAccount()) {
                 movable.add(known);
             }
-        } else if (unplaceable.contains(known)) {
+        } else if (ruledOut.remove(known) || tooLarge.remove(known)) {
             readmit(known);
         }
     }
@@ -156,7 +157,8 @@ final class ReservationTracker {
         group.leave(candidate);
         release(candidate);
         notYetDue.remove(candidate);
-        unplaceable.remove(candidate);
+        tooLarge.remove(candidate);
+        ruledOut.remove(candidate);
         haveTurnsChanged |= rivals.remove(candidate.namespace());
         if (group.lines().isEmpty()) {
             groups.remove(group.key);
@@ -205,7 +207,6 @@ final class ReservationTracker {
     /** There may be more than before when all batch work has ended. */
     void onGrowth() {
         hasGrown = true;
-        retryCount = unplaceable.size();
     }
 
     /** An allocation of the node is new, or may have freed something. */
@@ -219,10 +220,10 @@ final class ReservationTracker {
         if (hasFreed) {
             sooner.set(ordinal);
             budget.onEnd();
-            retryCount = unplaceable.size(); // Rules about siblings and volumes may allow more by now.
+            ruledOut.onChange();
             haveTurnsChanged |= rivals.hasShares();
             JobVersion job = parts.view().job(now.job());
-            hasGrown |= job == null || !job.spec().type().runsToCompletion();
+            hasGrown |= job == null || !now.isTerminal() || !job.spec().type().runsToCompletion();
             if (now.isServerTerminal()
                     && (job == null || (job.stopped() && job.spec().type() == JobType.SERVICE))) {
                 serviceStopMs = parts.view().logTimeMs();
@@ -249,6 +250,8 @@ final class ReservationTracker {
         findMoves();
         if (hasGrown) {
             hasGrown = false;
+            tooLarge.onChange();
+            ruledOut.onChange();
             moveEmptyHolders();
         }
         while (budget.allowsMore() && (chooseNext() || moveNext() || retryNext())) {
@@ -419,13 +422,13 @@ final class ReservationTracker {
 
     /** Lets the next few unplaceable candidates try again; false if none is due, or there is no credit for it. */
     private boolean retryNext() {
-        retryCount = Math.min(retryCount, unplaceable.size());
-        if (retryCount == 0 || !budget.allows(Option.RETRY)) {
+        Retries retries = tooLarge.hasDue() ? tooLarge : ruledOut;
+        if (!retries.hasDue() || !budget.allows(Option.RETRY)) {
             return false;
         }
         long before = budget.spentUnits();
-        for (int count = 0; count < RETRIES_MAX && retryCount > 0; count++, retryCount--) {
-            readmit(unplaceable.iterator().next());
+        for (int count = 0; count < RETRIES_MAX && retries.hasDue(); count++) {
+            readmit(retries.take());
         }
         while (budget.allowsMore() && chooseNext()) {
             correctClaims();
@@ -435,7 +438,8 @@ final class ReservationTracker {
     }
 
     private void readmit(Candidate candidate) {
-        unplaceable.remove(candidate);
+        tooLarge.remove(candidate);
+        ruledOut.remove(candidate);
         candidate.needsPlan = true;
         if (candidate.line.add(candidate) || candidate.isHolder) {
             unsettle(candidate);
@@ -571,7 +575,7 @@ final class ReservationTracker {
         if (slots.isEmpty() && !isBehindOthers) {
             release(candidate);
             candidate.line.remove(candidate);
-            unplaceable.add(candidate);
+            (parts.reader().isPlain(waiter) ? tooLarge : ruledOut).add(candidate);
             return;
         }
         candidate.isHolder = true;

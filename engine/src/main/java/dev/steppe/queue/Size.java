@@ -9,8 +9,9 @@ import dev.steppe.planner.NodeAmounts;
  * @param amounts of its node, without ports
  * @param limits of the region
  * @param runMs {@link #UNLIMITED} for an allocation without {@code MaxRunDuration}
+ * @param count how many such allocations the accounts must admit at once: more than 1 only for a gang
  */
-record Size(NodeAmounts amounts, NamedAmounts limits, long runMs) {
+record Size(NodeAmounts amounts, NamedAmounts limits, long runMs, int count) {
     static final long UNLIMITED = Long.MAX_VALUE;
 
     /** Fits everywhere. */
@@ -21,9 +22,17 @@ record Size(NodeAmounts amounts, NamedAmounts limits, long runMs) {
 
     private static final int MANTISSA_BITS = 5;
 
+    /** More than the parts of any allocation, so that gangs have subtrees of their own, by their counts. */
+    private static final long GANG_PARTS = 1L << 44;
+
+    /** Of an allocation that starts by itself. */
+    Size(NodeAmounts amounts, NamedAmounts limits, long runMs) {
+        this(amounts, limits, runMs, 1);
+    }
+
     /** The smaller value in each dimension. */
     Size min(Size other) {
-        return new Size(amounts.min(other.amounts), limits.min(other.limits), Math.min(runMs, other.runMs));
+        return new Size(amounts.min(other.amounts), limits.min(other.limits), Math.min(runMs, other.runMs), Math.min(count, other.count));
     }
 
     /** The position on a Z-order curve over logarithmic scales: similar sizes share their leading bits. */
@@ -33,7 +42,7 @@ record Size(NodeAmounts amounts, NamedAmounts limits, long runMs) {
             parts += limits.amountAt(i);
         }
         long[] scales = {
-            scale(parts), scale(amounts.cpuMhz()), scale(amounts.memoryMb()), scale(amounts.diskMb()), scale(runMs)
+            scale(parts + (count - 1) * GANG_PARTS), scale(amounts.cpuMhz()), scale(amounts.memoryMb()), scale(amounts.diskMb()), scale(runMs)
         };
         long code = 0;
         for (int bit = SCALE_BITS - 1; bit >= 0; bit--) {

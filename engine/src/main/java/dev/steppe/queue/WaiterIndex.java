@@ -1,5 +1,8 @@
 package dev.steppe.queue;
 
+import java.util.Set;
+import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import dev.steppe.planner.QueuePosition;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -20,8 +23,14 @@ import org.jspecify.annotations.Nullable;
  * also of the same size form a <em>shape</em>: if its first demand cannot use a node, none can. A {@link SizeTree}
  * holds the shapes of each lane. Further trees hold the lanes, by the priority with which they may evict, since that
  * decides how much room a node has: once all lanes, and once those of each account.
+ *
+ * <p>A lane of which an account admits nothing is <em>parked</em> outside these trees until that account grows.
+ * Otherwise every node would visit each tenant that is at its quota.
  */
 final class WaiterIndex {
+    /** An account with more lanes parks none, since each growth would have to bring them all back. */
+    private static final int PARKED_MAX = 16;
+
     private final Forest all = new Forest();
     private final Map<Account, Forest> byAccount = new HashMap<>(); // look-up only, never iterated
     private final Map<LaneKey, Lane> lanes = new HashMap<>(); // look-up only, never iterated
@@ -46,6 +55,9 @@ final class WaiterIndex {
         private final Map<ShapeKey, Shape> shapes = new HashMap<>(); // look-up only, never iterated
         private final List<Forest> forests = new ArrayList<>();
         private final List<SizeTree.Entry<Lane>> entries = new ArrayList<>(); // one for each forest
+        private @Nullable Account parkedBy;
+        /** The sum of its accounts' versions when they last admitted one of its demands. */
+        private long admittedVersion = -1;
 
         Lane(Demand first) {
             key = first.lane;
@@ -61,6 +73,8 @@ final class WaiterIndex {
     /** Trees of lanes, the highest priority first; none is empty. */
     private static final class Forest {
         private final NavigableMap<Integer, SizeTree<Lane>> trees = new TreeMap<>(Comparator.reverseOrder());
+        private final Set<Lane> parked = new LinkedHashSet<>();
+        private int laneCount;
     }
 
     WaiterIndex(QueueParts parts) {
@@ -74,6 +88,7 @@ final class WaiterIndex {
         shape.demands.add(demand);
         boolean isFirst = shape.demands.lower(demand) == null;
         if (isFirst) {
+            unpark(lane);
             update(lane, shape, demand.shape);
         }
         return isFirst;
@@ -85,6 +100,7 @@ final class WaiterIndex {
         for (Account account : first.lane.accounts()) {
             lane.forests.add(byAccount.computeIfAbsent(account, unused -> new Forest()));
         }
+        lane.forests.forEach(forest -> forest.laneCount++);
         return lane;
     }
 
@@ -92,7 +108,72 @@ final class WaiterIndex {
         Lane lane = Objects.requireNonNull(lanes.get(demand.lane));
         Shape shape = Objects.requireNonNull(lane.shapes.get(demand.shape));
         shape.demands.remove(demand);
+        lane.admittedVersion = -1;
         update(lane, shape, demand.shape);
+    }
+
+    /** The account has grown. */
+    void unpark(Account account) {
+        Forest forest = byAccount.get(account);
+        if (forest != null && !forest.parked.isEmpty()) {
+            for (Lane lane : List.copyOf(forest.parked)) {
+                unpark(lane);
+                update(lane);
+            }
+        }
+    }
+
+    private void unpark(Lane lane) {
+        if (lane.parkedBy != null) {
+            Objects.requireNonNull(byAccount.get(lane.parkedBy)).parked.remove(lane);
+            lane.parkedBy = null;
+        }
+    }
+
+    /** The account has refused some demands of the lane. */
+    private void parkIfRefused(Lane lane, Account account, long nowMs) {
+        Forest forest = Objects.requireNonNull(byAccount.get(account));
+        long version = 0;
+        for (Account each : lane.key.accounts()) {
+            version += each.version();
+        }
+        if (forest.laneCount > PARKED_MAX || lane.admittedVersion == version || lane.parkedBy != null) {
+            return;
+        }
+        AdmissionSearch search = new AdmissionSearch(lane.key, account, nowMs);
+        lane.tree.search(SizeTree.ANY_CLASS, search);
+        if (search.hasFound) {
+            lane.admittedVersion = version;
+        } else {
+            takeOut(lane);
+            lane.parkedBy = account;
+            forest.parked.add(lane);
+        }
+    }
+
+    /** Whether one account admits any demand of a lane, nodes aside. */
+    private static final class AdmissionSearch implements SizeTree.Visitor<Shape> {
+        private final LaneKey lane;
+        private final Account account;
+        private final long nowMs;
+        private boolean hasFound;
+
+        AdmissionSearch(LaneKey lane, Account account, long nowMs) {
+            this.lane = lane;
+            this.account = account;
+            this.nowMs = nowMs;
+        }
+
+        @Override
+        public boolean wants(QueuePosition position, Size least) {
+            return !hasFound && account.mayAdmit(lane.partition(), lane.reclaim().priority(), position, least, nowMs);
+        }
+
+        @Override
+        public boolean visit(Shape shape) {
+            hasFound = account.admits(shape.demands.first(), null, nowMs);
+            return true;
+        }
     }
 
     /** The first demand that has the shape of {@code sample}; null if there is none. */
@@ -149,7 +230,12 @@ final class WaiterIndex {
         SizeTree.Entry<Shape> root = lane.tree.root();
         if (root == null) {
             takeOut(lane);
+            unpark(lane);
+            lane.forests.forEach(forest -> forest.laneCount--);
             lanes.remove(lane.key);
+            return;
+        }
+        if (lane.parkedBy != null) {
             return;
         }
         // A lane that replaces allocations may fit where nothing is free.
@@ -188,6 +274,7 @@ final class WaiterIndex {
         private final long nowMs;
         private final @Nullable Shares shares = parts.shares();
         private ReclaimRule reclaim = ReclaimRule.NONE; // of the tree
+        private final Map<Lane, Account> refused = new LinkedHashMap<>();
         private @Nullable Demand best;
 
         Search(Supply supply, @Nullable Account account, @Nullable Demand best, long nowMs) {
@@ -206,6 +293,7 @@ final class WaiterIndex {
                         Objects.requireNonNull(tree.getValue().root()).least());
                 tree.getValue().search(supply.nodeClass(), this);
             }
+            refused.forEach((lane, refuser) -> parkIfRefused(lane, refuser, nowMs));
             return best;
         }
 
@@ -222,9 +310,21 @@ final class WaiterIndex {
         public boolean wants(QueuePosition position, Size least) {
             boolean isWanted = beatsBest(position, shares == null ? 0 : -1)
                     && (account == null || account.mayAdmit(null, reclaim.priority(), position, least, nowMs))
-                    && supply.mayTake(reclaim, null, position, least);
+                    && supply.mayTake(reclaim, null, position, least)
+                    && mayLimitsAdmit(position, least);
             visitedCount += isWanted ? 1 : 0;
             return isWanted;
+        }
+
+        /** The limits that all lanes of a subtree need. */
+        private boolean mayLimitsAdmit(QueuePosition position, Size least) {
+            for (int i = 0; account == null && i < least.limits().size(); i++) {
+                Account limit = parts.accounts().limit(least.limits().nameAt(i));
+                if (!limit.mayAdmit(null, reclaim.priority(), position, least, nowMs)) {
+                    return false;
+                }
+            }
+            return true;
         }
 
         @Override
@@ -236,7 +336,11 @@ final class WaiterIndex {
             }
             Supply.Suitability suitability = supply.suitabilityFor(lane.sample, root.first(), root.least());
             if (suitability == Supply.Suitability.MAYBE) {
-                lane.tree.search(SizeTree.ANY_CLASS, new ShapeSearch(lane.key, byShare));
+                ShapeSearch shapes = new ShapeSearch(lane.key, byShare);
+                lane.tree.search(SizeTree.ANY_CLASS, shapes);
+                if (shapes.refuser != null) {
+                    refused.put(lane, shapes.refuser);
+                }
             }
             return suitability != Supply.Suitability.NEVER;
         }
@@ -253,6 +357,7 @@ final class WaiterIndex {
         private final class ShapeSearch implements SizeTree.Visitor<Shape> {
             private final LaneKey lane;
             private int byShare;
+            private @Nullable Account refuser;
 
             ShapeSearch(LaneKey lane, int byShare) {
                 this.lane = lane;
@@ -274,6 +379,7 @@ final class WaiterIndex {
                 List<Account> accounts = lane.accounts();
                 for (int i = 0; lane.reclaim().replaced() == null && i < accounts.size(); i++) {
                     if (!accounts.get(i).mayAdmit(lane.partition(), reclaim.priority(), position, least, nowMs)) {
+                        refuser = (refuser == null || i == 0) ? accounts.get(i) : refuser;
                         return false;
                     }
                 }
