@@ -175,6 +175,13 @@ public record NodeAmounts(
                         0));
     }
 
+    /** Whether all amounts are 0, and it has no port. */
+    public boolean isNone() {
+        return (cpuMhz | memoryMb | diskMb | coreCount | deviceThousandths) == 0
+                && named.isEmpty()
+                && staticPorts.isEmpty();
+    }
+
     /** Whether it has cores, devices or named amounts. */
     public boolean hasParts() {
         return coreCount > 0 || deviceThousandths > 0 || !named.isEmpty();

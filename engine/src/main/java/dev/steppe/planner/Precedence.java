@@ -34,6 +34,17 @@ public record Precedence(
         this(job, position, byAge, yieldsTo, NO_TURN);
     }
 
+    /** Whether it holds against every job that {@code earlier} held against, for the same reservation. */
+    public boolean isAsStrictAs(Precedence earlier) {
+        return turn == earlier.turn
+                && (byAge || !earlier.byAge)
+                && job.equals(earlier.job)
+                && position.compareTo(earlier.position) == 0
+                && (yieldsTo == null
+                        ? earlier.yieldsTo == null
+                        : earlier.yieldsTo != null && earlier.yieldsTo.containsAll(yieldsTo));
+    }
+
     /** Whether {@code other} was reserved earlier, and holds against this job. */
     public boolean givesWayTo(Precedence other) {
         return other.turn < turn && other.binds(job, position);

@@ -69,7 +69,7 @@ final class Account {
         /** Whether it keeps from the account all that {@code earlier} did. */
         private boolean isAsStrictAs(Reserved earlier) {
             return startMs() <= earlier.startMs()
-                    && precedence().equals(earlier.precedence())
+                    && precedence().isAsStrictAs(earlier.precedence())
                     && earlier.claim.amounts().beyond(claim.amounts()).equals(Usage.NONE);
         }
     }
@@ -298,7 +298,9 @@ final class Account {
         }
         // With a turn, a new reservation frees its job from those that come after it.
         onChange(next == null
-                || (before == null ? owner.hasShares() && reserved.size() > 1 : !next.isAsStrictAs(before)));
+                || (before != null && !next.isAsStrictAs(before))
+                || ((before == null || !before.precedence().equals(next.precedence()))
+                        && reserved.stream().anyMatch(other -> other.precedence().givesWayTo(next.precedence()))));
         owner.onClaim(this);
         owner.onReservable(this);
     }

@@ -142,9 +142,9 @@ final class ClaimTable {
     /** Whether {@code later} keeps from the node all that {@code earlier} did. */
     private static boolean isAsStrict(Reservation later, Reservation earlier) {
         return later.startMs() <= earlier.startMs()
-                && later.precedence().equals(earlier.precedence())
                 && later.amounts().equals(earlier.amounts())
-                && later.awaited().equals(earlier.awaited());
+                && earlier.awaited().covers(later.awaited())
+                && later.precedence().isAsStrictAs(earlier.precedence());
     }
 
     /** Whether both nodes are granted to the same demands, equally often. */
@@ -245,7 +245,7 @@ final class ClaimTable {
             return;
         }
         // With a turn, a new reservation frees its job from those that come after it.
-        boolean mayAdmitMore = next == null || (before == null ? !after.isEmpty() : !isAsStrict(next, before));
+        boolean mayAdmitMore = next == null || (before != null && !isAsStrict(next, before)) || ((before == null || !before.precedence().equals(next.precedence())) && isBeforeAnother(next, after));
         if (next != null) {
             after.add(next);
             after.sort(RESERVATION_ORDER);
@@ -259,6 +259,15 @@ final class ClaimTable {
         if (mayAdmitMore) {
             offered.set(ordinal);
         }
+    }
+
+    private static boolean isBeforeAnother(Reservation reservation, List<Reservation> others) {
+        for (Reservation other : others) {
+            if (other.precedence().givesWayTo(reservation.precedence())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Whether {@link #snapshot} would differ from the last one. */

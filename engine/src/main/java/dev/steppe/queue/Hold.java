@@ -95,10 +95,14 @@ final class Hold {
         return plannedCount > 0 && (isAllAtOnce ? count < plannedCount : 2 * count <= plannedCount);
     }
 
-    /** Whether its claims can be in the way of a job of the namespace. */
+    /** Whether a job of the namespace can draw on one of its accounts. */
     boolean concerns(String namespace) {
-        return !awaitsAccount()
-                || waiter.accounts.stream().anyMatch(account -> account.id.isOpenTo(namespace, parts.view()));
+        for (Account account : waiter.accounts) {
+            if (account.id.isOpenTo(namespace, parts.view())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** About what its slots add to the share of its namespace. */

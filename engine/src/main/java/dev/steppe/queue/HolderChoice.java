@@ -26,6 +26,7 @@ final class HolderChoice {
 
     private final Rivals rivals;
     private final int lowestPriority;
+    private Shares.@Nullable Arena arena; // of all its candidates
     private final PriorityQueue<Cursor> cursors;
     private final Map<String, NodeAmounts> held = new HashMap<>(); // by namespace; look-up only
     private final Set<Account> awaited = new LinkedHashSet<>();
@@ -45,8 +46,8 @@ final class HolderChoice {
             this.candidate = candidate;
             this.isOnlyDue = isOnlyDue;
             heldThen = heldBy(candidate);
-            share = rivals.shareOf(
-                    candidate, candidate.holdsAnything() ? heldThen.minus(candidate.hold.turnAmounts()) : heldThen);
+            NodeAmounts gain = candidate.holdsAnything() ? heldThen.minus(candidate.hold.turnAmounts()) : heldThen;
+            share = arena == null ? 0 : arena.share(candidate.namespace(), gain);
             stepCount++;
         }
 
@@ -65,6 +66,7 @@ final class HolderChoice {
         List<Cursor> first = new ArrayList<>();
         for (Competitors.Line line : competitors.lines()) {
             if (!line.all.isEmpty()) {
+                arena = (arena == null && rivals.hasShares()) ? rivals.arenaOf(line.all.first()) : arena;
                 first.add(new Cursor(line.all.first(), false));
             }
         }
@@ -72,7 +74,7 @@ final class HolderChoice {
     }
 
     private NodeAmounts heldBy(Candidate candidate) {
-        return held.getOrDefault(candidate.namespace(), NodeAmounts.NONE);
+        return held.isEmpty() ? NodeAmounts.NONE : held.getOrDefault(candidate.namespace(), NodeAmounts.NONE);
     }
 
     /** The next candidate that may reserve; null if there is none. The one before must have planned by now. */

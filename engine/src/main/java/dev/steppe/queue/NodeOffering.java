@@ -1,5 +1,6 @@
 package dev.steppe.queue;
 
+import java.util.Objects;
 import dev.steppe.feasible.GroupFeasibility;
 import dev.steppe.planner.NodeAmounts;
 import dev.steppe.planner.NodeClaim;
@@ -85,7 +86,8 @@ final class NodeOffering implements Supply {
     /** What is free or can be reclaimed, and is not granted. */
     NodeRoom room(ReclaimRule reclaim) {
         for (int i = 0; i < rooms.size(); i++) {
-            if (rooms.get(i).reclaim().equals(reclaim)) {
+            ReclaimRule known = rooms.get(i).reclaim();
+            if (known.priority() == reclaim.priority() && Objects.equals(known.replaced(), reclaim.replaced())) {
                 return rooms.get(i);
             }
         }

@@ -21,6 +21,7 @@ final class NodeSet implements Supply {
     private final long nowMs;
     private final List<NodeOffering> found = new ArrayList<>();
     private final List<NodeOffering> largest = new ArrayList<>();
+    private final List<NodeAmounts> unreservedRooms = new ArrayList<>();
     private ReclaimRule rule = ReclaimRule.NONE;
     private NodeAmounts least = NodeAmounts.NONE;
     private int nextOrdinal;
@@ -49,6 +50,7 @@ final class NodeSet implements Supply {
         least = newLeast.amounts();
         found.clear();
         largest.clear();
+        unreservedRooms.clear();
         nextOrdinal = 0;
     }
 
@@ -68,12 +70,17 @@ final class NodeSet implements Supply {
         return false;
     }
 
+    /** Else remembers its room, if it is not reserved. */
     private boolean isOutdone(NodeOffering node) {
-        NodeAmounts room = node.room(rule).left();
-        for (NodeOffering other : largest) {
-            if (!other.isReserved() && other.room(rule).left().covers(room)) {
+        NodeAmounts room = parts.calendar().room(node.ordinal(), rule.priority());
+        for (NodeAmounts other : unreservedRooms) {
+            if (other.covers(room)) {
                 return true;
             }
+        }
+        if (!node.isReserved()) {
+            unreservedRooms.removeIf(room::covers);
+            unreservedRooms.add(room);
         }
         return false;
     }

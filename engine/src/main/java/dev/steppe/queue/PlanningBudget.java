@@ -18,8 +18,8 @@ final class PlanningBudget {
     /** While all reservations may be missing, and any capacity that is offered meanwhile could be lost. */
     private static final long FIRST_CYCLE_UNITS = 10 * CYCLE_UNITS;
 
-    private static final long OPTIONAL_UNITS_PER_MS = 10;
-    private static final long OPTIONAL_UNITS_PER_END = 200;
+    private static final long OPTIONAL_UNITS_PER_MS = 2;
+    private static final long OPTIONAL_UNITS_PER_END = 100;
     private static final long OPTIONAL_MAX = 20_000;
 
     private long credit = CREDIT_MAX;

@@ -72,6 +72,8 @@ final class ReservationTracker {
                     .thenComparingLong(group -> group.number));
     /** Of all competitors, including those that the holders ahead have left nothing. */
     private final Set<Candidate> holders = new LinkedHashSet<>();
+    /** Holders whose plans no longer hold. */
+    private final TreeSet<Candidate> displaced = new TreeSet<>(Candidate.ORDER);
     /** Holders that may find earlier nodes. */
     private final TreeSet<Candidate> movable = new TreeSet<>(Candidate.ORDER);
     /** Unplaceable candidates that amounts alone keep out, which the end of batch work does not change. */
@@ -117,6 +119,7 @@ final class ReservationTracker {
                     || !parts.reader().isPlain(waiter)
                     || (hasProgressed && rivals.hasShares())) {
                 replan(known);
+                haveTurnsChanged |= hasProgressed && rivals.hasShares();
             } else if (hasProgressed && !known.hold.awaitsAccount()) {
                 movable.add(known);
             }
@@ -254,14 +257,14 @@ final class ReservationTracker {
             ruledOut.onChange();
             moveEmptyHolders();
         }
-        while (budget.allowsMore() && (chooseNext() || moveNext() || retryNext())) {
+        while (budget.allowsMore() && (replanNext() || chooseNext() || moveNext() || retryNext())) {
             correctClaims();
         }
     }
 
     /** Whether the last {@link #settle} has ended only because its duty cycle has. */
     boolean hasBacklog() {
-        return budget.isCycleOver() && (!unsettled.isEmpty() || haveTurnsChanged || !movable.isEmpty());
+        return budget.isCycleOver() && (!displaced.isEmpty() || !unsettled.isEmpty() || haveTurnsChanged || !movable.isEmpty());
     }
 
     long spentUnits() {
@@ -362,6 +365,33 @@ final class ReservationTracker {
         sooner.clear();
     }
 
+    /** Lets the first displaced holder plan again, unless a job ahead of it may be without a plan. */
+    private boolean replanNext() {
+        Candidate holder = displaced.isEmpty() ? null : displaced.first();
+        if (holder == null
+                || (!unsettled.isEmpty()
+                        && Objects.requireNonNull(unsettled.first().unsettledBy).isBefore(holder.waiter.position))) {
+            return false;
+        }
+        if (holder.line.accounts.stream().anyMatch(account -> account.isAwaitedBefore(holder.hold.precedence()))) {
+            displaced.remove(holder);
+            unsettle(holder); // The next choice drops it.
+        } else {
+            planAgain(holder);
+        }
+        return true;
+    }
+
+    /** Other candidates may reserve if it has lost its place, or no longer holds nodes; fewer if it does now. */
+    private void planAgain(Candidate holder) {
+        boolean wasAwaiting = holder.hold.awaitsAccount();
+        plan(holder);
+        if (!holder.isHolder || wasAwaiting != holder.hold.awaitsAccount()) {
+            holder.competitors.holders.removeIf(other -> !other.isHolder);
+            unsettle(holder);
+        }
+    }
+
     /** Chooses the holders of the first unsettled competitors; false if there are none. */
     private boolean chooseNext() {
         Competitors group = unsettled.pollFirst();
@@ -406,14 +436,9 @@ final class ReservationTracker {
         for (Candidate holder : movable) {
             boolean isFirst = holder.competitors.holders.indexOf(holder) == 0;
             if (!holder.waiter.isWoken && budget.allows(isFirst ? Option.FIRST_MOVE : Option.MOVE)) {
-                boolean wasAwaiting = holder.hold.awaitsAccount();
                 long before = budget.spentUnits();
-                plan(holder);
+                planAgain(holder);
                 budget.countAsOptional(budget.spentUnits() - before);
-                if (!holder.isHolder || wasAwaiting != holder.hold.awaitsAccount()) {
-                    holder.competitors.holders.removeIf(other -> !other.isHolder);
-                    unsettle(holder);
-                }
                 return true;
             }
         }
@@ -448,7 +473,7 @@ final class ReservationTracker {
 
     private void replan(Candidate holder) {
         holder.needsPlan = true;
-        unsettle(holder);
+        displaced.add(holder);
     }
 
     private void unsettle(Candidate cause) {
@@ -456,6 +481,10 @@ final class ReservationTracker {
     }
 
     private void unsettle(Competitors group) {
+        if (!group.holders.isEmpty()) {
+            unsettle(group.holders.get(0));
+            return;
+        }
         QueuePosition first = null;
         for (Competitors.Line line : group.lines()) {
             QueuePosition position = line.all.isEmpty() ? null : line.all.first().waiter.position;
@@ -482,6 +511,7 @@ final class ReservationTracker {
         candidate.isHolder = false;
         candidate.needsPlan = true;
         holders.remove(candidate);
+        displaced.remove(candidate);
         movable.remove(candidate);
         boolean hasHeld = candidate.holdsAnything() || candidate.hold.isSpent();
         empty(candidate);
@@ -533,6 +563,7 @@ final class ReservationTracker {
         Waiter waiter = candidate.waiter;
         Hold hold = candidate.hold;
         candidate.needsPlan = false;
+        displaced.remove(candidate);
         movable.remove(candidate);
         boolean goesOn = candidate.holdsAnything() && candidate.plannedFor == waiter.allocationCount();
         if (!goesOn) {

@@ -86,13 +86,9 @@ final class Rivals {
         arrived.clear();
     }
 
-    private Shares.Arena arenaOf(Candidate candidate) {
+    /** Only with weights. */
+    Shares.Arena arenaOf(Candidate candidate) {
         return Objects.requireNonNull(parts.shares()).arenaOf(candidate.waiter.demands.get(0), parts.reader());
-    }
-
-    /** The share of the candidate's namespace with {@code more}; 0 without weights. */
-    long shareOf(Candidate candidate, NodeAmounts more) {
-        return hasShares() ? arenaOf(candidate).share(candidate.namespace(), more) : 0;
     }
 
     /** Whether a rival would still have the larger share if it lost {@code gain} to the candidate's namespace. */
@@ -175,9 +171,10 @@ final class Rivals {
         String namespace = holder.namespace();
         long own = arena.share(namespace);
         Set<String> compared = changed.contains(namespace) ? waiterCounts.keySet() : changed;
+        boolean isAwaiting = holder.hold.awaitsAccount();
         TreeSet<String> after = null;
         for (String rival : compared) {
-            if (rival.equals(namespace) || !holder.hold.concerns(rival)) {
+            if (rival.equals(namespace) || (isAwaiting && !holder.hold.concerns(rival))) {
                 continue;
             }
             boolean hasYielded = before.contains(rival);

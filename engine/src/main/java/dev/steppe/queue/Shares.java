@@ -128,7 +128,7 @@ final class Shares {
         /** The same if it also had {@code more}, which may be negative. */
         long share(String namespace, NodeAmounts more) {
             Tenant tenant = tenantOf(namespace);
-            return more.equals(NodeAmounts.NONE) ? tenant.share : shareOf(tenant, more);
+            return more.isNone() ? tenant.share : shareOf(tenant, more);
         }
 
         /** Counts {@code more} as granted, for a forecast. */

@@ -175,7 +175,7 @@ final class SlotSearch {
                 continue;
             }
             NodeAmounts ahead = parts.claims().reservedBefore(precedence, ordinal);
-            if (!ahead.equals(NodeAmounts.NONE)) {
+            if (!ahead.isNone()) {
                 isBehindOthers = true;
                 lack = needs.amounts().plus(ahead).lackOn(ordinal, view);
             }
