@@ -1,5 +1,6 @@
 package dev.steppe.queue;
 
+import dev.steppe.planner.QueuePosition;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.planner.Claims;
 import dev.steppe.planner.NodeAmounts;
@@ -44,6 +45,12 @@ final class ClaimTable {
         private Grant(int ordinal, Demand demand) {
             this.ordinal = ordinal;
             this.demand = demand;
+        }
+
+        /** A grant does not hold against a job ahead, unless the shares have decided between the two. */
+        boolean holdsAgainst(Waiter waiter, boolean hasShares) {
+            QueuePosition own = demand.waiter.position;
+            return hasShares ? waiter.position.priority() <= own.priority() : !waiter.position.isBefore(own);
         }
 
         /** The whole node if it is not known what the job needs. */

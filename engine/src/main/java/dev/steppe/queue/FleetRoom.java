@@ -154,7 +154,7 @@ final class FleetRoom {
         }
         NodeAmounts granted = NodeAmounts.NONE;
         for (ClaimTable.Grant grant : parts.claims().grantsOn(kind.ordinal)) {
-            if (grant.demand.waiter.position.isBefore(waiter.position)) {
+            if (grant.holdsAgainst(waiter, parts.shares() != null)) {
                 granted = granted.plus(grant.demand.shape.need().amounts().times(grant.count));
             }
         }

@@ -54,20 +54,12 @@ final class NodeOffering implements Supply {
         }
         int takenBefore = taken.size();
         for (ClaimTable.Grant grant : uncounted) {
-            for (int i = 0; i < grant.count && holdsAgainst(grant, waiter); i++) {
+            for (int i = 0; i < grant.count && grant.holdsAgainst(waiter, parts.shares() != null); i++) {
                 take(grant.demand);
             }
         }
-        uncounted.removeIf(grant -> holdsAgainst(grant, waiter));
+        uncounted.removeIf(grant -> grant.holdsAgainst(waiter, parts.shares() != null));
         return taken.size() > takenBefore;
-    }
-
-    /** A grant does not hold against a job ahead, unless the shares have decided between the two. */
-    private boolean holdsAgainst(ClaimTable.Grant grant, Waiter waiter) {
-        QueuePosition holder = grant.demand.waiter.position;
-        return parts.shares() == null
-                ? !waiter.position.isBefore(holder)
-                : waiter.position.priority() <= holder.priority();
     }
 
     int ordinal() {
