@@ -40,9 +40,9 @@ public record BatchPlanner(List<Scorer> scorers, PluginChecks checks, long seed,
     public PlannedWork place(OfflineRegion region, List<Job> jobs) {
         region.submit(jobs);
         StateView before = region.view();
-        Dimensions dimensions = new Dimensions(before, jobs);
+        Scarcity scarcity = new Scarcity(before, jobs);
         Map<JobKey, Double> sizes =
-                jobs.stream().collect(Collectors.toMap(Job::key, dimensions::largestOf)); // look-up only
+                jobs.stream().collect(Collectors.toMap(Job::key, scarcity::largestOf)); // look-up only
         List<Job> ordered = jobs.stream()
                 .sorted(Comparator.comparingInt((Job job) -> -job.priority())
                         .thenComparing(job -> !job.type().isOnEveryNode())
@@ -55,7 +55,7 @@ public record BatchPlanner(List<Scorer> scorers, PluginChecks checks, long seed,
             return first;
         }
         OfflineRegion other = new OfflineRegion(before);
-        new Repacking(other, dimensions, checks, first, ordered).improve(seed, steps, packs);
+        new Repacking(other, scarcity, checks, first, ordered).improve(seed, steps, packs);
         PlannedWork second = complete(other, ordered, jobs, before);
         int order = Arrays.compare(countsByPriority(second), countsByPriority(first));
         return order > 0 || (order == 0 && packs && second.usedNodeCount() < first.usedNodeCount()) ? second : first;

@@ -1,7 +1,6 @@
 package dev.steppe.offline;
 
 import java.util.Arrays;
-import java.util.stream.Stream;
 import org.agrona.collections.IntArrayList;
 
 /**
@@ -43,7 +42,7 @@ final class EjectionSearch {
     EjectionSearch(Packing packing, long seed) {
         this.packing = packing;
         randomState = seed;
-        needs = Stream.of(packing.items).map(Packing.Item::needs).toArray(long[][]::new);
+        needs = packing.needs;
         weights = new double[needs.length];
         keptUntil = new long[needs.length];
         lack = new long[needs.length == 0 ? 0 : needs[0].length];

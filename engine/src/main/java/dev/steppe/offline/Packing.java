@@ -1,5 +1,6 @@
 package dev.steppe.offline;
 
+import dev.steppe.planner.NodeAmounts;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
@@ -17,7 +18,10 @@ final class Packing {
 
     final Item[] items;
     final Bin[] bins;
-    /** By bin. */
+    /** By item and dimension: its {@link Item#needs}, flat for the loops of the search. */
+    final long[][] needs;
+
+    /** By bin and dimension. */
     final long[][] free;
 
     /** By bin, its first {@link #counts} items. */
@@ -33,12 +37,10 @@ final class Packing {
     private final BitSet unsaved = new BitSet();
 
     /** {@code hasRules}: more than amounts decides which items may share a bin with it. */
-    @SuppressWarnings("ArrayRecordComponent") // Never compared.
-    record Item(long[] needs, double weight, int priority, boolean hasRules) {}
+    record Item(NodeAmounts needs, double weight, int priority, boolean hasRules) {}
 
     /** {@code isUsed}: it has other work, so that emptying it saves nothing. */
-    @SuppressWarnings("ArrayRecordComponent") // Never compared.
-    record Bin(long[] room, double weight, boolean isReady, boolean isUsed) {}
+    record Bin(NodeAmounts room, double weight, boolean isReady, boolean isUsed) {}
 
     /** What decides besides amounts. Only {@link #isFeasible} is called for items without rules. */
     interface Rules {
@@ -54,12 +56,13 @@ final class Packing {
         void remove(int item);
     }
 
-    /** No item has a bin. */
-    Packing(List<Item> items, List<Bin> bins, Rules rules) {
+    /** No item has a bin. {@code dimensions}: all those of {@link NodeAmounts} that an item needs. */
+    Packing(List<Item> items, List<Bin> bins, List<String> dimensions, Rules rules) {
         this.items = items.toArray(Item[]::new);
         this.bins = bins.toArray(Bin[]::new);
         this.rules = rules;
-        free = bins.stream().map(bin -> bin.room.clone()).toArray(long[][]::new);
+        needs = items.stream().map(item -> item.needs.toArray(dimensions)).toArray(long[][]::new);
+        free = bins.stream().map(bin -> bin.room.toArray(dimensions)).toArray(long[][]::new);
         contents = new int[bins.size()][0];
         counts = new int[bins.size()];
         binOf = new int[items.size()];
@@ -69,10 +72,8 @@ final class Packing {
 
     /** Whether the bin could take the item if it had no others. */
     boolean couldTake(int bin, int item) {
-        long[] needs = items[item].needs;
-        stepCount += needs.length;
-        return rules.isFeasible(item, bin)
-                && IntStream.range(0, needs.length).allMatch(i -> needs[i] <= bins[bin].room[i]);
+        stepCount += needs[item].length;
+        return rules.isFeasible(item, bin) && bins[bin].room.covers(items[item].needs);
     }
 
     boolean admits(int item, int bin) {
@@ -126,12 +127,12 @@ final class Packing {
     }
 
     private void change(int item, int bin, int sign) {
-        long[] needs = items[item].needs;
-        for (int i = 0; i < needs.length; i++) {
-            free[bin][i] += sign * needs[i];
+        long[] need = needs[item];
+        for (int i = 0; i < need.length; i++) {
+            free[bin][i] += sign * need[i];
         }
         unsaved.set(item);
-        stepCount += needs.length + (items[item].hasRules ? RULE_STEPS + items.length / 2 : 0);
+        stepCount += need.length + (items[item].hasRules ? RULE_STEPS + items.length / 2 : 0);
     }
 
     /** The sum of the sizes of the bin's items. */

@@ -159,12 +159,12 @@ final class PackingSearch {
 
     /** Whether the open bins together have each amount free that the pool needs. */
     private boolean hasRoomForPool() {
-        int dimensionCount = packing.items[0].needs().length;
+        int dimensionCount = packing.needs[0].length;
         packing.stepCount += (long) dimensionCount * search.open.size() + 10;
         return IntStream.range(0, dimensionCount)
                 .allMatch(i -> search.pool
                                 .intStream()
-                                .mapToLong(item -> packing.items[item].needs()[i])
+                                .mapToLong(item -> packing.needs[item][i])
                                 .sum()
                         <= search.open
                                 .intStream()

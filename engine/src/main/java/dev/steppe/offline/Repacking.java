@@ -10,7 +10,7 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Assignment;
 import dev.steppe.model.placement.PlannedWork;
-import dev.steppe.model.placement.Usage;
+import dev.steppe.planner.NodeAmounts;
 import dev.steppe.planner.PlacementTrial;
 import dev.steppe.planner.PlacementTrial.Work;
 import dev.steppe.state.AllocationCursor;
@@ -37,7 +37,7 @@ final class Repacking implements Packing.Rules {
     private static final int WITHDRAWALS_MIN = 256;
 
     private final OfflineRegion region;
-    private final Dimensions dimensions;
+    private final Scarcity scarcity;
     private final PluginChecks checks;
     private final StateView view;
     private final List<Work> works = new ArrayList<>();
@@ -51,9 +51,9 @@ final class Repacking implements Packing.Rules {
     private int withdrawalCount;
 
     /** {@code region} has the jobs, and nothing of {@code planned}. */
-    Repacking(OfflineRegion region, Dimensions dimensions, PluginChecks checks, PlannedWork planned, List<Job> jobs) {
+    Repacking(OfflineRegion region, Scarcity scarcity, PluginChecks checks, PlannedWork planned, List<Job> jobs) {
         this.region = region;
-        this.dimensions = dimensions;
+        this.scarcity = scarcity;
         this.checks = checks;
         Map<Allocation.Slot, String> nodeIds = new HashMap<>(); // look-up only
         for (Assignment each : planned.assignments()) {
@@ -86,14 +86,12 @@ final class Repacking implements Packing.Rules {
     private void addGroup(Work sample, Map<Allocation.Slot, String> nodeIds) {
         Job job = sample.version().spec();
         TaskGroup group = sample.group();
-        Usage usage = Usage.of(group);
+        NodeAmounts needs = NodeAmounts.withSlotOf(group);
         boolean hasRules = checks.seeNeighbours()
                 || PlacementConstraints.matter(job, group)
                 || !group.needs().network().ports().isEmpty()
-                || usage.coreCount() > 0
-                || !usage.devices().isEmpty();
-        long[] needs = dimensions.of(group);
-        Packing.Item item = new Packing.Item(needs, dimensions.sizeOf(needs), job.priority(), hasRules);
+                || needs.hasInstances();
+        Packing.Item item = new Packing.Item(needs, scarcity.sizeOf(needs), job.priority(), hasRules);
         GroupFeasibility feasibility = trial.feasibilityOf(sample);
         BitSet taken = new BitSet(); // by work that runs or has succeeded
         for (AllocationCursor row = view.cursorOfJob(job.key()); row.next(); ) {
@@ -118,16 +116,13 @@ final class Repacking implements Packing.Rules {
     void improve(long seed, long steps, boolean packs) {
         List<Packing.Bin> bins = IntStream.range(0, view.nodeCount())
                 .mapToObj(node -> {
-                    long[] room = dimensions.freeOn(node, view);
+                    NodeAmounts room = NodeAmounts.freeWithSlotsOn(node, view);
                     return new Packing.Bin(
-                            room,
-                            dimensions.sizeOf(room),
-                            view.nodeAt(node).isReady(),
-                            BatchPlanner.isUsed(node, view));
+                            room, scarcity.sizeOf(room), view.nodeAt(node).isReady(), BatchPlanner.isUsed(node, view));
                 })
                 .toList();
-        int[] nodes =
-                new PackingSearch(new Packing(items, bins, this), firstNodes.toIntArray(), seed, steps).improve(packs);
+        Packing packing = new Packing(items, bins, scarcity.dimensions(), this);
+        int[] nodes = new PackingSearch(packing, firstNodes.toIntArray(), seed, steps).improve(packs);
         trial.reset(view);
         for (int item = 0; item < nodes.length; item++) {
             Allocation row = nodes[item] == Packing.NO_BIN ? null : trial.place(works.get(item), nodes[item]);

@@ -3,8 +3,6 @@ package dev.steppe.planner;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.job.NamedAmounts;
-import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Restriction.Claim;
@@ -12,7 +10,6 @@ import dev.steppe.rank.PlacementSearch;
 import dev.steppe.state.proposal.ProposedState;
 import java.util.Collections;
 import java.util.Iterator;
-import java.util.List;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.function.Predicate;
@@ -221,12 +218,6 @@ final class ClaimFilter {
 
     /** Cores and devices are counted only if {@code need} has any. */
     private NodeAmounts freeFor(NodeAmounts need, int ordinal) {
-        Resources free = search.free(ordinal);
-        if (need.coreCount() == 0 && need.deviceThousandths() == 0) {
-            NamedAmounts named = need.named().isEmpty() ? NamedAmounts.NONE : proposal.freeAmounts(ordinal);
-            return new NodeAmounts(free.cpuMhz(), free.memoryMb(), free.diskMb(), 0, 0, List.of(), named);
-        }
-        return NodeAmounts.of(free.cpuMhz(), free.memoryMb(), free.diskMb())
-                .plus(NodeAmounts.partsOf(proposal.view().nodeAt(ordinal).node(), proposal.heldOn(ordinal)));
+        return need.freeOf(search.free(ordinal), ordinal, proposal);
     }
 }

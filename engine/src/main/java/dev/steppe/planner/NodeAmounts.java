@@ -12,10 +12,14 @@ import dev.steppe.model.placement.Usage;
 import dev.steppe.model.quota.LimitStatus;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
+import dev.steppe.state.proposal.ProposedState;
 import dev.steppe.state.table.NodeColumns;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -359,5 +363,68 @@ public record NodeAmounts(
 
     private static long lack(long amount, long free) {
         return amount <= Math.max(0, free) ? 0 : 1_000_000 * (amount - Math.max(0, free)) / amount;
+    }
+
+    /** What the node has free under a plan, which leaves {@code free}, in at least the dimensions of this need. */
+    NodeAmounts freeOf(Resources free, int ordinal, ProposedState proposal) {
+        if (!hasInstances()) {
+            NamedAmounts left = named.isEmpty() ? named : proposal.freeAmounts(ordinal);
+            return new NodeAmounts(free.cpuMhz(), free.memoryMb(), free.diskMb(), 0, 0, List.of(), left);
+        }
+        return of(free, Held.NONE).plus(partsOf(proposal.view().nodeAt(ordinal).node(), proposal.heldOn(ordinal)));
+    }
+
+    /** Whether it has cores or devices, of which enough may be free and yet none that suit. */
+    public boolean hasInstances() {
+        return coreCount > 0 || deviceThousandths > 0;
+    }
+
+    /** What an allocation of the group needs, and one slot, since a node may limit the number of its allocations. */
+    public static NodeAmounts withSlotOf(TaskGroup group) {
+        return of(group).plusSlots(1);
+    }
+
+    /** What is {@linkplain #freeOn free on} the node, and its free slots. */
+    public static NodeAmounts freeWithSlotsOn(int ordinal, StateView view) {
+        int slotsMax = view.nodeAt(ordinal).node().equipment().allocationsMax();
+        return freeOn(ordinal, view)
+                .plusSlots(slotsMax == 0 ? Integer.MAX_VALUE : slotsMax - view.liveCountOn(ordinal));
+    }
+
+    /** No named amount can be called {@code count}. */
+    private NodeAmounts plusSlots(long count) {
+        return plus(new NodeAmounts(0, 0, 0, 0, 0, List.of(), NamedAmounts.of("count", count)));
+    }
+
+    /** The names of the built-in dimensions, and then, sorted, of the named amounts that any of {@code all} has. */
+    public static List<String> dimensionsOf(List<NodeAmounts> all) {
+        SortedSet<String> names = new TreeSet<>();
+        for (NodeAmounts amounts : all) {
+            for (int i = 0; i < amounts.named.size(); i++) {
+                names.add(amounts.named.nameAt(i));
+            }
+        }
+        List<String> dimensions = new ArrayList<>(List.of("cpu", "memory", "disk", "cores", "device thousandths"));
+        dimensions.addAll(names);
+        return dimensions;
+    }
+
+    /** The amount in one of the {@linkplain #dimensionsOf dimensions}; 0 for any other name. */
+    public long get(String dimension) {
+        return switch (dimension) {
+            case "cpu" -> cpuMhz;
+            case "memory" -> memoryMb;
+            case "disk" -> diskMb;
+            case "cores" -> coreCount;
+            case "device thousandths" -> deviceThousandths;
+            default -> named.get(dimension);
+        };
+    }
+
+    /** The amounts in these dimensions, for loops that must not allocate. */
+    public long[] toArray(List<String> dimensions) {
+        long[] amounts = new long[dimensions.size()];
+        Arrays.setAll(amounts, i -> get(dimensions.get(i)));
+        return amounts;
     }
 }

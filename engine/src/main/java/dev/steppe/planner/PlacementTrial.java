@@ -123,9 +123,9 @@ public final class PlacementTrial {
         return search.hasCapacity(node, amount);
     }
 
-    /** The free CPU, memory and disk of the node. */
-    public Resources free(int node) {
-        return search.free(node);
+    /** What is free on the node, in at least the dimensions that {@code need} has. */
+    public NodeAmounts freeFor(NodeAmounts need, int node) {
+        return need.freeOf(search.free(node), node, proposal);
     }
 
     /** The sum of the terms for affinities and spreads on the node. */

@@ -1,9 +1,8 @@
 package dev.steppe.rebalance;
 
 import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.job.NamedAmounts;
-import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.MovePlan;
+import dev.steppe.planner.NodeAmounts;
 import dev.steppe.rebalance.MoveDraft.Movable;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
@@ -56,10 +55,10 @@ final class CompactSearch {
 
     private static boolean empty(MoveDraft draft, List<Movable> items, int[] counts, BitSet upcoming) {
         int countBefore = draft.count();
-        Node source = draft.view.nodeAt(items.get(0).from).node();
-        NamedAmounts named = source.amounts();
+        NodeAmounts capacity =
+                NodeAmounts.capacityOf(draft.view.nodeAt(items.get(0).from).node());
         boolean isEmptied = items.stream()
-                .sorted(Comparator.comparingDouble(item -> -Rebalancer.partOf(item.row, source.capacity(), named)))
+                .sorted(Comparator.comparingDouble(item -> -Rebalancer.partOf(item.amounts, capacity)))
                 .allMatch(item -> draft.moveAnywhere(item, node -> counts[node] > 0 && !upcoming.get(node), true)
                         || draft.moveAnywhere(item, upcoming::get, true));
         if (!isEmptied) {

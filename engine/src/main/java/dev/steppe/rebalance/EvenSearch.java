@@ -3,22 +3,26 @@ package dev.steppe.rebalance;
 import dev.steppe.feasible.FeasibilityMemo;
 import dev.steppe.feasible.GroupFeasibility;
 import dev.steppe.model.placement.MovePlan;
+import dev.steppe.model.placement.RebalanceGoal;
+import dev.steppe.planner.NodeAmounts;
 import dev.steppe.planner.PlacementTrial;
 import dev.steppe.rebalance.MoveDraft.Movable;
+import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Evens out a {@link Measure} among the ready nodes. The fullest node gives up the allocation that lowers the sum of
- * the squared loads most; where no single move helps, two may. Wide gaps are closed before narrow ones, so that a plan
- * with few moves spends them on the extremes. Used once.
+ * Evens out the number of allocations, or the use of one dimension of {@link NodeAmounts}, among the ready nodes. The
+ * fullest node gives up the allocation that lowers the sum of the squared loads most; where no single move helps, two
+ * may. Wide gaps are closed before narrow ones, so that a plan with few moves spends them on the extremes. Used once.
  */
 final class EvenSearch {
     /** The gaps between two loads that are closed in turn, as parts of the mean. A narrower one is not worth a move. */
@@ -35,7 +39,8 @@ final class EvenSearch {
     private static final int PAIR_FAILURES_MAX = 16;
 
     private final MoveDraft draft;
-    private final Measure measure;
+    private final String measure;
+    private final boolean isCount;
     private final long[] used;
     private final long[] capacity;
     private final Comparator<Integer> byLoad =
@@ -48,15 +53,27 @@ final class EvenSearch {
     private int skipCount;
     private boolean lacksMoves;
 
-    EvenSearch(MoveDraft draft, Measure measure) {
+    /** Throws IllegalArgumentException if the measure is an amount that no node has. */
+    EvenSearch(MoveDraft draft, String measure) {
         this.draft = draft;
         this.measure = measure;
-        used = new long[draft.view.nodeCount()];
+        isCount = measure.equals(RebalanceGoal.COUNT);
+        StateView view = draft.view;
+        List<NodeAmounts> capacities = IntStream.range(0, view.nodeCount())
+                .mapToObj(node -> NodeAmounts.capacityOf(view.nodeAt(node).node()))
+                .toList();
+        if (!isCount && !NodeAmounts.dimensionsOf(capacities).contains(measure)) {
+            throw new IllegalArgumentException("no node has the amount \"" + measure
+                    + "\"; even out count, cpu, memory, disk or an amount of the nodes");
+        }
+        used = new long[view.nodeCount()];
         capacity = new long[used.length];
         for (int node = 0; node < used.length; node++) {
-            used[node] = measure.usedOn(node, draft.view);
-            capacity[node] = measure.capacityOf(node, draft.view);
-            if (capacity[node] > 0 && draft.view.nodeAt(node).isReady()) {
+            capacity[node] = isCount ? 1 : capacities.get(node).get(measure); // Nodes of any size get equal counts.
+            used[node] = isCount
+                    ? view.liveCountOn(node)
+                    : capacity[node] - NodeAmounts.freeOn(node, view).get(measure);
+            if (capacity[node] > 0 && view.nodeAt(node).isReady()) {
                 all.add(node);
                 capacityMax = Math.max(capacityMax, capacity[node]);
             }
@@ -65,24 +82,31 @@ final class EvenSearch {
 
     MovePlan plan() {
         if (all.isEmpty()) {
-            return draft.plan("no ready node has any " + measure.name(), true, false);
+            return draft.plan("no ready node has any " + measure, true, false);
         }
         String before = range();
         double mean = all.stream().mapToDouble(node -> (double) used[node]).sum()
                 / all.stream().mapToDouble(node -> (double) capacity[node]).sum();
-        for (int i = 0; i < (measure.isCount() ? 1 : GAPS.length); i++) {
-            gap = measure.isCount() ? 1 : GAPS[i] * mean;
+        for (int i = 0; i < (isCount ? 1 : GAPS.length); i++) {
+            gap = isCount ? 1 : GAPS[i] * mean;
             boolean hasMoved = true;
             while (hasMoved) {
                 hasMoved = pass(false) || pass(true);
             }
         }
-        return draft.plan(
-                measure.name() + " on a node: " + before + " before, " + range() + " after", true, lacksMoves);
+        return draft.plan(measure + " on a node: " + before + " before, " + range() + " after", true, lacksMoves);
     }
 
     private String range() {
-        return measure.text(load(all.first())) + " to " + measure.text(load(all.last()));
+        return text(load(all.first())) + " to " + text(load(all.last()));
+    }
+
+    private String text(double load) {
+        return String.format(Locale.ROOT, isCount ? "%.0f" : "%.1f %%", isCount ? load : 100 * load);
+    }
+
+    private long amountOf(Movable item) {
+        return isCount ? 1 : item.amounts.get(measure);
     }
 
     private double load(int node) {
@@ -122,19 +146,19 @@ final class EvenSearch {
     private boolean moveOne(int source) {
         List<Movable> items = new ArrayList<>(draft.movableOn(source));
         int emptiest = all.first();
-        items.sort(Comparator.comparingDouble(item -> -gainAtMost(measure.of(item.row), source, emptiest)));
+        items.sort(Comparator.comparingDouble(item -> -gainAtMost(amountOf(item), source, emptiest)));
         Movable best = null;
         int bestTarget = PlacementTrial.NO_NODE;
         double bestGain = 0;
         for (Movable item : items) {
-            if (gainAtMost(measure.of(item.row), source, emptiest) <= bestGain) {
+            if (gainAtMost(amountOf(item), source, emptiest) <= bestGain) {
                 break;
             }
             int target = targetFor(item, bestGain);
             if (target != PlacementTrial.NO_NODE) {
                 best = item;
                 bestTarget = target;
-                bestGain = gain(measure.of(item.row), source, target);
+                bestGain = gain(amountOf(item), source, target);
             }
         }
         lacksMoves = best != null && draft.movesLeft() == 0;
@@ -147,7 +171,7 @@ final class EvenSearch {
 
     /** The emptiest node that takes the allocation with more than this gain. */
     private int targetFor(Movable item, double gainBelow) {
-        long amount = measure.of(item.row);
+        long amount = amountOf(item);
         GroupFeasibility feasibility = draft.trial.feasibilityOf(item.work);
         int[] few = feasibility.onlyNodes();
         Collection<Integer> order = few != null
@@ -182,8 +206,7 @@ final class EvenSearch {
                 .filter(node -> load(source) - load(node) > gap)
                 .toList();
         return draft.movesLeft() >= 2
-                && targets.stream()
-                        .anyMatch(target -> measure.isCount() ? passOn(source, target) : swap(source, target));
+                && targets.stream().anyMatch(target -> isCount ? passOn(source, target) : swap(source, target));
     }
 
     /** A third node gives an allocation to the target, and takes one of the source. */
@@ -217,8 +240,8 @@ final class EvenSearch {
         List<Swap> swaps = new ArrayList<>();
         List<Movable> theirs = some(target);
         for (Movable large : some(source)) {
-            theirs.forEach(small -> swaps.add(
-                    new Swap(large, small, gain(measure.of(large.row) - measure.of(small.row), source, target))));
+            theirs.forEach(small ->
+                    swaps.add(new Swap(large, small, gain(amountOf(large) - amountOf(small), source, target))));
         }
         draft.spend(swaps.size());
         return swaps.stream()
@@ -245,8 +268,8 @@ final class EvenSearch {
 
     /** Counts a move that stays. */
     private void count(Movable moved) {
-        add(moved.from, -measure.of(moved.row));
-        add(draft.targetOf(moved), measure.of(moved.row));
+        add(moved.from, -amountOf(moved));
+        add(draft.targetOf(moved), amountOf(moved));
     }
 
     private void add(int node, long amount) {

@@ -9,6 +9,7 @@ import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Move;
 import dev.steppe.model.placement.MovePlan;
+import dev.steppe.planner.NodeAmounts;
 import dev.steppe.planner.PlacementTrial;
 import dev.steppe.planner.PlacementTrial.Work;
 import dev.steppe.state.StateView;
@@ -41,6 +42,7 @@ final class MoveDraft {
     static final class Movable {
         final Allocation row;
         final Work work;
+        final NodeAmounts amounts;
         final int from;
         private @Nullable Allocation successor;
 
@@ -48,6 +50,7 @@ final class MoveDraft {
             this.row = row;
             this.work = work;
             this.from = from;
+            amounts = NodeAmounts.of(row.resources(), row.held());
         }
     }
 

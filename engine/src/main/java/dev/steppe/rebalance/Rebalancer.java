@@ -1,6 +1,5 @@
 package dev.steppe.rebalance;
 
-import dev.steppe.capacity.Dimension;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ChangeMoves;
 import dev.steppe.feasible.PluginChecks;
@@ -10,8 +9,6 @@ import dev.steppe.fsm.MoveCommands;
 import dev.steppe.keyvalue.StoredMove;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.job.NamedAmounts;
-import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Topology;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
@@ -22,6 +19,7 @@ import dev.steppe.model.placement.RebalanceGoal;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.refusal.RefusedArgument;
+import dev.steppe.planner.NodeAmounts;
 import dev.steppe.planner.PlacementTrial;
 import dev.steppe.rank.Scorer;
 import dev.steppe.state.AllocationCursor;
@@ -48,7 +46,7 @@ public record Rebalancer(List<Scorer> scorers, PluginChecks checks) {
         }
         MoveDraft draft = new MoveDraft(view, new PlacementTrial(view, scorers, checks), movesMax);
         return switch (goal.kind()) {
-            case EVEN -> new EvenSearch(draft, Measure.named(goal.measure(), view)).plan();
+            case EVEN -> new EvenSearch(draft, goal.measure()).plan();
             case COMPACT -> CompactSearch.plan(draft);
             case REPAIR -> new RepairSearch(draft, checks.seeNeighbours()).plan();
             case ROOM -> new RoomSearch(draft, versionOf(goal.job().orElseThrow(), view)).plan();
@@ -156,16 +154,12 @@ public record Rebalancer(List<Scorer> scorers, PluginChecks checks) {
         return RefusedArgument.of(RefusalCode.NOT_MOVABLE, slot.name(), reason);
     }
 
-    /** The sum of the parts, each at most 1, that the allocation has of these amounts. */
-    static double partOf(Allocation row, Resources whole, NamedAmounts named) {
+    /** The sum of the parts, each at most 1, that {@code amounts} has of the positive amounts of {@code whole}. */
+    static double partOf(NodeAmounts amounts, NodeAmounts whole) {
         double sum = 0;
-        for (Dimension dimension : Dimension.values()) {
-            sum += dimension.of(whole) == 0
-                    ? 0
-                    : Math.min(1, (double) dimension.of(row.resources()) / dimension.of(whole));
-        }
-        for (int i = 0; i < named.size(); i++) {
-            sum += Math.min(1, (double) row.held().amounts().get(named.nameAt(i)) / named.amountAt(i));
+        for (String dimension : NodeAmounts.dimensionsOf(List.of(whole))) {
+            long all = whole.get(dimension);
+            sum += all <= 0 ? 0 : Math.min(1, (double) amounts.get(dimension) / all);
         }
         return sum;
     }

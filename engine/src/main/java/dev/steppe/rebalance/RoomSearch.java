@@ -1,11 +1,8 @@
 package dev.steppe.rebalance;
 
-import dev.steppe.capacity.GroupAmounts;
 import dev.steppe.feasible.GroupFeasibility;
 import dev.steppe.keyvalue.BatchRun;
 import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.job.NamedAmounts;
-import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.MovePlan;
@@ -95,11 +92,10 @@ final class RoomSearch {
         StateView view = draft.view;
         GroupFeasibility feasibility = trial.feasibilityOf(work);
         NodeAmounts need = NodeAmounts.of(work.group());
-        Resources resources = work.group().resources();
         long[] nearestFirst = IntStream.range(0, view.nodeCount())
                 .filter(node -> need.lackOn(node, view) >= 0 && feasibility.meetsRequirements(node))
-                .mapToLong(node ->
-                        Math.max(need.lackOn(node, view), millionthsShort(resources, node)) << Integer.SIZE | node)
+                .mapToLong(
+                        node -> Math.max(need.lackOn(node, view), millionthsShort(need, node)) << Integer.SIZE | node)
                 .sorted()
                 .toArray();
         int best = PlacementTrial.NO_NODE;
@@ -118,17 +114,13 @@ final class RoomSearch {
     }
 
     /** Unlike the view, the trial knows the moves so far. */
-    private long millionthsShort(Resources need, int node) {
-        Resources lack = lackOn(node, need);
-        return Math.max(
-                1_000_000L * lack.cpuMhz() / Math.max(1, need.cpuMhz()),
-                1_000_000L * lack.memoryMb() / Math.max(1, need.memoryMb()));
+    private long millionthsShort(NodeAmounts need, int node) {
+        return (long) (1_000_000 * Math.min(1, lackOn(node, need).dominantFraction(need.on(node, draft.view))));
     }
 
-    private Resources lackOn(int node, Resources need) {
-        Resources has = trial.free(node).min(need);
-        return new Resources(
-                need.cpuMhz() - has.cpuMhz(), need.memoryMb() - has.memoryMb(), need.diskMb() - has.diskMb());
+    /** Negative in the dimensions that have enough. */
+    private NodeAmounts lackOn(int node, NodeAmounts need) {
+        return need.on(node, draft.view).minus(trial.freeFor(need, node));
     }
 
     /**
@@ -136,12 +128,10 @@ final class RoomSearch {
      * {@code countBelow} do.
      */
     private int clear(int node, Work work, int countBelow) {
-        Resources lack = lackOn(node, work.group().resources());
-        NamedAmounts named =
-                GroupAmounts.ofNode(work.group(), draft.view.level()).beyond(draft.view.freeAmounts(node));
+        NodeAmounts lack = lackOn(node, NodeAmounts.of(work.group()));
         List<Movable> options = new ArrayList<>(draft.movableOn(node));
         options.removeIf(item -> item.row.slot().job().equals(job.key()));
-        options.sort(Comparator.comparingDouble(item -> -Rebalancer.partOf(item.row, lack, named)));
+        options.sort(Comparator.comparingDouble(item -> -Rebalancer.partOf(item.amounts, lack)));
         int countBefore = draft.count();
         while (true) {
             List<Movable> needed = needed(options, node, work);

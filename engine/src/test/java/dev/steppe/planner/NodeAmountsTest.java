@@ -4,6 +4,7 @@ import static dev.steppe.planner.PlannerFixture.node;
 import static dev.steppe.planner.PlannerFixture.service;
 import static dev.steppe.planner.PlannerFixture.withTask;
 import static dev.steppe.planner.SteppedFleet.gpus;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -82,6 +83,28 @@ final class NodeAmountsTest {
     @CsvSource({"9 9 9 0 0 0, false", "0 0 0 1 0 0, true", "0 0 0 0 1 0, true", "0 0 0 0 0 1, true"})
     void partsAreCoresDevicesAndNamedAmounts(String text, boolean hasParts) {
         assertEquals(hasParts, amounts(text).hasParts());
+    }
+
+    @Test
+    void areReadByTheNamesOfTheirDimensions() {
+        NodeAmounts some = amounts("1 2 3 4 5 6");
+        NodeAmounts other = new NodeAmounts(0, 0, 0, 0, 0, List.of(), NamedAmounts.of("devices", 7));
+
+        List<String> dimensions = NodeAmounts.dimensionsOf(List.of(some, other));
+
+        assertArrayEquals(new long[] {1, 2, 3, 4, 5, 0, 6}, some.toArray(dimensions));
+        assertArrayEquals(new long[] {0, 0, 0, 0, 0, 7, 0}, other.toArray(dimensions));
+    }
+
+    @Test
+    void aNodeThatLimitsItsAllocationsHasASlotForEach() {
+        Equipment two = Equipment.PLAIN.toBuilder().allocationsMax(2).build();
+        PlannerFixture region = new PlannerFixture();
+        region.world.nodes(node("n0", 9).toBuilder().equipment(two).build());
+        region.run(service("web", 1, 1));
+        NodeAmounts need = NodeAmounts.withSlotOf(service("db", 1, 1).groups().get(0));
+
+        assertEquals(1, NodeAmounts.freeWithSlotsOn(0, region.view()).fittingCount(need, 9));
     }
 
     @Test

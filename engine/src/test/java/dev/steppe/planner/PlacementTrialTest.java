@@ -95,12 +95,12 @@ final class PlacementTrialTest {
 
         assertEquals(new Allocation.Slot(JobKey.of("web"), "g", 0), placed.slot());
         assertEquals("n0", placed.nodeId());
-        assertEquals(new Resources(5_000, 9_900, 99_700), trial.free(0));
+        assertEquals(NodeAmounts.of(5_000, 9_900, 99_700), trial.freeFor(NodeAmounts.NONE, 0));
         assertTrue(trial.hasRoom(0, Resources.cores(5)));
         assertFalse(trial.hasRoom(0, Resources.cores(6)));
         assertEquals("distinct_hosts", trial.violation(sibling, 0));
         trial.withdraw(placed);
-        assertEquals(8_000, trial.free(0).cpuMhz());
+        assertEquals(8_000, trial.freeFor(NodeAmounts.NONE, 0).cpuMhz());
         assertNull(trial.violation(sibling, 0));
     }
 
