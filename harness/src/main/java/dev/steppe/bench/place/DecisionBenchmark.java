@@ -34,9 +34,9 @@ import org.openjdk.jmh.infra.ThreadParams;
 @Measurement(iterations = 5, time = 1)
 @Fork(3)
 public class DecisionBenchmark {
-    /** The loops know neither single nodes, nor ports, nor several preferences or groups. */
+    /** The loops know neither single nodes, nor ports, nor named amounts, nor several preferences or groups. */
     private static final Set<JobShape> WITHOUT_LOOP =
-            EnumSet.of(JobShape.PINNED, JobShape.ALL, JobShape.SERVICE, JobShape.MIXED);
+            EnumSet.of(JobShape.AMOUNT, JobShape.PINNED, JobShape.ALL, JobShape.SERVICE, JobShape.MIXED);
 
     /** Each {@link GroupLoop} has a copy of all nodes. */
     private static final int GROUP_LOOPS = 16;

@@ -16,6 +16,9 @@ import java.util.stream.IntStream;
 
 /** The nodes of a benchmark. Its name is a kind and a number, with {@code k} for thousands: {@code racks10k}. */
 public record Fleet(Kind kind, int nodeCount, long seed) {
+    /** The named amount of {@link Kind#LINKS}. */
+    static final String BANDWIDTH = "mbit";
+
     private static final long SEED = 20_260_102;
     private static final int NODES_MAX = 10_000_000;
     private static final int RACK_NODES = 40;
@@ -31,6 +34,8 @@ public record Fleet(Kind kind, int nodeCount, long seed) {
         SAME,
         /** Racks of 40 equal nodes, in 12 sizes. */
         RACKS,
+        /** {@link #RACKS} with 10, 25 or 40 Gbit of bandwidth as a named amount. */
+        LINKS,
         /** Racks of 40 nodes, each with a size and a meta value of its own. */
         OWN,
         /** The nodes and settings of {@link Workload#mixed}. */
@@ -52,7 +57,7 @@ public record Fleet(Kind kind, int nodeCount, long seed) {
             }
         }
         throw new IllegalArgumentException("there is no fleet " + name
-                + ": write fleet, dense, same, racks, own or mixed, and the number of nodes, such as racks10k");
+                + ": write fleet, dense, same, racks, links, own or mixed, and the number of nodes, such as racks10k");
     }
 
     /** Each call returns equal nodes. A larger fleet of the same kind and seed begins with them. */
@@ -62,6 +67,10 @@ public record Fleet(Kind kind, int nodeCount, long seed) {
             case FLEET -> new FleetGenerator(seed, List.of(cores(32, 4), cores(64, 4), cores(96, 4))).nodes(nodeCount);
             case DENSE -> new FleetGenerator(seed, FleetGenerator.DENSE).nodes(nodeCount);
             case MIXED -> Workload.mixed(seed).nodes(nodeCount);
+            case LINKS ->
+                IntStream.range(0, nodeCount)
+                        .mapToObj(i -> inRack(i, random).withAmount(BANDWIDTH, 10_000 + 15_000 * random.nextInt(3)))
+                        .toList();
             case SAME, RACKS, OWN ->
                 IntStream.range(0, nodeCount).mapToObj(i -> inRack(i, random)).toList();
         };

@@ -27,6 +27,8 @@ public enum JobShape {
     SAME,
     /** Nothing but the size differs. */
     SIZES,
+    /** {@link #SIZES} with bandwidth as a named amount; needs a fleet {@code links}. */
+    AMOUNT,
     /** Constraints of its own on kernel and generation; needs a fleet {@code same}, {@code racks} or {@code own}. */
     CONSTRAINT,
     /** Limited to one node by its name. */
@@ -75,6 +77,7 @@ public enum JobShape {
                 Task task = this == SAME
                         ? Task.of("run", "exec", 100, 256)
                         : Task.of("run", "exec", random.nextInt(10, 210), random.nextInt(16, 528));
+                task = this == AMOUNT ? task.withAmount(Fleet.BANDWIDTH, random.nextInt(1, 100)) : task;
                 Node someNode = nodes.get(random.nextInt(nodes.size()));
                 yield job(madeCount.getAndIncrement(), TaskGroup.of("work", jobSize, task), fleet, someNode);
             }
