@@ -67,11 +67,6 @@ final class AmountTerm {
         return FitScore.ofDimensions(ofBoth, need.size() + (scoresDisk ? 1 : 0), sum);
     }
 
-    /** The best result of {@link #fullness} on any node, if the disk does not count. */
-    int fullnessAtBest(int ofBoth, boolean isEmptiestFirst) {
-        return FitScore.ofDimensions(ofBoth, need.size(), need.size() * FitScore.termOf(isEmptiestFirst ? 1 : 0, 1));
-    }
-
     private NamedAmounts freeOn(int ordinal) {
         NamedAmounts free = need.isEmpty() ? need : changed.get(ordinal);
         if (free == null && proposal.isChangedOn(ordinal)) {

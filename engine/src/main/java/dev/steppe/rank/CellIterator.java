@@ -11,7 +11,6 @@ final class CellIterator {
     static final int NO_CELL = -1;
 
     private static final int STEPS = CapacityScale.STEPS;
-    private static final int ROUNDING = 1_000;
 
     private final byte[] passedColumns = new byte[STEPS]; // by row, for passedRows: the last cell that was passed
     private long passedRows;
@@ -59,18 +58,6 @@ final class CellIterator {
     /** The score of the best corner of the current cell, in millionths, on the scale of {@code FitScore}. */
     int fullness() {
         return fullness;
-    }
-
-    /**
-     * A fullness that no node of the current cell beats. {@link #fullness} is none: it rounds the request down to
-     * 4,096ths, which costs up to 625 millionths, and a node may be an eighth smaller than its grid, and so emptier.
-     */
-    int fullnessAtBest() {
-        if (!isEmptiestFirst) {
-            return fullness + ROUNDING;
-        }
-        // The cost is 20 - 18 * fullness, and grows by up to 10^(1/8) = 1.334.
-        return Math.max(0, fullness - (int) (0.334 * (20_000_000 / 18.0 - fullness)) - ROUNDING);
     }
 
     private void find(CapacityGrid grid) {

@@ -1,86 +1,143 @@
 package dev.steppe.rank;
 
+import static dev.steppe.rank.NodeVectors.CLASS;
+import static dev.steppe.rank.NodeVectors.ORDINAL;
+import static dev.steppe.rank.NodeVectors.OWN_COUNT;
+import static dev.steppe.rank.NodeVectors.POOL;
+
 import dev.steppe.capacity.NodeFit;
+import dev.steppe.model.job.Job;
 import dev.steppe.model.job.Resources;
 import dev.steppe.state.proposal.ProposedState;
 import org.agrona.collections.IntArrayList;
 
 /**
- * Finds the node that a scan of the fleet would find for one allocation with devices, cores or named amounts, by branch
- * and bound over the {@link NodeStates}. Used once.
+ * Finds the node that a scan of the fleet would find for an allocation with devices, cores, named amounts or a scored
+ * disk, at a cost that hardly grows with the fleet. Owned by the terms of the group.
  *
- * <p>A cell is left out if its best fullness cannot reach the best score so far. The nodes of a state are equally full
- * and come by ordinal, so the first that reaches the bound of the state beats the rest. In a fleet of 10,000 empty
- * nodes of three sizes, the search thus examines three nodes.
+ * <p>The method is branch and bound over the tree of {@link NodeVectors}. The bound of a box is the score of a node
+ * that would combine the best values of the box in every dimension. The search enters the half with the higher bound
+ * first, and skips a box that lacks an amount, or whose bound cannot beat the best node so far. Equal scores go to the
+ * lowest ordinal, so a box that can only draw is skipped unless it has a lower one.
+ *
+ * <p>Example: 5,000 nodes have 1,000 mbit each, and the group needs 100. The box of 3,000 nodes with at most 40 left is
+ * skipped at once. A node with 120 left is found next, and its score exceeds the bound of the box of the empty nodes.
+ *
+ * <p>The tree only proposes nodes. Whether a node fits, and its score, are decided by the code that a scan uses.
  */
-final class ExactSearch implements NodeIndex.Walker {
-    private final GroupTerms terms;
-    private final NodeFilter filter;
-    private final NodeSearch nodes;
-    private final boolean needsDevices;
-    private final NodeStates states;
-    private final NodeIndex index;
-    private int best = NodeSearch.NONE; // of the current range
-    private int bestScore = NodeSearch.NO_OPTION; // of all ranges
-    private int stateBound;
+final class ExactSearch {
+    /** The index is not available for this search. */
+    static final int UNKNOWN = -2;
 
-    ExactSearch(GroupTerms terms, NodeFilter filter, NodeSearch nodes, ProposedState proposal) {
+    private final GroupTerms terms;
+    private final NodeSearch nodes;
+    private final NodeMarks marks;
+    private final VectorRequest request;
+    private final long groupNumber;
+    /** Nodes of the last search that have more allocations of the group than their vectors say. */
+    private final IntArrayList uncounted = new IntArrayList();
+    /** Nodes that may exceed the bounds of their boxes. */
+    private final IntArrayList singles = new IntArrayList();
+
+    private int from;
+    private int to;
+    private int best; // of the current range
+    private int bestScore; // of all ranges
+
+    ExactSearch(GroupTerms terms, NodeSearch nodes, NodeMarks marks, VectorRequest request) {
         this.terms = terms;
-        this.filter = filter;
         this.nodes = nodes;
-        needsDevices = terms.needs().deviceThousandths() > 0;
-        states = nodes.states(needsDevices);
-        index = states.index(proposal);
+        this.marks = marks;
+        this.request = request;
+        groupNumber = nodes.vectors().newGroupNumber();
     }
 
-    /** The best node, with the preference of a scan for the planner's shard; or {@link NodeSearch#NONE}. */
-    int best() {
-        terms.boundPreferences();
-        int near = bestIn(nodes.nearFrom(), nodes.nearTo());
+    /**
+     * The best node, with the preference of a scan for the planner's shard; {@link NodeSearch#NONE} or
+     * {@link #UNKNOWN}.
+     */
+    int best(NodeFilter filter, ProposedState proposal) {
+        NodeVectors vectors = nodes.vectors().of(request.layout());
+        if (vectors == null) {
+            return UNKNOWN;
+        }
+        VectorTree tree = vectors.tree(proposal, groupNumber, marks);
+        while (!uncounted.isEmpty()) {
+            int ordinal = uncounted.popInt();
+            vectors.setOwnCount(ordinal, marks.allocationCount(ordinal));
+        }
+        singles.clear();
+        terms.boundPreferences(singles);
+        bestScore = NodeSearch.NO_OPTION;
+        int near = bestIn(nodes.nearFrom(), nodes.nearTo(), tree, filter);
         if (near != NodeSearch.NONE && !terms.shouldSearchFar(near)) {
             return near;
         }
-        int before = bestIn(0, nodes.nearFrom());
-        int after = bestIn(nodes.nearTo(), nodes.nodeCount());
+        int before = bestIn(0, nodes.nearFrom(), tree, filter);
+        int after = bestIn(nodes.nearTo(), nodes.nodeCount(), tree, filter);
         return after != NodeSearch.NONE ? after : before != NodeSearch.NONE ? before : near;
     }
 
     /** The best node of the range if it is better than those of earlier ranges. */
-    private int bestIn(int from, int to) {
+    private int bestIn(int newFrom, int newTo, VectorTree tree, NodeFilter filter) {
+        from = newFrom;
+        to = newTo;
         best = NodeSearch.NONE;
-        if (from < to) {
-            IntArrayList singles = terms.nodesAboveBounds();
+        if (from < to && tree.root() != VectorTree.NONE) {
             for (int i = 0; i < singles.size(); i++) {
                 int ordinal = singles.getInt(i);
                 if (ordinal >= from && ordinal < to && nodes.isEligible(ordinal)) {
-                    examine(ordinal);
+                    examine(ordinal, filter);
                 }
             }
-            index.walk(new NodeIndex.Course(terms.pool(), from, to, terms.requested(), terms.isEmptiestFirst()), this);
+            search(tree, tree.root(), boundOf(tree, tree.root()), filter);
         }
         return best;
     }
 
-    @Override
-    public boolean wants(int fullness) {
-        return terms.scoreAtMost(fullness) >= bestScore;
+    private void search(VectorTree tree, int box, int bound, NodeFilter filter) {
+        int first = (int) tree.lowest(box, ORDINAL);
+        if (!wins(first, bound)
+                || first >= to
+                || tree.highest(box, ORDINAL) < from
+                || filter.nextClass((int) tree.lowest(box, CLASS)) > tree.highest(box, CLASS)) {
+            return;
+        }
+        if (tree.isLeaf(box)) {
+            if (marks.allocationCount(first) > tree.lowest(box, OWN_COUNT)) {
+                uncounted.addInt(first);
+            }
+            examine(first, filter);
+            return;
+        }
+        int left = tree.child(box, 0);
+        int right = tree.child(box, 1);
+        boolean areAlike = tree.splitField(box) == ORDINAL || tree.splitField(box) == CLASS;
+        int leftBound = areAlike ? bound : boundOf(tree, left);
+        int rightBound = areAlike ? bound : boundOf(tree, right);
+        if (leftBound > rightBound || (leftBound == rightBound && tree.lowest(left, ORDINAL) == first)) {
+            search(tree, left, leftBound, filter);
+            search(tree, right, rightBound, filter);
+        } else {
+            search(tree, right, rightBound, filter);
+            search(tree, left, leftBound, filter);
+        }
     }
 
-    @Override
-    public boolean enter(int ordinal) {
+    private int boundOf(VectorTree tree, int box) {
         nodes.countVisits(1);
-        boolean mayFit = !needsDevices || states.mayHaveDevices(ordinal, terms.needs());
-        stateBound = mayFit ? terms.scoreAtMostLike(ordinal) : NodeSearch.NO_OPTION;
-        return wins(ordinal, stateBound);
+        return request.mayFit(tree, box) && mayBeInPool(tree, box)
+                ? terms.scoreAtMost(request.fullnessAtBest(tree, box), (int) tree.lowest(box, OWN_COUNT))
+                : NodeSearch.NO_OPTION;
     }
 
-    @Override
-    public boolean offer(int ordinal) {
-        examine(ordinal);
-        return wins(ordinal, stateBound);
+    private boolean mayBeInPool(VectorTree tree, int box) {
+        int pool = terms.pool().hashCode();
+        return (tree.lowest(box, POOL) <= pool && pool <= tree.highest(box, POOL))
+                || terms.pool().equals(Job.ALL_POOL);
     }
 
-    private void examine(int ordinal) {
+    private void examine(int ordinal, NodeFilter filter) {
         nodes.countVisits(1);
         Resources requested = terms.requested();
         int nodeClass = nodes.nodeClass(ordinal);

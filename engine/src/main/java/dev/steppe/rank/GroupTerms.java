@@ -51,7 +51,9 @@ final class GroupTerms implements NodeSearch.Judge {
     private static final String SPREAD = "allocation-spread";
     private static final String DEVICES = "devices";
     private static final String PREEMPTION = "preemption";
-    private static final IntArrayList NO_NODES = new IntArrayList();
+    /** The boxes of an index rule out little in more dimensions. */
+    private static final int INDEXED_AMOUNTS_MAX = 8;
+
     private static final List<String> BUILT_IN =
             List.of(Scorer.POLICY, ANTI_AFFINITY, PENALTY, AFFINITY, SPREAD, DEVICES, PREEMPTION);
 
@@ -67,7 +69,7 @@ final class GroupTerms implements NodeSearch.Judge {
     private final boolean isOfCanaries;
     private final boolean hasScorers;
     private final boolean isFullnessAll;
-    private final boolean isRankedByStates;
+    private final boolean isRankedByVectors;
     private final boolean hasVolumesOfItsOwn; // each allocation may need other nodes
     private final @Nullable PreferenceTerms preferences;
     private final NodeMarks marks;
@@ -75,6 +77,7 @@ final class GroupTerms implements NodeSearch.Judge {
     private final ScoreSum sum = new ScoreSum();
     private @Nullable PreemptionSelector preemptionSelector; // created on demand
     private final @Nullable EquivalenceSearch equivalenceSearch;
+    private @Nullable ExactSearch exactSearch; // created on demand
     private final @Nullable FragmentTerm fragments; // replaces the fullness term if the policy is fgd
     private final @Nullable AmountTerm amounts;
     private Wish request;
@@ -127,7 +130,7 @@ final class GroupTerms implements NodeSearch.Judge {
                 && needs.deviceWeights() == 0;
         boolean isIndexed = hasPreferences && attempt.nodes().isIndexed() && fragments == null && !hasScorers;
         boolean isRankedByIndex = isIndexed && amounts == null && !needs.requestsParts();
-        isRankedByStates = isIndexed && !isRankedByIndex && !group.scoresDisk();
+        isRankedByVectors = isIndexed && !isRankedByIndex && needs.amounts().size() <= INDEXED_AMOUNTS_MAX;
         hasVolumesOfItsOwn = hasVolumesOfItsOwn(group.needs().volumes());
         equivalenceSearch = isRankedByIndex ? new EquivalenceSearch(this, attempt.nodes(), marks, preferences) : null;
     }
@@ -147,41 +150,39 @@ final class GroupTerms implements NodeSearch.Judge {
         return needs;
     }
 
-    /** Whether an {@link ExactSearch} applies. */
-    boolean isRankedByStates() {
-        return isRankedByStates;
-    }
-
-    /** Must precede the bounds of scores for each request. Costs one evaluation of the preferences for each part. */
-    void boundPreferences() {
-        bestPreferences = preferences == null ? PreferenceTerms.Best.NONE : preferences.best();
-    }
-
-    /** An upper bound of the scores of nodes whose fullness, by CPU and memory, is no better than this. */
-    int scoreAtMost(int fullness) {
-        if (needs.coreCount() > 0 && !isEmptiestFirst()) {
-            return Integer.MAX_VALUE; // Its cores make each node fuller by an amount of its own.
+    /** A search for the group that finds what a scan finds; null if it does not apply. */
+    @Nullable
+    ExactSearch exactSearch() {
+        if (exactSearch == null && isRankedByVectors) {
+            VectorRequest vector = new VectorRequest(requested, needs, group.scoresDisk(), isEmptiestFirst());
+            exactSearch = new ExactSearch(this, attempt.nodes(), marks, vector);
         }
-        int whole = amounts == null ? fullness : amounts.fullnessAtBest(fullness, isEmptiestFirst());
-        return scoreAtMostBy(FitPolicy.of(config.algorithm(), whole));
-    }
-
-    /** The same for the nodes in the state of this one; {@link NodeSearch#NO_OPTION} if the request fits none. */
-    int scoreAtMostLike(int ordinal) {
-        Resources whole = requestedOn(ordinal);
-        NodeSearch nodes = attempt.nodes();
-        boolean fits = whole.cpuMhz() <= nodes.freeCpuMhz(ordinal)
-                && whole.memoryMb() <= nodes.freeMemoryMb(ordinal)
-                && (amounts == null || amounts.shortage(ordinal, List.of()) == null);
-        return fits ? scoreAtMostBy(policy(ordinal, nodes.fullness(ordinal, whole))) : NodeSearch.NO_OPTION;
+        return exactSearch;
     }
 
     /**
-     * The nodes that may exceed the bounds; a node may repeat. Anti-affinity and penalties are negative, so they raise
-     * only a mean that is negative too. Must not be modified.
+     * Must precede {@link #scoreAtMost} for each request. Costs one or two evaluations of the preferences for each
+     * part.
+     *
+     * @param exceptions receives the nodes that may exceed the bounds; a node may repeat
      */
-    IntArrayList nodesAboveBounds() {
-        return scoreAtMostBy(0) < 0 ? marks.marked() : NO_NODES;
+    void boundPreferences(IntArrayList exceptions) {
+        if (preferences != null) {
+            bestPreferences = preferences.bestExcept(attempt.nodes().fewMax(), exceptions);
+        }
+        // Anti-affinity and penalties are negative, so they raise only a mean that is negative too.
+        if (scoreAtMostBy(0, 0) < 0) {
+            exceptions.addAll(marks.marked());
+        }
+    }
+
+    /** An upper bound of the scores of nodes with no better fullness and no fewer allocations of the group. */
+    int scoreAtMost(int fullness, int allocationCount) {
+        int policy = FitPolicy.of(config.algorithm(), fullness);
+        if (allocationCount == 0) {
+            return isFullnessAll ? policy : scoreAtMostBy(policy, 0);
+        }
+        return Math.max(-Millionths.ONE, scoreAtMostBy(policy, allocationCount)); // A penalty raises a lower mean.
     }
 
     /**
@@ -192,7 +193,8 @@ final class GroupTerms implements NodeSearch.Judge {
         if (rank == NodeSearch.NO_OPTION) {
             return rank;
         }
-        int mean = meanWith(rank, affinity == null ? 0 : affinity.on(ordinal), spread == null ? 0 : spread.on(ordinal));
+        int mean =
+                meanWith(rank, affinity == null ? 0 : affinity.on(ordinal), spread == null ? 0 : spread.on(ordinal), 0);
         if (!hasAllocations) {
             return mean;
         }
@@ -200,18 +202,19 @@ final class GroupTerms implements NodeSearch.Judge {
         return sum.mean();
     }
 
-    private int scoreAtMostBy(int policy) {
-        int unspread = meanWith(policy, bestPreferences.affinityWithoutSpread(), 0);
-        return Math.max(unspread, meanWith(policy, bestPreferences.affinity(), bestPreferences.spread()));
+    private int scoreAtMostBy(int policy, int there) {
+        int unspread = meanWith(policy, bestPreferences.affinityWithoutSpread(), 0, there);
+        return Math.max(unspread, meanWith(policy, bestPreferences.affinity(), bestPreferences.spread(), there));
     }
 
-    private int meanWith(int policy, int affinityTerm, int spreadTerm) {
+    private int meanWith(int policy, int affinityTerm, int spreadTerm, int there) {
         if (affinityTerm == PreferenceTerms.Best.NO_NODE) {
             return NodeSearch.NO_OPTION;
         }
         sum.begin(null);
         sum.add(Scorer.POLICY, policy);
         addIfPresent(DEVICES, isAboutDevices() ? Millionths.ONE : Scorer.ABSENT);
+        addIfPresent(ANTI_AFFINITY, there == 0 ? Scorer.ABSENT : antiAffinity(there));
         addIfPresent(AFFINITY, affinity == null ? Scorer.ABSENT : affinityTerm);
         addIfPresent(SPREAD, spreadTerm == 0 ? Scorer.ABSENT : spreadTerm);
         return sum.mean();

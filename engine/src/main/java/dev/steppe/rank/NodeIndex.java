@@ -1,7 +1,6 @@
 package dev.steppe.rank;
 
 import dev.steppe.model.job.Job;
-import dev.steppe.model.job.Resources;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -38,7 +37,6 @@ final class NodeIndex {
     private static final int FINE_GRIDS_MAX = 64;
 
     private final NodeTreaps trees = new NodeTreaps();
-    private final CellIterator order = new CellIterator(); // of a walk
     private final BitSet aside;
     private final ArrayDeque<CandidateCache> spareCaches = new ArrayDeque<>();
     private final List<CapacityGrid> allGrids = new ArrayList<>(); // by capacity, then by pool
@@ -49,21 +47,6 @@ final class NodeIndex {
 
     /** The grids of one pool, in the order of their capacities. */
     private record PoolGrids(List<CapacityGrid> grids, Long2ObjectHashMap<CapacityGrid> byCapacity) {}
-
-    /** Receives the nodes of a {@link #walk}. */
-    interface Walker {
-        /** Whether a node of this fullness, in millionths, may still be wanted; if so, every better one is. */
-        boolean wants(int fullness);
-
-        /** Offers the first node of a class in a cell; returns whether to offer the others. */
-        boolean enter(int ordinal);
-
-        /** Offers a node of the class that was entered; returns whether to offer the next one. */
-        boolean offer(int ordinal);
-    }
-
-    /** The nodes that a {@link #walk} passes: those of a pool in [{@code from}, {@code to}) that may fit. */
-    record Course(String pool, int from, int to, Resources requested, boolean isEmptiestFirst) {}
 
     /** An index without nodes that are set aside. */
     NodeIndex() {
@@ -205,45 +188,6 @@ final class NodeIndex {
             cellCandidates.add(node, fullness);
         }
         return fullness != CandidateEvaluator.NO_OPTION;
-    }
-
-    /**
-     * Offers every node of the course that the walker may want: in each grid the most promising cell first, and the
-     * nodes of a class by ordinal. Unlike a search, it misses no better node. No node may be set aside.
-     */
-    void walk(Course course, Walker walker) {
-        Resources requested = course.requested();
-        List<CapacityGrid> grids = gridsOf(course.pool());
-        for (int i = 0; i < grids.size(); i++) {
-            CapacityGrid grid = grids.get(i);
-            if (grid.cpuMhz() >= requested.cpuMhz() && grid.memoryMb() >= requested.memoryMb()) {
-                order.begin(grid, requested.cpuMhz(), requested.memoryMb(), course.isEmptiestFirst());
-                while (order.cell(grid) != CellIterator.NO_CELL && walker.wants(order.fullnessAtBest())) {
-                    walk(orderedRoot(grid, order.cell(grid)), course, walker);
-                    order.pass();
-                }
-            }
-        }
-    }
-
-    private void walk(int root, Course course, Walker walker) {
-        int node = trees.from(root, 0);
-        while (node != NodeTreaps.NONE) {
-            int nodeClass = trees.classOf(node);
-            node = node < course.from() ? trees.from(root, NodeTreaps.key(nodeClass, course.from())) : node;
-            boolean isWanted = isOf(node, nodeClass) && node < course.to() && walker.enter(node);
-            while (isWanted) {
-                boolean wantsNext = walker.offer(node);
-                node = trees.next(node);
-                isWanted = wantsNext && isOf(node, nodeClass) && node < course.to();
-            }
-            node = isOf(node, nodeClass) ? trees.next(node) : node; // Most classes have one node.
-            node = isOf(node, nodeClass) ? trees.from(root, NodeTreaps.key(nodeClass + 1, 0)) : node;
-        }
-    }
-
-    private boolean isOf(int node, int nodeClass) {
-        return node != NodeTreaps.NONE && trees.classOf(node) == nodeClass;
     }
 
     /** Orders the nodes of the cell, and returns the root of their set. */

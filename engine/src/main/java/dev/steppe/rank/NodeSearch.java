@@ -48,10 +48,9 @@ final class NodeSearch {
     private final IntArrayList movedFar = new IntArrayList();
     private final IntArrayList changed = new IntArrayList();
     private final NodeColumnCache columns = new NodeColumnCache();
+    private final NodeVectorsCache vectors = new NodeVectorsCache(this);
     private IntFunction<String> pools = ordinal -> Job.DEFAULT_POOL;
     private @Nullable String[] poolOfClass = {};
-    private NodeStates statesWithDevices = new NodeStates(this, true);
-    private NodeStates allStates = new NodeStates(this, false);
     private int nodeCount;
     private int nearFrom;
     private int nearTo;
@@ -114,8 +113,7 @@ final class NodeSearch {
         nearTo = shard.to(nodeCount);
         changed.clear();
         columns.show(nodes, changed);
-        statesWithDevices.discardPlan();
-        allStates.discardPlan();
+        vectors.discardPlan();
         if (isMoved.length < columns.capacityCount()) {
             isMoved = Arrays.copyOf(isMoved, columns.capacityCount());
             near.grow(columns.capacityCount());
@@ -137,8 +135,7 @@ final class NodeSearch {
         scannedCount = visitedCount();
         near = new NodeIndex(aside);
         far = new NodeIndex(aside);
-        statesWithDevices = new NodeStates(this, true);
-        allStates = new NodeStates(this, false);
+        vectors.clear();
         poolOfClass = new String[0];
         aside.clear();
         isMoved = new boolean[0];
@@ -181,16 +178,15 @@ final class NodeSearch {
             far.remove(ordinal);
         }
         if (isOption) {
-            putInto(isNear ? near : far, ordinal, columns.nodeClass(ordinal));
+            putInto(isNear ? near : far, ordinal);
         }
     }
 
-    /** Inserts or moves the node by its pool and its amounts; {@code group} orders it in its cell. */
-    void putInto(NodeIndex index, int ordinal, int group) {
+    private void putInto(NodeIndex index, int ordinal) {
         index.put(
                 ordinal,
                 poolOf(ordinal),
-                group,
+                columns.nodeClass(ordinal),
                 columns.capacityCpuMhz(ordinal),
                 columns.capacityMemoryMb(ordinal),
                 columns.freeCpuMhz(ordinal),
@@ -198,7 +194,7 @@ final class NodeSearch {
     }
 
     /** All nodes of a computed class are in one pool. */
-    private String poolOf(int ordinal) {
+    String poolOf(int ordinal) {
         int nodeClass = columns.nodeClass(ordinal);
         if (nodeClass >= poolOfClass.length) {
             poolOfClass = Arrays.copyOf(poolOfClass, 2 * nodeClass + 1);
@@ -211,9 +207,9 @@ final class NodeSearch {
         return pool;
     }
 
-    /** The nodes by their states: only those with free devices, or all. */
-    NodeStates states(boolean isOfDevices) {
-        return isOfDevices ? statesWithDevices : allStates;
+    /** The indexes for groups that need more than CPU and memory. */
+    NodeVectorsCache vectors() {
+        return vectors;
     }
 
     /** Whether there is an index. */
@@ -223,7 +219,12 @@ final class NodeSearch {
 
     /** Whether this many nodes are compared faster one by one than through the index. */
     boolean isFew(int count) {
-        return count <= indexedFrom / 2;
+        return count <= fewMax();
+    }
+
+    /** The most nodes that are {@linkplain #isFew few}. */
+    int fewMax() {
+        return indexedFrom / 2;
     }
 
     /** Adds to {@link #visitedCount}. */
@@ -371,6 +372,16 @@ final class NodeSearch {
         return columns.nodeClass(ordinal);
     }
 
+    /** The CPU that the node has for allocations, MHz. */
+    int capacityCpuMhz(int ordinal) {
+        return columns.capacityCpuMhz(ordinal);
+    }
+
+    /** The memory that the node has for allocations, MiB. */
+    int capacityMemoryMb(int ordinal) {
+        return columns.capacityMemoryMb(ordinal);
+    }
+
     /** Free CPU under the current plan, MHz. */
     int freeCpuMhz(int ordinal) {
         return columns.freeCpuMhz(ordinal);
@@ -474,8 +485,7 @@ final class NodeSearch {
             throw Invariant.broken("no such node: ordinal, nodes", ordinal, nodeCount);
         }
         columns.add(ordinal, sign, amount);
-        statesWithDevices.touch(ordinal);
-        allStates.touch(ordinal);
+        vectors.touch(ordinal);
         arrange(ordinal);
     }
 }

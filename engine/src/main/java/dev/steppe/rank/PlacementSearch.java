@@ -30,11 +30,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>In a small fleet, and where every node must be scored individually, the search visits all ready, feasible nodes
  * that fit, so its result is optimal: amounts and scores come from columns, and the detailed {@link NodeOffer} is
- * computed only for a node that would be the best so far. For devices, cores and named amounts, an {@link ExactSearch}
- * finds the same node through an index. Otherwise an {@link EquivalenceSearch} visits few nodes and finds one that is
- * as good to within the width of a cell of the {@link NodeIndex}. A request without preferences stays in the planner's
- * own shard if the best node there has no negative terms. Ties go to the lowest ordinal of the shard, then of the
- * fleet; through the index, to the first class.
+ * computed only for a node that would be the best so far. For devices, cores, named amounts and a scored disk, an
+ * {@link ExactSearch} finds the same node through an index. Otherwise an {@link EquivalenceSearch} visits few nodes and
+ * finds one that is as good to within the width of a cell of the {@link NodeIndex}. A request without preferences stays
+ * in the planner's own shard if the best node there has no negative terms. Ties go to the lowest ordinal of the shard,
+ * then of the fleet; through the index, to the first class.
  *
  * <p>Preemption is considered only if no node fits without it. Then the least loss decides, and the score only among
  * nodes with equal loss; the resources of the victims still count as used in that score. A node where the request fits
@@ -256,8 +256,12 @@ public final class PlacementSearch {
             int own = terms.bestByDevices(nodes.nearFrom(), nodes.nearTo(), filter);
             return own == NodeSearch.NONE ? terms.bestByDevices(0, nodes.nodeCount(), filter) : own;
         }
-        if (terms.isRankedByStates()) {
-            return new ExactSearch(terms, filter, nodes, attempt().proposal()).best();
+        ExactSearch exactSearch = terms.exactSearch();
+        int exact = exactSearch == null
+                ? ExactSearch.UNKNOWN
+                : exactSearch.best(filter, attempt().proposal());
+        if (exact != ExactSearch.UNKNOWN) {
+            return exact;
         }
         int near = nodes.selectNear(requested, filter, terms);
         if (near != NodeSearch.NONE && !terms.shouldSearchFar(near)) {

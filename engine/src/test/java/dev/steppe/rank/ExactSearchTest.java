@@ -36,12 +36,14 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
 /**
- * Groups with devices, cores or named amounts get through the index exactly what a scan gives them, view after view.
+ * Groups with devices, cores, named amounts or a scored disk get through the index exactly what a scan gives them, view
+ * after view.
  */
 final class ExactSearchTest {
     private static final List<String> POOLS = List.of("default", "default", "default", "other");
-    // Some share a grid, the first two with the widest difference that this allows.
     private static final List<Integer> CAPACITIES = List.of(4_097, 4_352, 4_352, 8_000, 30_000);
+
+    private static final List<Long> IOPS = List.of(0L, 700L, 900L, 999_999_999_000L, 1_000_000_000_000L);
 
     @Property(tries = 40, seed = "20270101")
     @ScaledTries
@@ -64,7 +66,7 @@ final class ExactSearchTest {
             shard = random.nextBoolean() ? Shard.WHOLE : new Shard(random.nextInt(3), 3);
             Algorithm algorithm = random.nextInt(3) == 0 ? Algorithm.SPREAD : Algorithm.BINPACK;
             config = new SchedulerConfig(algorithm, SchedulerConfig.DEFAULT.preemption(), false, false, false);
-            indexed = searchFrom(0);
+            indexed = searchFrom(random.nextBoolean() ? 0 : 16); // With 16, the nodes of a rack may be few.
         }
 
         private PlacementSearch searchFrom(int indexedFrom) {
@@ -105,9 +107,20 @@ final class ExactSearchTest {
                     .build();
             JobVersion version = RankWorld.versionOf(job);
             int refused = random.nextInt(7);
-            NodeFilter filter = (ordinal, nodeClass) -> ordinal % 7 != refused
-                    && List.of(Job.ALL_POOL, view.nodeAt(ordinal).node().nodePool())
-                            .contains(pool);
+            NodeFilter filter = new NodeFilter() {
+                @Override
+                public boolean admits(int ordinal, int nodeClass) {
+                    return ordinal % 7 != refused
+                            && nextClass(nodeClass) == nodeClass
+                            && List.of(Job.ALL_POOL, view.nodeAt(ordinal).node().nodePool())
+                                    .contains(pool);
+                }
+
+                @Override
+                public int nextClass(int nodeClass) {
+                    return nodeClass % 7 == refused ? nodeClass + 1 : nodeClass;
+                }
+            };
             List<Allocation> placed = new ArrayList<>();
             List<Allocation> running = new ArrayList<>(live);
             for (int number = 0; number < 6; number++) {
@@ -178,12 +191,13 @@ final class ExactSearchTest {
                             .cores(new Equipment.Cores(List.of(0, 1, 2), any(List.of(300, 1_000))))
                             .build())
                     .build()
-                    .withAmount("mbit", any(List.of(0, 100, 100, 1_000)));
+                    .withAmount("mbit", any(List.of(0, 100, 100, 1_000)))
+                    .withAmount("iops", any(IOPS));
             store.tx().putNode(node, random.nextInt(8) == 0 ? NodeStatus.DOWN : NodeStatus.READY, index);
         }
 
         private TaskGroup group() {
-            int kinds = 1 + random.nextInt(7); // bits: devices, cores, named amounts
+            int kinds = 1 + random.nextInt(31); // bits: devices, cores, mbit, iops, scored disk
             int thousandths = any(List.of(0, 0, 300, 500));
             DeviceAsk gpus = new DeviceAsk(
                     "gpu",
@@ -198,7 +212,10 @@ final class ExactSearchTest {
                     .with(
                             new TaskNeeds(kinds >> 1 & 1, 0, 0, (kinds & 1) == 0 ? List.of() : List.of(gpus)),
                             TaskLife.MAIN);
-            TaskGroup group = TaskGroup.of("g", 6, kinds < 4 ? task : task.withAmount("mbit", 10 + random.nextInt(60)));
+            task = (kinds & 4) == 0 ? task : task.withAmount("mbit", 10 + random.nextInt(60));
+            task = (kinds & 8) == 0 ? task : task.withAmount("iops", 1 + random.nextInt(400));
+            TaskGroup group = TaskGroup.of("g", any(List.of(1, 6, 6, 100)), task);
+            group = kinds < 16 ? group : group.withScoredDisk(any(List.of(0, 100, 350)));
             group = random.nextInt(4) == 0 ? group.withSpread("${attr.rack}") : group;
             return random.nextInt(4) == 0
                     ? group.withAffinity(

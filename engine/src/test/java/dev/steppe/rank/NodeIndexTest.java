@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.model.job.Job;
-import dev.steppe.model.job.Resources;
 import dev.steppe.rank.score.FitScore;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
@@ -278,44 +277,5 @@ final class NodeIndexTest {
             before = step;
         }
         assertEquals(CapacityScale.STEPS - 1, before);
-    }
-
-    /** The request is just below a 4,096th of the grid, and some nodes are in the best corner of their cells. */
-    @Test
-    void noNodeOfAWalkIsFullerThanTheBoundOfItsCell() {
-        int capacity = 1 << 20;
-        int demand = 255;
-        NodeIndex index = new NodeIndex();
-        index.grow(4_096);
-        for (int i = 0; i < 4_096; i++) {
-            index.put(i, Job.DEFAULT_POOL, 0, capacity, capacity, 256 * i, 256 * i);
-        }
-        BitSet offered = new BitSet();
-        NodeIndex.Walker walker = new NodeIndex.Walker() {
-            private int bound;
-
-            @Override
-            public boolean wants(int fullness) {
-                bound = fullness;
-                return true;
-            }
-
-            @Override
-            public boolean enter(int ordinal) {
-                return true;
-            }
-
-            @Override
-            public boolean offer(int ordinal) {
-                int left = 256 * ordinal - demand;
-                assertTrue(FitScore.of(left, capacity, left, capacity) <= bound, "node " + ordinal);
-                offered.set(ordinal);
-                return true;
-            }
-        };
-
-        index.walk(new NodeIndex.Course(Job.DEFAULT_POOL, 0, 4_096, new Resources(demand, demand, 0), false), walker);
-
-        assertEquals(4_096, offered.cardinality());
     }
 }

@@ -141,6 +141,17 @@ public final class NamedAmounts {
     }
 
     private NamedAmounts merged(NamedAmounts other, LongBinaryOperator operator) {
+        if (Arrays.equals(names, other.names)) { // The usual case, for each allocation on a node.
+            long[] results = new long[names.length];
+            boolean hasZero = false;
+            for (int i = 0; i < results.length; i++) {
+                results[i] = operator.applyAsLong(amounts[i], other.amounts[i]);
+                hasZero |= results[i] == 0;
+            }
+            if (!hasZero && results.length > 0) {
+                return new NamedAmounts(names, results);
+            }
+        }
         String[] allNames = new String[names.length + other.names.length];
         long[] results = new long[allNames.length];
         int count = 0;

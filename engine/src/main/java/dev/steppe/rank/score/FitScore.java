@@ -43,7 +43,7 @@ public final class FitScore {
     }
 
     /** The score from the results of {@link #powerOfTen} for CPU and memory. */
-    static int ofPowers(long ofCpu, long ofMemory) {
+    public static int ofPowers(long ofCpu, long ofMemory) {
         long sum = ofCpu + ofMemory;
         // In units of ONE / 1,000,000 = 1,000 a millionth of the score, times the 18 of the formula; rounded.
         long score = (20 * ONE - sum + 9_000) / 18_000;
@@ -51,7 +51,7 @@ public final class FitScore {
     }
 
     /** {@code 10^(left / capacity)} in units of 1 / {@link #ONE}. */
-    static long powerOfTen(int left, int capacity) {
+    public static long powerOfTen(int left, int capacity) {
         if (capacity <= 0 || left <= 0) {
             return capacity <= 0 || left == 0 ? ONE : overdrawn(left, capacity);
         }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.agrona.collections.IntArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,8 +79,36 @@ public record PreferenceTerms(
                 || !group.preferences().spreads().isEmpty();
     }
 
-    /** Under the current plan. */
-    public Best best() {
+    /**
+     * The best terms under the current plan. If at most {@code fewMax} nodes have the highest sum of terms, such as one
+     * preferred rack, they are added to {@code favourites} and do not count: they would spoil the bound of all others.
+     */
+    public Best bestExcept(int fewMax, IntArrayList favourites) {
+        Best best = bestBelow(Long.MAX_VALUE);
+        long highest = Math.max(best.affinityWithoutSpread, (long) best.affinity + best.spread);
+        int count = 0;
+        for (int part = 0; part < partition.partCount() && count <= fewMax; part++) {
+            count += hasSum(part, highest) ? partition.sizeOf(part) : 0;
+        }
+        if (count > fewMax) {
+            return best;
+        }
+        for (int part = 0; part < partition.partCount(); part++) {
+            int first = hasSum(part, highest) ? partition.firstOf(part) : NodePartition.NONE;
+            for (int ordinal = first; ordinal != NodePartition.NONE; ordinal = partition.after(ordinal)) {
+                favourites.addInt(ordinal);
+            }
+        }
+        return bestBelow(highest);
+    }
+
+    private boolean hasSum(int part, long sum) {
+        int ordinal = partition.firstOf(part);
+        return ordinal != NodePartition.NONE
+                && (affinity == null ? 0L : affinity.on(ordinal)) + (spread == null ? 0 : spread.on(ordinal)) == sum;
+    }
+
+    private Best bestBelow(long sumLimit) {
         int withoutSpread = Best.NO_NODE;
         int bestAffinity = Best.NO_NODE;
         int bestSpread = 0;
@@ -90,6 +119,9 @@ public record PreferenceTerms(
             }
             int liked = affinity == null ? 0 : affinity.on(ordinal);
             int share = spread == null ? 0 : spread.on(ordinal);
+            if ((long) liked + share >= sumLimit) {
+                continue;
+            }
             if (share == 0) {
                 withoutSpread = Math.max(withoutSpread, liked);
             } else if (bestAffinity == Best.NO_NODE || (long) liked + share > (long) bestAffinity + bestSpread) {

@@ -2,6 +2,7 @@ package dev.steppe.state.proposal;
 
 import dev.steppe.base.Invariant;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
@@ -210,6 +211,14 @@ final class PlacedRows {
                 all.add(from, held);
             }
         }
+    }
+
+    NamedAmounts subtractAmountsOn(int nodeOrdinal, NamedAmounts free) {
+        NamedAmounts left = free;
+        for (Link link = lastOn(nodeOrdinal); link != null; link = link.before()) {
+            left = link.isPlaced() ? left.minus(link.held().amounts()) : left;
+        }
+        return left;
     }
 
     boolean holdsPort(int nodeOrdinal, int number) {

@@ -210,6 +210,9 @@ public final class ProposedState implements ProposedRows {
         if (!isChangedOn(nodeOrdinal)) {
             return view.freeAmounts(nodeOrdinal);
         }
+        if (stoppedCountOn(nodeOrdinal) == 0) {
+            return placed.subtractAmountsOn(nodeOrdinal, view.freeAmounts(nodeOrdinal));
+        }
         NamedAmounts free = view.amountsOf(nodeOrdinal);
         for (Held held : heldOn(nodeOrdinal)) {
             free = free.minus(held.amounts());
