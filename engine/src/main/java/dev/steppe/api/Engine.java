@@ -287,8 +287,8 @@ public interface Engine extends WorkControl, AutoCloseable {
     }
 
     /**
-     * Sets how this region orders waiting jobs of equal priority ({@code engine/docs/jobs/queue.md#order}). Refused below
-     * apply level 4.
+     * Sets how this region orders waiting jobs of equal priority ({@code engine/docs/jobs/queue.md#order}). Refused
+     * below apply level 4.
      */
     default CompletableFuture<EngineAnswer> setQueuePolicy(QueuePolicy policy) {
         return notSupported();

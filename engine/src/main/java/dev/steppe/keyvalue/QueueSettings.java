@@ -5,7 +5,6 @@ import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.OrderedCopy;
 import dev.steppe.state.StateReads;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -64,10 +63,7 @@ public record QueueSettings(
                     policy -> new JsonFields()
                             .put("SmallFirstMs", policy.smallFirstMs())
                             .put("ShareHalfLifeMs", policy.shareHalfLifeMs()),
-                    fields -> QueuePolicy.builder()
-                            .smallFirst(Duration.ofMillis(fields.number("SmallFirstMs")))
-                            .shareHalfLife(Duration.ofMillis(fields.number("ShareHalfLifeMs")))
-                            .build()),
+                    fields -> QueuePolicy.ofMillis(fields.number("SmallFirstMs"), fields.number("ShareHalfLifeMs"))),
             KeyValueTable.Owner.none());
 
     /** Takes ordered copies. */

@@ -72,12 +72,26 @@ public record ServerTuning(
 
     ServerTuning with(EngineEnvironment newEnvironment) {
         return new ServerTuning(
-                heartbeats, archiveMaxBytes, expiredTokenMs, stateMaxBytes, newEnvironment, memoryDisk, planning, queuePolicy);
+                heartbeats,
+                archiveMaxBytes,
+                expiredTokenMs,
+                stateMaxBytes,
+                newEnvironment,
+                memoryDisk,
+                planning,
+                queuePolicy);
     }
 
     ServerTuning with(MemoryDisk newDisk, UnaryOperator<PlannerConfig> newPlanning) {
         return new ServerTuning(
-                heartbeats, archiveMaxBytes, expiredTokenMs, stateMaxBytes, environment, newDisk, newPlanning, queuePolicy);
+                heartbeats,
+                archiveMaxBytes,
+                expiredTokenMs,
+                stateMaxBytes,
+                environment,
+                newDisk,
+                newPlanning,
+                queuePolicy);
     }
 
     /** Null if nodes never time out. */

@@ -28,7 +28,8 @@ final class QueuePolicyTest {
 
     @Test
     void refusesAPolicyBelowItsLevel() {
-        try (ManualEngine manual = new ManualEngine(EngineConfig.builder().inMemory().maxLevel(3))) {
+        try (ManualEngine manual =
+                new ManualEngine(EngineConfig.builder().inMemory().maxLevel(3))) {
             assertEquals(
                     "this region cannot have a queue policy yet: every server of the region must run this build first,"
                             + " without max_level",

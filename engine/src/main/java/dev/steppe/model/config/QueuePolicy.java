@@ -25,6 +25,14 @@ public final class QueuePolicy {
         shareHalfLifeMs = builder.shareHalfLifeMs;
     }
 
+    /** The policy with these times; throws like the {@link Builder}. */
+    public static QueuePolicy ofMillis(long smallFirstMs, long shareHalfLifeMs) {
+        return builder()
+                .smallFirst(Duration.ofMillis(smallFirstMs))
+                .shareHalfLife(Duration.ofMillis(shareHalfLifeMs))
+                .build();
+    }
+
     /** A builder that begins with {@link #NONE}. */
     public static Builder builder() {
         return new Builder();
@@ -71,10 +79,7 @@ public final class QueuePolicy {
 
     @JsonCreator
     static QueuePolicy fromJson(Json json) {
-        return builder()
-                .smallFirst(Duration.ofMillis(json.smallFirstMs()))
-                .shareHalfLife(Duration.ofMillis(json.shareHalfLifeMs()))
-                .build();
+        return ofMillis(json.smallFirstMs(), json.shareHalfLifeMs());
     }
 
     /** Each setter throws IllegalArgumentException for a time that is negative, or longer than a year. */

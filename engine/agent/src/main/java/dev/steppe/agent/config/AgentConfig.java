@@ -3,8 +3,6 @@ package dev.steppe.agent.config;
 import dev.steppe.agent.tls.ClientCertificates;
 import dev.steppe.api.WatcherConfig;
 import dev.steppe.client.ClientSettings;
-import dev.steppe.model.config.QueuePolicy;
-import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.Equipment;
 import dev.steppe.transport.tls.TlsConfig;
@@ -105,8 +103,7 @@ public record AgentConfig(
             int maxLevel,
             WatcherConfig watcher,
             String authoritativeRegion,
-            @Nullable ReservationConfig reservation,
-            @Nullable QueuePolicy queuePolicy,
+            QueueSections queue,
             EventConfig events,
             boolean listsOnlyPassing,
             IdentityConfig identities,

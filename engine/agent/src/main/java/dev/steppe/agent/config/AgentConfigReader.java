@@ -12,8 +12,6 @@ import dev.steppe.base.OperatingFault;
 import dev.steppe.hcl.HclDocument;
 import dev.steppe.ip.InterfaceAddress;
 import dev.steppe.model.config.ApplyRule;
-import dev.steppe.model.config.QueuePolicy;
-import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.transport.PeerIdentity;
 import dev.steppe.transport.tls.TlsConfig;
 import java.io.IOException;
@@ -404,8 +402,7 @@ public final class AgentConfigReader {
         WatcherConfig watcher =
                 new WatcherConfig(section.text("rollout_watcher", ""), section.textMap("rollout_watcher_config"));
         String authoritativeRegion = authoritativeRegion(section);
-        ReservationConfig reservation = QueueSections.reservation(section.section("reservation"));
-        QueuePolicy queuePolicy = QueueSections.policy(section.section("queue_policy"));
+        QueueSections queue = QueueSections.read(section);
         ExpiryConfig expiry = ExpiryConfig.read(section);
         IdentityConfig identities =
                 IdentityConfig.read(section, root.defaultSection("vault").section("default_identity"));
@@ -436,8 +433,7 @@ public final class AgentConfigReader {
                 maxLevel,
                 watcher,
                 authoritativeRegion,
-                reservation,
-                queuePolicy,
+                queue,
                 events,
                 listsOnlyPassing,
                 identities,

@@ -7,9 +7,11 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the blocks {@code server.reservation} and {@code server.queue_policy}. What a block omits is as in a new region.
+ * The blocks {@code server.reservation} and {@code server.queue_policy}; each is null if it sets nothing. What a block
+ * omits is as in a new region.
  */
-final class QueueSections {
+public record QueueSections(
+        @Nullable ReservationConfig reservation, @Nullable QueuePolicy policy) {
     private static final String AFTER = "after";
     private static final String BY_PRIORITY = "by_priority";
     private static final String SMALL_FIRST = "small_first";
@@ -17,30 +19,29 @@ final class QueueSections {
     private static final String NEVER = "never";
     private static final String OFF = "off";
 
-    private QueueSections() {}
+    static QueueSections read(ConfigSection server) {
+        return new QueueSections(
+                reservationOf(server.section("reservation")), policyOf(server.section("queue_policy")));
+    }
 
-    /** Null if the block sets nothing. */
-    static @Nullable ReservationConfig reservation(ConfigSection section) {
+    private static @Nullable ReservationConfig reservationOf(ConfigSection section) {
         boolean isSet = section.isUnread(AFTER) || section.isUnread(BY_PRIORITY);
         boolean byPriority = section.flag(BY_PRIORITY, ReservationConfig.DEFAULT.byPriority());
         long afterMs = timeMs(section, AFTER, ReservationConfig.DEFAULT.afterMs(), NEVER, ReservationConfig.NEVER);
         return isSet ? new ReservationConfig(afterMs, byPriority) : null;
     }
 
-    /** Null if the block sets nothing. */
-    static @Nullable QueuePolicy policy(ConfigSection section) {
+    private static @Nullable QueuePolicy policyOf(ConfigSection section) {
         boolean isSet = section.isUnread(SMALL_FIRST) || section.isUnread(SHARE_HALF_LIFE);
         long smallFirstMs = timeMs(section, SMALL_FIRST, QueuePolicy.DEFAULT.smallFirstMs(), OFF, 0);
         long halfLifeMs = timeMs(section, SHARE_HALF_LIFE, QueuePolicy.DEFAULT.shareHalfLifeMs(), OFF, 0);
-        QueuePolicy.Builder policy = QueuePolicy.builder()
-                .smallFirst(Duration.ofMillis(smallFirstMs))
-                .shareHalfLife(Duration.ofMillis(halfLifeMs));
-        return isSet ? policy.build() : null;
+        return isSet ? QueuePolicy.ofMillis(smallFirstMs, halfLifeMs) : null;
     }
 
     /** A duration, or {@code word}, which stands for {@code wordMs}. */
     private static long timeMs(ConfigSection section, String name, long defaultMs, String word, long wordMs) {
-        String text = section.text(name, defaultMs == wordMs ? word : Duration.ofMillis(defaultMs).toHours() + "h");
+        String text = section.text(
+                name, defaultMs == wordMs ? word : Duration.ofMillis(defaultMs).toHours() + "h");
         if (text.equals(word)) {
             return wordMs;
         }

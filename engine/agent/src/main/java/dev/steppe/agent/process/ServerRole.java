@@ -62,7 +62,7 @@ final class ServerRole implements AutoCloseable {
                     own.expiry()
                             .tuning()
                             .withStateMaxBytes(RestoreRoom.ownBudgetBytes())
-                            .withQueuePolicy(own.queuePolicy()),
+                            .withQueuePolicy(own.queue().policy()),
                     world.with(network, views)
                             .with(new TaskVariableReader(keys(config, own)))
                             .withDeclaredNamespaces());
@@ -135,7 +135,7 @@ final class ServerRole implements AutoCloseable {
                                 own.joinRetries().intervalMs(),
                                 own.joinRetries().maxCount()))
                         .withAuthoritativeRegion(own.authoritativeRegion()),
-                own.expiry().work(own.plannerCount()).with(own.reservation()),
+                own.expiry().work(own.plannerCount()).with(own.queue().reservation()),
                 own.watcher().settings(),
                 own.watcher().name(),
                 own.isNonVoting(),

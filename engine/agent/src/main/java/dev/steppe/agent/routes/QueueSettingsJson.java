@@ -13,7 +13,6 @@ import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.state.StateView;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -44,10 +43,9 @@ final class QueueSettingsJson {
             return List.of();
         }
         QueuePolicy stored = QueueSettings.of(view).policy();
-        QueuePolicy policy = stored.toBuilder()
-                .smallFirst(timeOf(body.path(POLICY), SMALL_FIRST, stored.smallFirstMs()))
-                .shareHalfLife(timeOf(body.path(POLICY), SHARE_HALF_LIFE, stored.shareHalfLifeMs()))
-                .build();
+        QueuePolicy policy = QueuePolicy.ofMillis(
+                timeMsOf(body.path(POLICY), SMALL_FIRST, stored.smallFirstMs()),
+                timeMsOf(body.path(POLICY), SHARE_HALF_LIFE, stored.shareHalfLifeMs()));
         if (view.follows(ApplyRule.QUEUE_HAS_A_POLICY)) {
             return List.of(QueueSettings.POLICY.put("", policy, Command.ANY_INDEX));
         } else if (policy.equals(QueuePolicy.NONE)) {
@@ -57,9 +55,9 @@ final class QueueSettingsJson {
                 + " upgrade the others, then try again");
     }
 
-    private static Duration timeOf(JsonNode policy, String field, long storedMs) {
+    private static long timeMsOf(JsonNode policy, String field, long storedMs) {
         if (!policy.hasNonNull(field)) {
-            return Duration.ofMillis(storedMs);
+            return storedMs;
         }
         String text = policy.path(field).asText();
         long timeMs = text.equals(ApiQueue.Policy.OFF) ? 0 : Times.durationMs(text);
@@ -67,7 +65,7 @@ final class QueueSettingsJson {
             throw Description.refusal(POLICY + "." + field + " must be a duration such as 24h, of at most 8760h, or "
                     + ApiQueue.Policy.OFF);
         }
-        return Duration.ofMillis(timeMs);
+        return timeMs;
     }
 
     private static List<Write> reservationOf(JsonNode body, StateView view) {

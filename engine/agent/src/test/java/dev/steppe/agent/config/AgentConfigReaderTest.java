@@ -124,26 +124,27 @@ final class AgentConfigReaderTest {
 
     @Test
     void readsWhenJobsReserveNodes() throws Exception {
-        assertNull(server(Map.of()).reservation());
+        assertNull(server(Map.of()).queue().reservation());
         assertEquals(
                 new ReservationConfig(600_000, true),
                 Objects.requireNonNull(read(reserving("10m"), Map.of(), Map.of())
                                 .config()
                                 .server())
+                        .queue()
                         .reservation());
         assertRefused("after", reserving("soon"));
     }
 
     @Test
     void takesWhatABlockOfTheQueueOmitsFromANewRegion() throws Exception {
-        assertNull(server(Map.of()).queuePolicy());
+        assertNull(server(Map.of()).queue().policy());
         String content = SERVER.replace(
                 "id = 2", "id = 2\nreservation { by_priority = false }\nqueue_policy { small_first = \"2h\" }");
         AgentConfig.Server server = Objects.requireNonNull(
                 read(content, Map.of(), Map.of()).config().server());
-        assertEquals(new ReservationConfig(ReservationConfig.DEFAULT.afterMs(), false), server.reservation());
+        assertEquals(new ReservationConfig(ReservationConfig.DEFAULT.afterMs(), false), server.queue().reservation());
         assertEquals(
-                QueuePolicy.DEFAULT.toBuilder().smallFirst(Duration.ofHours(2)).build(), server.queuePolicy());
+                QueuePolicy.DEFAULT.toBuilder().smallFirst(Duration.ofHours(2)).build(), server.queue().policy());
         assertRefused("small_first", content.replace("2h", "9000h"));
     }
 
