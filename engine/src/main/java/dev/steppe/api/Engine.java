@@ -338,8 +338,8 @@ public interface Engine extends WorkControl, AutoCloseable {
     }
 
     /**
-     * The jobs that wait for capacity in the newest state, in order, and what they need together. Reads all of them on
-     * the calling thread. Reserved nodes are known only on the server that leads.
+     * The jobs that wait for capacity in the newest state, in order, with their expected starts, and what they need
+     * together. Reads all of them on the calling thread. Reserved nodes are known only on the server that leads.
      */
     default QueueStatus queue() {
         throw new UnsupportedOperationException(NOT_SUPPORTED);

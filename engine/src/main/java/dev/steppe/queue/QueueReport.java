@@ -6,33 +6,29 @@ import dev.steppe.feasible.Domains;
 import dev.steppe.feasible.PluginChecks;
 import dev.steppe.keyvalue.JobGate;
 import dev.steppe.keyvalue.QueueSettings;
-import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.Topology;
 import dev.steppe.model.placement.Blockage;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.ExpectedStart;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.QueueStatus;
 import dev.steppe.model.placement.QueueStatus.Place;
 import dev.steppe.model.placement.QueueStatus.Reserved;
 import dev.steppe.model.placement.QueueStatus.Shape;
 import dev.steppe.model.placement.QueueStatus.WaitingJob;
-import dev.steppe.model.placement.QuotaShortage;
 import dev.steppe.model.placement.Restriction;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.planner.Claims;
-import dev.steppe.planner.GatedJob;
 import dev.steppe.planner.NodeAmounts;
 import dev.steppe.planner.NodeClaim;
+import dev.steppe.planner.QueueOrder;
 import dev.steppe.planner.QueuePosition;
-import dev.steppe.planner.Shortfall;
-import dev.steppe.queue.QuotaForecast.WaitingGroup;
+import dev.steppe.queue.QueueEntry.WaitingGroup;
 import dev.steppe.state.StateView;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -42,15 +38,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
-import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** Describes the queue for people, from a view. The cost grows with the number of open evaluations. Any thread. */
+/**
+ * Describes the queue for people, from a view. The cost grows with the number of open evaluations, and with expected
+ * starts also with that of live allocations. Any thread.
+ */
 public final class QueueReport {
     private static final Comparator<Shape> LARGEST_FIRST = Comparator.comparingInt(
                     (Shape shape) -> shape.resources().cpuMhz())
@@ -62,58 +58,79 @@ public final class QueueReport {
             .reversed();
 
     private final StateView view;
-    private final SortedMap<String, Integer> weights;
-    private final QuotaForecast quotas;
-    private NamedAmounts demandedOfLimits = NamedAmounts.NONE;
-    private @Nullable Shares shares; // null until it is needed
+    private final long nowMs;
+    private final QueueSettings settings;
+    private final QueueOrder order;
+    private final AccountReport accounts;
 
-    /** A job that waits with the blocked evaluation {@code row}; null for a job that is only planned. */
-    private record Entry(@Nullable Evaluation row, Job job, QueuePosition position) {
-        JobKey key() {
-            return job.key();
-        }
-
-        String pool() {
-            return job.nodePool().isEmpty() ? Job.DEFAULT_POOL : job.nodePool();
+    /**
+     * What a forecast needs besides the view.
+     *
+     * @param checks those of the planners
+     * @param nowMs the present log time; that of a view stands still while nothing is written
+     */
+    public record Forecasting(PluginChecks checks, long nowMs) {
+        /** With the installed checks, at the time of the view. */
+        public static Forecasting in(StateView view) {
+            return new Forecasting(PluginChecks.installed(), view.logTimeMs());
         }
     }
 
-    private QueueReport(StateView view) {
+    private record Placed(QueueEntry entry, Place place) {}
+
+    private QueueReport(StateView view, @Nullable Forecasting forecasting) {
         this.view = view;
-        weights = QueueSettings.of(view).weights();
-        quotas = new QuotaForecast(view);
+        nowMs = forecasting == null ? view.logTimeMs() : forecasting.nowMs();
+        settings = QueueSettings.of(view);
+        order = QueueOrder.of(settings.policy(), view);
+        accounts = new AccountReport(view);
     }
 
     /** The queue in {@code view}; {@code leaders} is what the leader shows its planners, null on other servers. */
     public static QueueStatus of(StateView view, @Nullable QueueView leaders) {
-        QueueReport report = new QueueReport(view);
-        SortedMap<String, List<Entry>> byPool = new TreeMap<>();
-        report.forEachEntry(entry -> byPool.computeIfAbsent(entry.pool(), unused -> new ArrayList<>())
-                .add(entry));
+        return of(view, leaders, null);
+    }
+
+    /** The same with expected starts, unless {@code forecasting} is null. */
+    public static QueueStatus of(StateView view, @Nullable QueueView leaders, @Nullable Forecasting forecasting) {
+        QueueReport report = new QueueReport(view, forecasting);
+        SortedMap<String, List<Placed>> byPool = report.byPool(report.entries());
+        StartForecast forecast = report.forecast(byPool, forecasting, null);
         Map<JobKey, Reserved> reserved = reservedIn(leaders);
         List<WaitingJob> jobs = new ArrayList<>();
         List<QueueStatus.Demand> demand = new ArrayList<>();
-        byPool.forEach((pool, unordered) -> {
-            List<Entry> entries = report.inOrder(unordered);
-            for (int i = 0; i < entries.size(); i++) {
-                jobs.add(report.describe(entries.get(i), new Place(pool, i + 1, entries.size()), reserved));
-            }
-            demand.addAll(report.demandOf(pool, entries));
+        byPool.forEach((pool, inPool) -> {
+            inPool.forEach(placed -> jobs.add(report.describe(placed, reserved, forecast)));
+            demand.addAll(report.demandOf(pool, inPool));
         });
         return new QueueStatus(view.index(), jobs, demand);
     }
 
-    /** One job of {@link #of}; empty if it does not wait. The other jobs are only counted. */
+    /** One job of {@link #of}; empty if it does not wait. The other jobs are not described. */
     public static Optional<WaitingJob> ofJob(JobKey job, StateView view, @Nullable QueueView leaders) {
-        QueueReport report = new QueueReport(view);
-        return Optional.ofNullable(blockedOf(job, view))
-                .map(report::entryOf)
-                .map(entry -> report.describe(entry, report.placeOf(entry), reservedIn(leaders)));
+        return ofJob(job, view, leaders, null);
+    }
+
+    /** The same with its expected start, unless {@code forecasting} is null. */
+    public static Optional<WaitingJob> ofJob(
+            JobKey job, StateView view, @Nullable QueueView leaders, @Nullable Forecasting forecasting) {
+        if (blockedOf(job, view) == null) {
+            return Optional.empty();
+        }
+        QueueReport report = new QueueReport(view, forecasting);
+        SortedMap<String, List<Placed>> byPool = report.byPool(report.entries());
+        return find(job, byPool)
+                .map(placed -> report.describe(placed, reservedIn(leaders), report.forecast(byPool, forecasting, job)));
     }
 
     /** The place that {@code job} has in the queue, or would get if it began to wait now. */
     public static Place placeOf(Job job, StateView view) {
-        return new QueueReport(view).placeOf(new Entry(null, job, positionOf(job, view)));
+        QueueReport report = new QueueReport(view, null);
+        QueueEntry planned = new QueueEntry(job, blockedOf(job.key(), view), true, report.order, view);
+        List<QueueEntry> entries = report.entries();
+        entries.removeIf(entry -> entry.key().equals(job.key()));
+        entries.add(planned);
+        return find(job.key(), report.byPool(entries)).orElseThrow().place();
     }
 
     /** The position from which {@code job} competes for these claims if it is submitted now. */
@@ -121,17 +138,10 @@ public final class QueueReport {
         Evaluation row = blockedOf(job.key(), view);
         Blockage.Since since =
                 row == null ? Blockage.Since.UNKNOWN : row.blockage().since();
+        long firstEvalId =
+                row == null ? Long.MAX_VALUE : QueuePosition.of(row, view).firstEvalId();
         long sinceMs = since.evalId() == 0 ? Long.MAX_VALUE : since.logTimeMs();
-        QueuePosition byAge = row == null ? new QueuePosition(job.priority(), Long.MAX_VALUE) : positionOf(job, view);
-        return claims.positionOf(byAge, job, sinceMs);
-    }
-
-    /** The same by age alone. */
-    private static QueuePosition positionOf(Job job, StateView view) {
-        Evaluation row = blockedOf(job.key(), view);
-        return row == null
-                ? QueuePosition.lastOf(job.priority())
-                : new QueuePosition(job.priority(), QueuePosition.of(row, view).firstEvalId());
+        return claims.positionOf(new QueuePosition(job.priority(), firstEvalId), job, sinceMs);
     }
 
     /** The newest blocked evaluation of the job; an older one is about to be canceled. */
@@ -142,115 +152,85 @@ public final class QueueReport {
                 .orElse(null);
     }
 
-    private @Nullable Entry entryOf(Evaluation blocked) {
-        JobVersion job = view.job(blocked.job());
-        return job == null || job.stopped() ? null : new Entry(blocked, job.spec(), QueuePosition.of(blocked, view));
-    }
-
-    private void forEachEntry(Consumer<Entry> action) {
+    private List<QueueEntry> entries() {
+        List<QueueEntry> entries = new ArrayList<>();
         view.forEachOpenEvaluation(row -> {
             Evaluation newest = row.status() == Evaluation.Status.BLOCKED ? blockedOf(row.job(), view) : null;
-            Entry entry = newest != null && newest.id() == row.id() ? entryOf(row) : null;
-            if (entry != null) {
-                action.accept(entry);
+            JobVersion job = newest != null && newest.id() == row.id() ? view.job(row.job()) : null;
+            if (job != null && !job.stopped()) {
+                entries.add(new QueueEntry(job.spec(), row, false, order, view));
             }
         });
+        return entries;
     }
 
-    private Place placeOf(Entry wanted) {
-        List<Entry> entries = new ArrayList<>();
-        forEachEntry(entry -> {
-            if (entry.pool().equals(wanted.pool()) && !entry.key().equals(wanted.key())) {
-                entries.add(entry);
-            }
-        });
-        entries.add(wanted);
-        long aheadCount = weights.isEmpty()
-                ? entries.stream()
-                        .filter(entry -> entry.position().isBefore(wanted.position()))
-                        .count()
-                : inOrder(entries).indexOf(wanted);
-        return new Place(wanted.pool(), (int) aheadCount + 1, entries.size());
-    }
-
-    private List<WaitingGroup> groupsOf(Entry entry) {
-        Evaluation row = entry.row();
+    /** In the order in which they would start if each started whole in its turn, and nothing ended meanwhile. */
+    private SortedMap<String, List<Placed>> byPool(List<QueueEntry> entries) {
+        SortedMap<String, List<Placed>> byPool = new TreeMap<>();
+        if (entries.isEmpty()) {
+            return byPool;
+        }
         Map<String, Integer> counts = new TreeMap<>();
-        if (row == null) {
-            entry.job().groups().forEach(group -> counts.put(group.name(), group.count()));
-        } else {
-            row.failures().forEach(each -> counts.merge(each.group(), Math.max(1, each.unplacedCount()), Integer::sum));
-        }
-        if (row != null && !counts.isEmpty() && entry.job().isGang()) {
-            // The row does not count the allocations that found a node, and were dropped with the others.
-            JobVersion version = Objects.requireNonNull(view.job(entry.key()));
-            Shortfall all = Shortfall.recover(row, version, view, PluginChecks.installed());
-            all.groups().forEach(each -> counts.merge(each.group().name(), each.count(), Math::max));
-        }
-        return entry.job().groups().stream()
-                .map(group -> new WaitingGroup(group, counts.getOrDefault(group.name(), 0)))
-                .filter(waiting -> waiting.count() > 0)
-                .toList();
-    }
-
-    private List<Entry> inOrder(List<Entry> entries) {
-        entries.sort(Comparator.comparing(Entry::position));
-        if (weights.isEmpty()) {
-            return entries;
-        }
-        shares = shares == null ? new Shares(weights, PastUse.storedIn(view, QueueSettings.of(view)), view) : shares;
-        String pool = entries.get(0).pool();
-        IntPredicate isInPool = node -> pool.equals(view.nodeAt(node).node().nodePool()) || pool.equals(Job.ALL_POOL);
-        return inTurns(entries, shares.arenaOf(() -> isInPool));
-    }
-
-    /** The order if each job started whole when its turn came, and nothing ended meanwhile. */
-    private List<Entry> inTurns(List<Entry> byPosition, Shares.Arena arena) {
-        SortedMap<String, ArrayDeque<Entry>> byNamespace = new TreeMap<>();
-        byPosition.forEach(entry -> byNamespace
-                .computeIfAbsent(entry.key().namespace(), unused -> new ArrayDeque<>())
-                .add(entry));
-        PriorityQueue<ArrayDeque<Entry>> turns = new PriorityQueue<>(Comparator.comparing(
-                ArrayDeque::getFirst,
-                Comparator.comparingInt((Entry entry) -> -entry.position().priority())
-                        .thenComparing(entry -> entry.key().namespace(), arena::compare)
-                        .thenComparing(Entry::position)));
-        turns.addAll(byNamespace.values());
-        List<Entry> ordered = new ArrayList<>(byPosition.size());
-        while (!turns.isEmpty()) {
-            ArrayDeque<Entry> next = turns.poll();
-            Entry entry = next.removeFirst();
-            ordered.add(entry);
-            groupsOf(entry)
-                    .forEach(waiting -> arena.assume(
-                            entry.key().namespace(),
-                            NodeAmounts.of(waiting.group())
-                                    .plus(NodeAmounts.ofLimits(waiting.group().limits()))
-                                    .times(waiting.count())));
-            if (!next.isEmpty()) {
-                turns.add(next);
+        entries.forEach(entry -> counts.merge(entry.pool(), 1, Integer::sum));
+        QueueTurns turns = new QueueTurns(settings, view, nowMs);
+        turns.serve(entries, entry -> entry, entry -> {
+            String pool = entry.pool();
+            List<Placed> inPool = byPool.computeIfAbsent(pool, unused -> new ArrayList<>());
+            inPool.add(new Placed(entry, new Place(pool, inPool.size() + 1, counts.getOrDefault(pool, 0))));
+            if (turns.hasShares()) {
+                entry.groups().forEach(waiting -> turns.assume(entry.key().namespace(), pool, amountsOf(waiting)));
             }
-        }
-        return ordered;
+            return false;
+        });
+        return byPool;
     }
 
-    private WaitingJob describe(Entry entry, Place place, Map<JobKey, Reserved> reserved) {
-        Evaluation row = Objects.requireNonNull(entry.row());
-        List<WaitingGroup> groups = groupsOf(entry);
+    private NodeAmounts amountsOf(WaitingGroup waiting) {
+        NodeAmounts limits = NodeAmounts.ofLimits(GroupAmounts.ofLimits(waiting.group(), view.level()));
+        return NodeAmounts.of(waiting.group()).withoutPorts().plus(limits).times(waiting.count());
+    }
+
+    private static Optional<Placed> find(JobKey job, SortedMap<String, List<Placed>> byPool) {
+        return byPool.values().stream()
+                .flatMap(List::stream)
+                .filter(placed -> placed.entry.key().equals(job))
+                .findFirst();
+    }
+
+    private @Nullable StartForecast forecast(
+            SortedMap<String, List<Placed>> byPool, @Nullable Forecasting forecasting, @Nullable JobKey wanted) {
+        if (forecasting == null || byPool.isEmpty()) {
+            return null;
+        }
+        List<QueueEntry> headsFirst = byPool.values().stream()
+                .flatMap(List::stream)
+                .sorted(Comparator.comparingInt(placed -> placed.place.number()))
+                .map(Placed::entry)
+                .toList();
+        StartForecast forecast = new StartForecast(view, forecasting.checks(), nowMs);
+        forecast.play(headsFirst, wanted);
+        return forecast;
+    }
+
+    private WaitingJob describe(Placed placed, Map<JobKey, Reserved> allReserved, @Nullable StartForecast forecast) {
+        QueueEntry entry = placed.entry;
+        Evaluation row = Objects.requireNonNull(entry.row);
         Blockage.Since since = row.blockage().since();
+        Reserved reserved = allReserved.getOrDefault(row.job(), Reserved.NONE);
+        ExpectedStart start = forecast == null ? ExpectedStart.NOT_COMPUTED : forecast.startOf(entry);
+        // A reservation is a planner's own plan, so it also covers what the forecast leaves out.
+        boolean isOnlyReserved = forecast != null && start.time().isEmpty() && reserved.startMs() != 0;
         return new WaitingJob(
                 row.job(),
                 row.priority(),
-                place,
+                placed.place,
                 since.equals(Blockage.Since.UNKNOWN)
                         ? view.timeline().writtenMs(row.createIndex())
                         : view.timeline().wallMs(since.logTimeMs()),
-                groups.stream().mapToInt(WaitingGroup::count).sum(),
-                GatedJob.isWaitOf(row)
-                        ? reasonsOfGate(row.job())
-                        : waitsFor(
-                                row, quotas.shortage(entry.job(), groups, row), exhaustedLimits(entry.job(), groups)),
-                reserved.getOrDefault(row.job(), Reserved.NONE));
+                entry.groups().stream().mapToInt(WaitingGroup::count).sum(),
+                entry.isGated() ? reasonsOfGate(row.job()) : waitsFor(row, accounts.shortages(entry, row)),
+                reserved,
+                isOnlyReserved && !view.config().pausesPlanning() ? ExpectedStart.at(reserved.startMs()) : start);
     }
 
     private List<String> reasonsOfGate(JobKey job) {
@@ -258,22 +238,13 @@ public final class QueueReport {
         return gate.isClosed() ? gate.reasons(view, job) : List.of("another attempt");
     }
 
-    /** As they are now: a blocked evaluation keeps the reasons of its first attempt. */
-    private List<String> exhaustedLimits(Job job, List<WaitingGroup> groups) {
-        return groups.stream()
-                .map(waiting -> RegionLimits.shortage(
-                        GroupAmounts.ofLimits(waiting.group(), view.level()).times(job.isGang() ? waiting.count() : 1),
-                        view))
-                .filter(Objects::nonNull)
-                .toList();
-    }
-
-    private List<String> waitsFor(Evaluation row, @Nullable QuotaShortage shortage, List<String> limits) {
+    /** {@code shortages} are as they are now: a blocked evaluation keeps the reasons of its first attempt. */
+    private List<String> waitsFor(Evaluation row, Map<AccountId, String> shortages) {
         Set<String> reasons = new LinkedHashSet<>(row.blockage().missing());
-        boolean lackedLimit = false;
+        boolean lackedAccount = false;
         for (GroupFailure failure : row.failures()) {
             if (failure.quotaShortage() != null) {
-                reasons.add(shortage == null ? "a node with room" : shortage.reason());
+                lackedAccount = true;
                 continue;
             }
             if (failure.nodesEvaluated() == 0) {
@@ -284,7 +255,7 @@ public final class QueueReport {
             }
             reasons.addAll(failure.lackedResources());
             for (Restriction restriction : failure.restrictions()) {
-                lackedLimit |= restriction instanceof Restriction.Limit;
+                lackedAccount |= restriction instanceof Restriction.Limit;
                 if (restriction instanceof Restriction.Claim) {
                     reasons.add("its turn");
                 }
@@ -295,25 +266,21 @@ public final class QueueReport {
         if (topology.isRequired() && row.failures().stream().anyMatch(failure -> failure.nodesExhausted() > 0)) {
             reasons.add("room on one value of " + topology.attribute());
         }
-        if (shortage != null) {
-            reasons.add(shortage.reason());
+        reasons.addAll(shortages.values());
+        if (reasons.isEmpty()) {
+            reasons.add(lackedAccount ? "a node with room" : "another attempt");
         }
-        if (lackedLimit && limits.isEmpty() && reasons.isEmpty()) {
-            reasons.add("a node with room");
-        }
-        reasons.addAll(limits);
-        return reasons.isEmpty() ? List.of("another attempt") : List.copyOf(reasons);
+        return List.copyOf(reasons);
     }
 
-    private Collection<QueueStatus.Demand> demandOf(String pool, List<Entry> entries) {
+    private Collection<QueueStatus.Demand> demandOf(String pool, List<Placed> inPool) {
         SortedMap<Shape, QueueStatus.Demand> byShape = new TreeMap<>(LARGEST_FIRST);
-        for (Entry entry : entries) {
-            Evaluation row = Objects.requireNonNull(entry.row());
-            if (GatedJob.isWaitOf(row)) {
+        for (Placed placed : inPool) {
+            if (placed.entry.isGated()) {
                 continue; // More nodes would not help.
             }
             Map<Shape, Integer> ofJob = new LinkedHashMap<>();
-            quotas.admit(entry.job(), withinLimits(groupsOf(entry)), row)
+            accounts.admit(placed.entry, Objects.requireNonNull(placed.entry.row))
                     .forEach(admitted -> ofJob.merge(shapeOf(admitted.group()), admitted.count(), Integer::sum));
             ofJob.forEach((shape, count) -> byShape.merge(
                     shape,
@@ -322,20 +289,6 @@ public final class QueueReport {
                             new QueueStatus.Demand(pool, shape, sum.allocationCount() + count, sum.jobCount() + 1)));
         }
         return byShape.values();
-    }
-
-    /** The allocations that the region's limits would allow after those of the jobs before. */
-    private List<WaitingGroup> withinLimits(List<WaitingGroup> groups) {
-        List<WaitingGroup> allowed = new ArrayList<>();
-        for (WaitingGroup waiting : groups) {
-            NamedAmounts need = GroupAmounts.ofLimits(waiting.group(), view.level());
-            int count = RegionLimits.fittingCount(need, waiting.count(), demandedOfLimits, view);
-            demandedOfLimits = demandedOfLimits.plus(need.times(count));
-            if (count > 0) {
-                allowed.add(new WaitingGroup(waiting.group(), count));
-            }
-        }
-        return allowed;
     }
 
     private Shape shapeOf(TaskGroup group) {

@@ -131,13 +131,6 @@ final class Shares {
             return more.isNone() ? tenant.share : shareOf(tenant, more);
         }
 
-        /** Counts {@code more} as granted, for a forecast. */
-        void assume(String namespace, NodeAmounts more) {
-            Tenant tenant = tenantOf(namespace);
-            tenant.use.add(NodeAmounts.NONE, more);
-            tenant.atMs = Tenant.OUTDATED;
-        }
-
         /** The largest fraction of any dimension, plus the past use, divided by the weight. */
         private long shareOf(Tenant tenant, NodeAmounts more) {
             double present = tenant.use.live.plus(more).dominantFraction(capacity);

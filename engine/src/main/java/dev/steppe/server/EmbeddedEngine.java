@@ -719,7 +719,7 @@ final class EmbeddedEngine implements Engine {
                 .addLevels(server.buildOf(server.status().memberId()).orElseThrow(), view)
                 .addRows(view, row -> row.status().client())
                 .addReplication(server.authority(), view)
-                .addQueue(server.queueIn(view), wallClock.time())
+                .addQueue(server.queueWithoutStarts(view), wallClock.time())
                 .toList();
     }
 

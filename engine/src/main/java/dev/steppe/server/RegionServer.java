@@ -269,12 +269,25 @@ public final class RegionServer implements AutoCloseable {
     }
 
     QueueStatus queueIn(StateView view) {
+        return QueueReport.of(view, queueView(), forecasting(view));
+    }
+
+    /** {@link #queue()} without the work of expected starts. Any thread. */
+    @Internal
+    public QueueStatus queueWithoutStarts(StateView view) {
         return QueueReport.of(view, queueView());
     }
 
     /** One job of {@link #queue()}, for less work; empty if it does not wait. Any thread. */
     public Optional<QueueStatus.WaitingJob> waiting(JobKey job) {
-        return QueueReport.ofJob(job, view(), queueView());
+        StateView view = view();
+        return QueueReport.ofJob(job, view, queueView(), forecasting(view));
+    }
+
+    private QueueReport.Forecasting forecasting(StateView view) {
+        long nowMs = parts.raft().logTimeMs() + view.shift().logTimeMs();
+        return new QueueReport.Forecasting(
+                ServerWiring.checks(tuning.environment()), Math.max(view.logTimeMs(), nowMs));
     }
 
     @Nullable

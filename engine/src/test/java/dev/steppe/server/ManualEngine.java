@@ -103,6 +103,10 @@ final class ManualEngine implements AutoCloseable {
         return future.join();
     }
 
+    Instant now() {
+        return now;
+    }
+
     void pass(long ms) {
         now = now.plusMillis(ms);
         engine.runUntilIdle();

@@ -68,6 +68,8 @@ final class WorkCommandsTest {
         prints("job queue", "limit seats");
         prints("job queue", "the success of job render");
         prints("job queue", "1001 mbit");
+        prints("job queue", "awaits job the success of job render");
+        prints("job status render", "no expected start: it needs more than the whole of limit seats");
     }
 
     @Test

@@ -37,6 +37,7 @@ public record QueueStatus(long index, List<WaitingJob> jobs, List<Demand> demand
      * @param allocationCount how many of its allocations found no node
      * @param waitsFor what nodes lack, such as {@code memory}, why none is feasible, or the limits and jobs that it
      *     awaits
+     * @param expectedStart of its next allocation, or the reason why no time is known
      */
     public record WaitingJob(
             JobKey job,
@@ -45,9 +46,24 @@ public record QueueStatus(long index, List<WaitingJob> jobs, List<Demand> demand
             long sinceMs,
             int allocationCount,
             List<String> waitsFor,
-            Reserved reserved) {
+            Reserved reserved,
+            ExpectedStart expectedStart) {
+        /** Without an expected start. */
+        public WaitingJob(
+                JobKey job,
+                int priority,
+                Place place,
+                long sinceMs,
+                int allocationCount,
+                List<String> waitsFor,
+                Reserved reserved) {
+            this(job, priority, place, sinceMs, allocationCount, waitsFor, reserved, ExpectedStart.NOT_COMPUTED);
+        }
+
         /** Takes an ordered copy. */
         public WaitingJob {
+            // JSON that an earlier release wrote lacks this.
+            expectedStart = Objects.requireNonNullElse(expectedStart, ExpectedStart.NOT_COMPUTED);
             waitsFor = List.copyOf(waitsFor);
         }
 

@@ -114,8 +114,12 @@ final class JobStatusCommand extends RemoteCommand {
                 + String.join(", ", queue.waitsFor()));
         if (!queue.reservedNodes().isEmpty()) {
             text.line("reserved nodes: "
-                    + queue.reservedNodes().stream().map(this::id).collect(Collectors.joining(", "))
-                    + (queue.expectedStart() == null ? "" : "; expected to start by " + queue.expectedStart()));
+                    + queue.reservedNodes().stream().map(this::id).collect(Collectors.joining(", ")));
+        }
+        if (queue.expectedStart() != null) {
+            text.line("expected to start by " + QueueCommand.wholeSeconds(queue.expectedStart()));
+        } else if (queue.noExpectedStart() != null) {
+            text.line("no expected start: " + queue.noExpectedStart().description());
         }
     }
 

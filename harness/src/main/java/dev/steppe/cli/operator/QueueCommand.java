@@ -38,7 +38,7 @@ final class QueueCommand extends RemoteCommand {
                 return;
             }
             text.table(
-                    List.of("POOL", "PLACE", "JOB", "PRIORITY", "ALLOCATIONS", "RESERVED NODES", "WAITS FOR"),
+                    List.of("POOL", "PLACE", "JOB", "PRIORITY", "ALLOCATIONS", "RESERVED NODES", "START", "WAITS FOR"),
                     queue.jobs().stream().map(QueueCommand::job).toList());
             text.line("");
             boolean hasAmounts = queue.demand().stream().anyMatch(demand -> demand.amounts() != null);
@@ -58,7 +58,23 @@ final class QueueCommand extends RemoteCommand {
                 Integer.toString(job.priority()),
                 Integer.toString(job.allocations()),
                 Integer.toString(job.reservedNodes().size()),
+                start(job),
                 String.join(", ", job.waitsFor()));
+    }
+
+    /** The expected start, or the reason why there is none; an agent of an earlier release may send neither. */
+    private static String start(ApiQueue.WaitingJob job) {
+        ApiQueue.NoStart none = job.noExpectedStart();
+        if (none == null) {
+            return job.expectedStart() == null ? "-" : wholeSeconds(job.expectedStart());
+        }
+        return none.reason().replace('-', ' ')
+                + (none.jobId() == null ? "" : ": " + none.namespace() + "/" + none.jobId());
+    }
+
+    /** A time of the API without its fraction. */
+    static String wholeSeconds(String time) {
+        return time.replaceFirst("\\.\\d+", "");
     }
 
     private static List<String> demand(ApiQueue.Demand demand) {

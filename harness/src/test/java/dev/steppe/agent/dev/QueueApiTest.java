@@ -77,6 +77,9 @@ final class QueueApiTest {
         assertEquals(1, queue.path("Demand").size());
         assertEquals(3, queue.at("/Demand/0/Allocations").asInt());
         assertEquals(memoryMb, queue.at("/Demand/0/MemoryMB").asLong());
+        assertEquals(
+                "services-in-the-way",
+                queue.at("/Jobs/1/NoExpectedStart/Reason").asText());
         assertEquals(queue.at("/Jobs/1"), client.read("/v1/job/second/queue"));
         assertEquals(
                 json("{'Reason':'capacity','Description':'capacity','TaskGroup':'g','Allocations':2,'Until':null}"),

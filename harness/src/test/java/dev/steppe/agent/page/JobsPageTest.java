@@ -68,6 +68,7 @@ final class JobsPageTest {
         page.awaitText("main table", "memory");
         page.checkLayout("jobs-waiting");
         page.click("too-large");
+        page.awaitText("Its start is not known: no ready node");
         page.awaitText("in the queue of node pool default");
         page.awaitText(".notice", "would fit on east-node-");
         page.awaitText(".notice", "MiB less memory");

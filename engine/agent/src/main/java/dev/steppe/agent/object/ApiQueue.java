@@ -6,7 +6,9 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.steppe.jobspec.PublicIds;
 import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Resources;
+import dev.steppe.model.placement.ExpectedStart;
 import dev.steppe.model.placement.QueueStatus;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The jobs that wait for capacity, and the sums of their needs. */
@@ -42,8 +45,15 @@ public record ApiQueue(long index, List<WaitingJob> jobs, List<Demand> demand) {
             int allocations,
             List<String> waitsFor,
             List<String> reservedNodes,
-            @Nullable String expectedStart) {
-        public static WaitingJob of(QueueStatus.WaitingJob job, PublicIds ids) {
+            @Nullable String expectedStart,
+            @Omitted @Nullable NoStart noExpectedStart) {
+        /** Names no other job of a namespace that {@code isReadable} rejects. */
+        public static WaitingJob of(QueueStatus.WaitingJob job, PublicIds ids, Predicate<String> isReadable) {
+            boolean isHidden = job.expectedStart()
+                    .obstacle()
+                    .filter(other -> !isReadable.test(other.namespace()))
+                    .isPresent();
+            ExpectedStart start = isHidden ? ExpectedStart.behind(null) : job.expectedStart();
             return new WaitingJob(
                     job.job().namespace(),
                     job.job().id(),
@@ -53,11 +63,29 @@ public record ApiQueue(long index, List<WaitingJob> jobs, List<Demand> demand) {
                     job.allocationCount(),
                     job.waitsFor(),
                     job.reserved().nodeIds().stream().map(ids::nodeText).toList(),
-                    time(job.reserved().startMs()));
+                    start.time().map(Instant::toString).orElse(null),
+                    NoStart.of(start));
         }
 
         private static @Nullable String time(long unixMs) {
             return unixMs == 0 ? null : Instant.ofEpochMilli(unixMs).toString();
+        }
+    }
+
+    /** Why a job has no expected start; the job in its way is named if it has no time limit. */
+    public record NoStart(
+            String reason,
+            String description,
+            @Omitted @Nullable String namespace,
+            @Omitted @Nullable String jobId) {
+        static @Nullable NoStart of(ExpectedStart start) {
+            return start.reason()
+                    .map(reason -> new NoStart(
+                            reason.text(),
+                            start.message(),
+                            start.obstacle().map(JobKey::namespace).orElse(null),
+                            start.obstacle().map(JobKey::id).orElse(null)))
+                    .orElse(null);
         }
     }
 

@@ -166,6 +166,11 @@ public final class ServerAccess implements RegionAccess {
     }
 
     @Override
+    public QueueStatus queueWithoutStarts() {
+        return server.queueWithoutStarts(server.view());
+    }
+
+    @Override
     public Optional<QueueStatus.WaitingJob> waiting(JobKey job) {
         return server.waiting(job);
     }

@@ -128,7 +128,7 @@ public final class MetricsRoute {
         StatusCounts.Reading counts =
                 call.region().feed().counts().read(readableNamespaces(call), NomadServerMetrics.GROUPS_MAX);
         StateView view = counts.view();
-        QueueStatus queue = access.queue();
+        QueueStatus queue = access.queueWithoutStarts();
         scrape.gauges()
                 .addRows(view, counts.rows())
                 .addReplication(access.authority(), view)

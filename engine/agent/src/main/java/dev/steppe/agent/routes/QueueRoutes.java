@@ -53,7 +53,7 @@ final class QueueRoutes {
                         .with("node_pool", "limit"),
                 Route.report(
                                 "/v1/job/{job}/queue",
-                                "shows the place of a job in the queue; null if it does not wait",
+                                "shows the place and expected start of a job in the queue; null if it does not wait",
                                 ApiQueue.WaitingJob.class,
                                 QueueRoutes::ofJob)
                         .needs(Capability.READ_JOB),
@@ -82,7 +82,7 @@ final class QueueRoutes {
                         .filter(job -> pool.isEmpty() || pool.equals(job.place().nodePool()))
                         .filter(job -> call.rights()
                                 .allows(Capability.READ_JOB, job.job().namespace()))
-                        .map(job -> ApiQueue.WaitingJob.of(job, call.region().ids()))
+                        .map(job -> describe(job, call))
                         .toList(),
                 status.demand().stream()
                         .filter(sum -> pool.isEmpty() || pool.equals(sum.nodePool()))
@@ -99,9 +99,12 @@ final class QueueRoutes {
         boolean waits =
                 view.evaluationsOfJob(call.job()).stream().anyMatch(row -> row.status() == Evaluation.Status.BLOCKED);
         QueueStatus.WaitingJob job = waits ? ofLeader(call).waiting(call.job()).orElse(null) : null;
-        return job == null
-                ? JsonNodeFactory.instance.nullNode()
-                : ApiQueue.WaitingJob.of(job, call.region().ids());
+        return job == null ? JsonNodeFactory.instance.nullNode() : describe(job, call);
+    }
+
+    private static ApiQueue.WaitingJob describe(QueueStatus.WaitingJob job, Call call) {
+        return ApiQueue.WaitingJob.of(
+                job, call.region().ids(), namespace -> call.rights().allows(Capability.READ_JOB, namespace));
     }
 
     private static ApiJobState state(Call call) {
@@ -132,7 +135,7 @@ final class QueueRoutes {
         return new ApiPlacement(
                 run.index(),
                 leader.waiting(job.key())
-                        .map(waiting -> ApiQueue.WaitingJob.of(waiting, rows.ids()))
+                        .map(waiting -> describe(waiting, call))
                         .orElse(null),
                 new PlacementWriter(rows, call.rights().allows(Capability.NODE_READ)).unplaced(run));
     }

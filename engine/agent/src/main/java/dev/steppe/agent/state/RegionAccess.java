@@ -89,12 +89,19 @@ public interface RegionAccess {
 
     /** The jobs that wait for capacity; reads all of them on the calling thread. */
     default QueueStatus queue() {
+        StateView view = view();
+        return QueueReport.of(view, null, QueueReport.Forecasting.in(view));
+    }
+
+    /** {@link #queue()} without the work of expected starts. */
+    default QueueStatus queueWithoutStarts() {
         return QueueReport.of(view(), null);
     }
 
     /** One job of {@link #queue()}, for less work; empty if it does not wait. */
     default Optional<QueueStatus.WaitingJob> waiting(JobKey job) {
-        return QueueReport.ofJob(job, view(), null);
+        StateView view = view();
+        return QueueReport.ofJob(job, view, null, QueueReport.Forecasting.in(view));
     }
 
     /** Encrypts and decrypts the variables of the region. */

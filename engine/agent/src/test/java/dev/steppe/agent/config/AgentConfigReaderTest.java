@@ -142,9 +142,12 @@ final class AgentConfigReaderTest {
                 "id = 2", "id = 2\nreservation { by_priority = false }\nqueue_policy { small_first = \"2h\" }");
         AgentConfig.Server server = Objects.requireNonNull(
                 read(content, Map.of(), Map.of()).config().server());
-        assertEquals(new ReservationConfig(ReservationConfig.DEFAULT.afterMs(), false), server.queue().reservation());
         assertEquals(
-                QueuePolicy.DEFAULT.toBuilder().smallFirst(Duration.ofHours(2)).build(), server.queue().policy());
+                new ReservationConfig(ReservationConfig.DEFAULT.afterMs(), false),
+                server.queue().reservation());
+        assertEquals(
+                QueuePolicy.DEFAULT.toBuilder().smallFirst(Duration.ofHours(2)).build(),
+                server.queue().policy());
         assertRefused("small_first", content.replace("2h", "9000h"));
     }
 

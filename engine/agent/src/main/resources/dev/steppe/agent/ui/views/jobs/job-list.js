@@ -118,12 +118,19 @@ export function AllJobs({ namespace, search = '', parent, query }) {
     <${Pager} page=${page} nextToken=${read.nextToken} hrefOf=${(token) => hrefWith({ page: token })} />`;
 }
 
+function expectedStart({ ExpectedStart: time, NoExpectedStart: none }) {
+  return time
+    ? new Date(time).toLocaleString()
+    : none && html`<span class="muted" title=${none.Description}>${none.Reason.replaceAll('-', ' ')}</span>`;
+}
+
 const QUEUE_COLUMNS = [
   { title: 'Job', cell: (job) => html`<a href=${jobHref(job.JobID, job.Namespace)}>${job.JobID}</a>` },
   { title: 'Namespace', optional: true, cell: (job) => job.Namespace },
   { title: 'Pool', optional: true, cell: (job) => job.NodePool },
   { title: 'Place', cell: (job) => `${count(job.Place)} of ${count(job.QueueLength)}` },
   { title: 'Waits for', cell: (job) => job.WaitsFor.join(', ') },
+  { title: 'Expected start', optional: true, cell: expectedStart },
   { title: 'Unplaced', optional: true, numeric: true, cell: (job) => count(job.Allocations) },
   { title: 'Since', optional: true, cell: (job) => job.Since && html`<${Ago} ms=${Date.parse(job.Since)} />` },
 ];

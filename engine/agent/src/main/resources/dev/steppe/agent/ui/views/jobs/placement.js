@@ -29,6 +29,7 @@ function QueuePlace({ queue }) {
         ${reserved.slice(0, RESERVED_NODES_MAX).map((id, at) => html`${at > 0 && ', '}<${NodeLink} id=${id} />`)}
         ${reserved.length > RESERVED_NODES_MAX ? ' and others.' : '.'}`}
       ${queue.ExpectedStart && ` It should start by ${new Date(queue.ExpectedStart).toLocaleString()}.`}
+      ${queue.NoExpectedStart && ` Its start is not known: ${queue.NoExpectedStart.Description}.`}
     </p>`;
 }
 

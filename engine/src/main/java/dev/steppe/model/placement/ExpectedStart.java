@@ -1,0 +1,132 @@
+package dev.steppe.model.placement;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
+import dev.steppe.base.Internal;
+import dev.steppe.model.job.JobKey;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * When the next allocation of a waiting job is expected to start, or why no time is known
+ * ({@code engine/docs/jobs/queue.md#expected-start}). An estimate, and no promise. Immutable.
+ */
+public final class ExpectedStart {
+    /** Of a report without forecasts, such as one of an earlier release. */
+    public static final ExpectedStart NOT_COMPUTED = unknown(Reason.NOT_FORECAST, "no forecast was made");
+
+    private final long timeMs;
+    private final @Nullable Reason reason;
+    private final String message;
+    private final @Nullable JobKey obstacle;
+
+    /** Why no time is known. Later releases may add constants. */
+    public enum Reason {
+        /** A batch allocation in its way has no time limit; {@link #obstacle} names the job. */
+        NO_TIME_LIMIT,
+        /** It would not fit even if all batch work had ended. */
+        SERVICES_IN_THE_WAY,
+        /** The ready nodes could not run it even if they were empty. */
+        NO_NODE_FITS,
+        /** It needs more than the whole of its quota, or of a limit of the region. */
+        EXCEEDS_LIMIT,
+        /** It awaits another job. */
+        AWAITS_JOB,
+        /** It is held. */
+        HELD,
+        /** The forecast ended before its turn. */
+        TOO_FAR_BACK,
+        /** Its start depends on something that the forecast does not cover, such as a volume. */
+        NOT_FORECAST;
+
+        /** As in the HTTP API, such as {@code no-time-limit}. */
+        public String text() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+    }
+
+    private ExpectedStart(long timeMs, @Nullable Reason reason, String message, @Nullable JobKey obstacle) {
+        this.timeMs = timeMs;
+        this.reason = reason;
+        this.message = message;
+        this.obstacle = obstacle;
+    }
+
+    /** A start at these Unix milliseconds. */
+    @Internal
+    public static ExpectedStart at(long timeMs) {
+        return new ExpectedStart(timeMs, null, "", null);
+    }
+
+    /** No start is known. */
+    @Internal
+    public static ExpectedStart unknown(Reason reason, String message) {
+        return new ExpectedStart(0, reason, message, null);
+    }
+
+    /** An allocation of {@code obstacle} has no time limit; null if the job is not to be named. */
+    @Internal
+    public static ExpectedStart behind(@Nullable JobKey obstacle) {
+        String job = obstacle == null ? "a job" : "job " + obstacle.namespace() + "/" + obstacle.id();
+        return new ExpectedStart(0, Reason.NO_TIME_LIMIT, job + " is in its way and has no max_run_duration", obstacle);
+    }
+
+    /** Empty if there is a {@link #reason}. */
+    public Optional<Instant> time() {
+        return reason == null ? Optional.of(Instant.ofEpochMilli(timeMs)) : Optional.empty();
+    }
+
+    /** Empty if there is a {@link #time}. */
+    public Optional<Reason> reason() {
+        return Optional.ofNullable(reason);
+    }
+
+    /** The reason for people, such as {@code it is held}; empty if there is a time. */
+    public String message() {
+        return message;
+    }
+
+    /** The job without a time limit, for {@link Reason#NO_TIME_LIMIT}. It may itself be waiting. */
+    public Optional<JobKey> obstacle() {
+        return Optional.ofNullable(obstacle);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof ExpectedStart that && toJson().equals(that.toJson());
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(timeMs, message);
+    }
+
+    @Override
+    public String toString() {
+        return reason == null ? Instant.ofEpochMilli(timeMs).toString() : "unknown: " + message;
+    }
+
+    record Json(
+            long timeMs,
+            @Nullable String reason,
+            String message,
+            @Nullable JobKey obstacle) {}
+
+    @JsonValue
+    Json toJson() {
+        return new Json(timeMs, reason == null ? null : reason.name(), message, obstacle);
+    }
+
+    @JsonCreator
+    static ExpectedStart fromJson(Json json) {
+        Reason known = Arrays.stream(Reason.values())
+                .filter(reason -> reason.name().equals(json.reason()))
+                .findFirst()
+                .orElse(Reason.NOT_FORECAST);
+        return new ExpectedStart(json.timeMs(), json.reason() == null ? null : known, json.message(), json.obstacle());
+    }
+}

@@ -1,0 +1,129 @@
+package dev.steppe.queue;
+
+import dev.steppe.capacity.GroupAmounts;
+import dev.steppe.capacity.GroupUsage;
+import dev.steppe.keyvalue.RegionLimits;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.NamedAmounts;
+import dev.steppe.model.job.Resources;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.GroupFailure;
+import dev.steppe.model.placement.QuotaShortage;
+import dev.steppe.model.placement.Usage;
+import dev.steppe.model.quota.QuotaBudget;
+import dev.steppe.queue.QueueEntry.WaitingGroup;
+import dev.steppe.state.StateView;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What quotas and limits mean for waiting jobs in one view. A blocked evaluation does not say that: a job is planned
+ * again only when both its accounts and a node have room. Owned by a {@link QueueReport}.
+ */
+final class AccountReport {
+    private final StateView view;
+    private final Map<AccountId, QuotaBudget> budgets = new HashMap<>(); // look-up only
+    private final Map<AccountId, Usage> admitted = new HashMap<>(); // look-up only
+
+    AccountReport(StateView view) {
+        this.view = view;
+    }
+
+    /** The accounts that keep a waiting group of the job from starting, each with a reason for people. */
+    Map<AccountId, String> shortages(QueueEntry entry, Evaluation blocked) {
+        Map<AccountId, String> reasons = new LinkedHashMap<>();
+        Map<AccountId, Usage> totals = new HashMap<>(); // look-up only
+        for (WaitingGroup waiting : entry.groups()) {
+            partsOf(entry.job, waiting.group()).forEach((account, each) -> {
+                Usage need =
+                        entry.job.allAtOnce() ? totals.merge(account, each.times(waiting.count()), Usage::plus) : each;
+                QuotaShortage shortage = mayReplace(account, entry.job, blocked)
+                        ? recordedShortage(blocked)
+                        : budgetOf(account).shortage(need);
+                // Only a planner knows the speed of cores, and the models of devices.
+                if (shortage == null
+                        && !entry.job.allAtOnce()
+                        && (each.coreCount() > 0 || !each.devices().isEmpty())) {
+                    shortage = recordedShortage(blocked);
+                }
+                if (shortage != null && (entry.job.allAtOnce() || !reasons.containsKey(account))) {
+                    reasons.put(account, account.isLimit() ? RegionLimits.reasonOf(account.name()) : shortage.reason());
+                }
+            });
+        }
+        return reasons;
+    }
+
+    /**
+     * The allocations of the job that its accounts have room for after those of earlier calls: more nodes help these.
+     */
+    List<WaitingGroup> admit(QueueEntry entry, Evaluation blocked) {
+        List<WaitingGroup> fitting = new ArrayList<>(1);
+        Map<AccountId, Usage> taken = new LinkedHashMap<>();
+        for (WaitingGroup waiting : entry.groups()) {
+            Map<AccountId, Usage> parts = partsOf(entry.job, waiting.group());
+            int count = waiting.count();
+            for (Map.Entry<AccountId, Usage> part : List.copyOf(parts.entrySet())) {
+                AccountId account = part.getKey();
+                if (mayReplace(account, entry.job, blocked)) {
+                    count = recordedShortage(blocked) == null ? count : 0;
+                    parts.remove(account);
+                } else {
+                    Usage before =
+                            admitted.getOrDefault(account, Usage.NONE).plus(taken.getOrDefault(account, Usage.NONE));
+                    count = budgetOf(account).after(before).fittingCount(part.getValue(), count);
+                }
+            }
+            if (entry.job.allAtOnce() && count < waiting.count()) {
+                return List.of();
+            }
+            if (count > 0) {
+                WaitingGroup allowed = new WaitingGroup(waiting.group(), count);
+                parts.forEach((account, each) -> taken.merge(account, each.times(allowed.count()), Usage::plus));
+                fitting.add(allowed);
+            }
+        }
+        taken.forEach((account, sum) -> admitted.merge(account, sum, Usage::plus));
+        return fitting;
+    }
+
+    /** The least that one allocation of the group takes from each of its accounts. */
+    private Map<AccountId, Usage> partsOf(Job job, TaskGroup group) {
+        NamedAmounts limits = GroupAmounts.ofLimits(group, view.level());
+        List<AccountId> accounts = AccountId.of(job.key().namespace(), limits, view);
+        if (accounts.isEmpty()) {
+            return Map.of();
+        }
+        Usage usage = GroupUsage.of(group, view.config().in(view.pool(job.nodePool())), view.level())
+                .least();
+        Map<AccountId, Usage> parts = new LinkedHashMap<>();
+        accounts.forEach(account -> parts.put(account, account.partOf(usage, limits)));
+        return parts;
+    }
+
+    /** Only a planner knows how much of a quota an update gets back from the allocations that it replaces. */
+    private boolean mayReplace(AccountId account, Job job, Evaluation blocked) {
+        return !account.isLimit()
+                && (job.allAtOnce() || blocked.blockage().least().equals(Resources.NONE))
+                && view.cursorOfJob(job.key()).hasLive(row -> true);
+    }
+
+    private QuotaBudget budgetOf(AccountId account) {
+        return budgets.computeIfAbsent(
+                account, unused -> new QuotaBudget(account.name(), account.limitIn(view), account.usageIn(view)));
+    }
+
+    private static @Nullable QuotaShortage recordedShortage(Evaluation blocked) {
+        return blocked.failures().stream()
+                .map(GroupFailure::quotaShortage)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+    }
+}

@@ -1,0 +1,110 @@
+package dev.steppe.queue;
+
+import dev.steppe.feasible.PluginChecks;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.placement.Blockage;
+import dev.steppe.model.placement.Evaluation;
+import dev.steppe.planner.GatedJob;
+import dev.steppe.planner.QueueOrder;
+import dev.steppe.planner.QueuePosition;
+import dev.steppe.planner.Shortfall;
+import dev.steppe.state.StateView;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** A waiting job as any server reads it from a view. Owned by a {@link QueueReport}. */
+final class QueueEntry {
+    final Job job;
+    /** Its blocked evaluation; null for a job that is only planned. */
+    final @Nullable Evaluation row;
+    /** Log time since which it waits. */
+    final long sinceMs;
+
+    private final StateView view;
+    private final QueuePosition byAge;
+    private final QueuePosition bySize;
+    private final long byAgeFromMs;
+    private @Nullable List<WaitingGroup> groups; // null until they are needed
+
+    /** {@code count} allocations of the group wait. */
+    record WaitingGroup(TaskGroup group, int count) {}
+
+    /**
+     * @param blocked the evaluation from which its age counts; null if it begins to wait now
+     * @param isPlanned whether {@code job} is not stored
+     */
+    QueueEntry(Job job, @Nullable Evaluation blocked, boolean isPlanned, QueueOrder order, StateView view) {
+        this.job = job;
+        this.view = view;
+        row = isPlanned ? null : blocked;
+        Blockage.Since since =
+                blocked == null ? Blockage.Since.UNKNOWN : blocked.blockage().since();
+        sinceMs = since.evalId() == 0 ? view.logTimeMs() : since.logTimeMs();
+        long firstEvalId = blocked == null
+                ? Long.MAX_VALUE
+                : QueuePosition.of(blocked, view).firstEvalId();
+        byAge = new QueuePosition(row == null ? job.priority() : row.priority(), firstEvalId);
+        bySize = order.positionOf(byAge, job, 0);
+        byAgeFromMs = sinceMs + order.smallFirstMs();
+    }
+
+    JobKey key() {
+        return job.key();
+    }
+
+    int priority() {
+        return byAge.priority();
+    }
+
+    String pool() {
+        return job.nodePool().isEmpty() ? Job.DEFAULT_POOL : job.nodePool();
+    }
+
+    /** Whether it is held or awaits other jobs, and competes for nothing. */
+    boolean isGated() {
+        return row != null && GatedJob.isWaitOf(row);
+    }
+
+    QueuePosition positionAt(long nowMs) {
+        return nowMs < byAgeFromMs ? bySize : byAge;
+    }
+
+    /** The log time from which its size no longer counts. */
+    long byAgeFromMs() {
+        return byAgeFromMs;
+    }
+
+    /** In the order of the job. */
+    List<WaitingGroup> groups() {
+        if (groups == null) {
+            Map<String, Integer> counts = waitingCounts();
+            groups = job.groups().stream()
+                    .map(group -> new WaitingGroup(group, counts.getOrDefault(group.name(), 0)))
+                    .filter(waiting -> waiting.count() > 0)
+                    .toList();
+        }
+        return groups;
+    }
+
+    private Map<String, Integer> waitingCounts() {
+        Map<String, Integer> counts = new TreeMap<>();
+        if (row == null) {
+            job.groups().forEach(group -> counts.put(group.name(), group.count()));
+            return counts;
+        }
+        row.failures().forEach(each -> counts.merge(each.group(), Math.max(1, each.unplacedCount()), Integer::sum));
+        if (!counts.isEmpty() && job.isGang()) {
+            // The row does not count the allocations that found a node, and were dropped with the others.
+            JobVersion version = Objects.requireNonNull(view.job(key()));
+            Shortfall all = Shortfall.recover(row, version, view, PluginChecks.installed());
+            all.groups().forEach(each -> counts.merge(each.group().name(), each.count(), Math::max));
+        }
+        return counts;
+    }
+}

@@ -1,0 +1,305 @@
+package dev.steppe.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import dev.steppe.api.AllocationReport;
+import dev.steppe.api.Engine;
+import dev.steppe.api.EngineConfig;
+import dev.steppe.model.config.QueuePolicy;
+import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Task;
+import dev.steppe.model.job.Topology;
+import dev.steppe.model.node.Node;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.ExpectedStart;
+import dev.steppe.model.placement.ExpectedStart.Reason;
+import dev.steppe.model.placement.QueueStatus.WaitingJob;
+import dev.steppe.model.quota.QuotaLimit;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Expected starts against what happens when every allocation runs to its time limit. */
+final class ExpectedStartTest {
+    private static final ReservationConfig AT_ONCE = ReservationConfig.after(Duration.ZERO);
+    private static final Task WHOLE_NODE = Task.of("run", "exec", 8_000, 1_000);
+    private static final Task SMALL = ManualEngine.task();
+
+    @AutoClose
+    private final ManualEngine manual = new ManualEngine(EngineConfig.builder()
+            .inMemory()
+            .check((node, job, group) -> node.datacenter().equals("banned") ? "no" : null));
+
+    private final Engine engine = manual.engine;
+    private final Instant begin = manual.now();
+    private final List<Job> jobs = new ArrayList<>();
+
+    @Test
+    void backfillsOnlyWhatEndsBeforeAGangStarts() {
+        manual.must(engine.setReservation(AT_ONCE));
+        gangBeforeALongAndAShortJob();
+        WaitingJob gang = engine.queue().jobs().get(0);
+        assertEquals(
+                Optional.of(Instant.ofEpochMilli(gang.reserved().startMs())),
+                gang.expectedStart().time());
+
+        assertEquals(Map.of("gang", 180L, "long", 240L, "short", 60L), comeTrue());
+    }
+
+    @Test
+    void letsLaterJobsPassAGangThatHasNotWaitedLongEnough() {
+        gangBeforeALongAndAShortJob();
+
+        assertEquals(Map.of("gang", 250L, "long", 60L, "short", 180L), comeTrue());
+    }
+
+    @Test
+    void letsAGangReserveOnceItHasWaitedLongEnough() {
+        manual.must(engine.setReservation(ReservationConfig.after(Duration.ofMinutes(100))));
+        gangBeforeALongAndAShortJob();
+        submit(job("later", 1, WHOLE_NODE, 500));
+
+        assertEquals(Map.of("gang", 250L, "long", 60L, "short", 180L, "later", 310L), comeTrue());
+    }
+
+    private void gangBeforeALongAndAShortJob() {
+        nodes(2);
+        manual.register(Node.of("idle", "banned", ManualEngine.node("idle").capacity()));
+        submit(job("a", 1, WHOLE_NODE, 60), job("b", 1, WHOLE_NODE, 180));
+        submit(gang("gang", 2, WHOLE_NODE, 60), job("long", 1, WHOLE_NODE, 190), job("short", 1, WHOLE_NODE, 50));
+    }
+
+    @Test
+    void keepsLicencesForTheMoreImportantJob() {
+        nodes(1);
+        manual.must(engine.putLimit("seats", 2));
+        Task seat = SMALL.withLimit("seats", 1);
+        submit(job("a", 1, seat, 60), job("b", 1, seat, 180));
+        submit(gang("urgent", 2, seat, 30).withPriority(90), job("long", 1, seat, 190), job("short", 1, seat, 50));
+
+        assertEquals(Map.of("urgent", 180L, "long", 210L, "short", 60L), comeTrue());
+    }
+
+    @Test
+    void waitsForItsQuotaWhileAnotherNamespaceTakesTheNode() {
+        nodes(3);
+        manual.must(engine.putQuota("team", QuotaLimit.of(QuotaLimit.UNLIMITED, 1_000)));
+        manual.must(engine.assignQuota("team", "team"));
+        submit(in("team", job("a", 1, WHOLE_NODE, 100)), job("b", 2, WHOLE_NODE, 30));
+        submit(in("team", job("own", 2, WHOLE_NODE, 20)), in("team", job("next", 1, WHOLE_NODE, 20)));
+        submit(job("other", 1, WHOLE_NODE, 500));
+
+        assertEquals(Map.of("own", 100L, "next", 140L, "other", 30L), comeTrue());
+    }
+
+    @Test
+    void startsSmallJobsFirstUntilALargeOneHasWaited() {
+        nodes(1);
+        manual.must(engine.setQueuePolicy(
+                QueuePolicy.builder().smallFirst(Duration.ofMinutes(65)).build()));
+        submit(job("a", 1, WHOLE_NODE, 60), job("large", 1, WHOLE_NODE, 100));
+        submit(job("medium", 1, WHOLE_NODE, 20), job("small", 1, WHOLE_NODE, 10));
+        assertEquals(List.of("small", "medium", "large"), order());
+
+        assertEquals(Map.of("small", 60L, "large", 70L, "medium", 170L), comeTrue());
+    }
+
+    @Test
+    void givesTheTurnToTheNamespaceThatHasUsedLess() {
+        nodes(1);
+        manual.must(engine.setWeight("shop", 1));
+        submit(job("a", 1, WHOLE_NODE, 60), job("old", 1, WHOLE_NODE, 10));
+        for (String id : List.of("s1", "s2", "s3")) {
+            submit(in("shop", job(id, 1, WHOLE_NODE, 40)));
+        }
+
+        assertEquals(Map.of("s1", 60L, "s2", 100L, "old", 140L, "s3", 150L), comeTrue());
+    }
+
+    @Test
+    void waitsUntilOneRackHasRoomForAGangThatRequiresThat() {
+        for (int i = 0; i < 4; i++) {
+            manual.register(ManualEngine.node("n" + i).withMeta("rack", "r" + i / 2));
+            submit(job("a" + i, 1, WHOLE_NODE, List.of(10, 40, 20, 30).get(i)));
+        }
+        submit(gang("gang", 2, WHOLE_NODE, 60).toBuilder()
+                .topology(Topology.require("${meta.rack}"))
+                .build());
+
+        assertEquals(Map.of("gang", 30L), comeTrue());
+    }
+
+    /** Without reservations: which of several equal nodes they hold is the leader's choice. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void foretellsAMixOfGangsLicencesAndAQuota(int seed) {
+        Random random = new Random(seed);
+        manual.must(engine.setReservation(ReservationConfig.OFF));
+        nodes(6);
+        manual.must(engine.putLimit("seats", 4));
+        manual.must(engine.putQuota("team", QuotaLimit.of(QuotaLimit.UNLIMITED, 4_000)));
+        manual.must(engine.assignQuota("team", "team"));
+        for (int i = 0; i < 12; i++) {
+            Task task = random.nextInt(3) == 0 ? WHOLE_NODE.withLimit("seats", 1) : WHOLE_NODE;
+            Job job = gang("j" + i, 1 + random.nextInt(4), task, 100 + random.nextInt(10_000));
+            submit(random.nextInt(3) == 0 ? in("team", job) : job);
+        }
+
+        assertFalse(comeTrue().isEmpty());
+    }
+
+    @Test
+    void countsFromNowWhileAnAllocationIsOverdue() {
+        nodes(1);
+        submit(job("a", 1, WHOLE_NODE, 10), job("next", 1, WHOLE_NODE, 10), job("last", 1, WHOLE_NODE, 10));
+        manual.pass(Duration.ofMinutes(25).toMillis());
+
+        assertEquals(Map.of("next", 25L, "last", 35L), expectedMinutes());
+    }
+
+    @Test
+    void namesTheJobWithoutATimeLimitAlsoBehindAReservation() {
+        manual.must(engine.setReservation(AT_ONCE));
+        nodes(2);
+        submit(ManualEngine.batch("endless", 1, WHOLE_NODE), job("a", 1, WHOLE_NODE, 10));
+        submit(gang("gang", 2, WHOLE_NODE, 10), job("behind", 1, WHOLE_NODE, 10));
+
+        for (String job : List.of("gang", "behind")) {
+            assertEquals(Optional.of(Reason.NO_TIME_LIMIT), startOf(job).reason());
+            assertEquals(Optional.of(JobKey.of("endless")), startOf(job).obstacle());
+        }
+        assertEquals(
+                "job default/endless is in its way and has no max_run_duration",
+                startOf("gang").message());
+    }
+
+    @Test
+    void namesTheWaitingJobThatWillKeepALicenceWithoutATimeLimit() {
+        nodes(1);
+        manual.must(engine.putLimit("seats", 1));
+        Task seat = SMALL.withLimit("seats", 1);
+        submit(job("a", 1, seat, 10), ManualEngine.batch("endless", 1, seat), job("last", 1, seat, 10));
+
+        assertEquals(Map.of("endless", 10L), expectedMinutes());
+        assertEquals(Optional.of(JobKey.of("endless")), startOf("last").obstacle());
+    }
+
+    @Test
+    void tellsTheOtherReasonsApart() {
+        nodes(2);
+        manual.must(engine.putLimit("seats", 1));
+        submit(ManualEngine.service("web", 1, WHOLE_NODE), job("a", 1, WHOLE_NODE, 10));
+        submit(gang("pair", 2, WHOLE_NODE, 10), gang("three", 3, WHOLE_NODE, 10));
+        submit(job("huge", 1, Task.of("run", "exec", 8_001, 10), 10), gang("seats", 2, SMALL.withLimit("seats", 1), 1));
+        submit(job("after", 1, SMALL, 10).afterSuccessOf("a"), job("held", 1, WHOLE_NODE, 10));
+        manual.must(engine.hold(JobKey.of("held")));
+
+        Map<String, Reason> reasons = new HashMap<>();
+        engine.queue()
+                .jobs()
+                .forEach(job ->
+                        reasons.put(job.job().id(), job.expectedStart().reason().orElse(null)));
+        assertEquals(
+                Map.of(
+                        "pair", Reason.SERVICES_IN_THE_WAY,
+                        "three", Reason.NO_NODE_FITS,
+                        "huge", Reason.NO_NODE_FITS,
+                        "seats", Reason.EXCEEDS_LIMIT,
+                        "after", Reason.AWAITS_JOB,
+                        "held", Reason.HELD),
+                reasons);
+    }
+
+    /** Runs all jobs to their end. Returns the minutes after which the waiting jobs were expected, and have started. */
+    private Map<String, Long> comeTrue() {
+        Map<String, Long> expected = expectedMinutes();
+        assertEquals(
+                new HashSet<>(order()), expected.keySet(), () -> engine.queue().toString());
+        Map<String, Long> actual = new TreeMap<>();
+        TreeMap<Instant, List<Allocation>> ends = new TreeMap<>();
+        Set<AllocationId> seen = new HashSet<>();
+        do {
+            if (!ends.isEmpty()) {
+                manual.pass(Duration.between(manual.now(), ends.firstKey()).toMillis());
+                ends.pollFirstEntry()
+                        .getValue()
+                        .forEach(row -> engine.report(row.nodeId(), List.of(AllocationReport.complete(row.id()))));
+                engine.runUntilIdle();
+            }
+            for (Job job : jobs) {
+                Instant end =
+                        manual.now().plusMillis(job.groups().get(0).policies().maxRunDurationMs());
+                for (Allocation row : engine.view().allocations(job.key())) {
+                    if (seen.add(row.id())) {
+                        actual.putIfAbsent(job.key().id(), minutesAt(manual.now()));
+                        ends.computeIfAbsent(end, unused -> new ArrayList<>()).add(row);
+                    }
+                }
+            }
+        } while (!ends.isEmpty());
+        actual.values().removeAll(Collections.singleton(0L));
+        assertEquals(actual, expected);
+        return expected;
+    }
+
+    private Map<String, Long> expectedMinutes() {
+        Map<String, Long> minutes = new TreeMap<>();
+        for (WaitingJob job : engine.queue().jobs()) {
+            job.expectedStart().time().ifPresent(time -> minutes.put(job.job().id(), minutesAt(time)));
+        }
+        return minutes;
+    }
+
+    private long minutesAt(Instant time) {
+        return Duration.between(begin, time).toMinutes();
+    }
+
+    private List<String> order() {
+        return engine.queue().jobs().stream().map(job -> job.job().id()).toList();
+    }
+
+    private ExpectedStart startOf(String job) {
+        return engine.queue().of(JobKey.of(job)).orElseThrow().expectedStart();
+    }
+
+    private void nodes(int count) {
+        for (int i = 0; i < count; i++) {
+            manual.register(ManualEngine.node("n" + i));
+        }
+    }
+
+    private void submit(Job... more) {
+        jobs.addAll(List.of(more));
+        manual.submit(more);
+    }
+
+    private static Job job(String id, int count, Task task, int minutes) {
+        Job job = ManualEngine.batch(id, count, task);
+        return job.withGroups(List.of(job.groups().get(0).withMaxRunDuration(Duration.ofMinutes(minutes))));
+    }
+
+    private static Job gang(String id, int count, Task task, int minutes) {
+        return job(id, count, task, minutes).toBuilder().allAtOnce(true).build();
+    }
+
+    private static Job in(String namespace, Job job) {
+        return job.toBuilder().key(new JobKey(namespace, job.key().id())).build();
+    }
+}
