@@ -38,6 +38,7 @@ final class FuturePlan {
     private final StateView view;
     private boolean isBehindOthers;
     private long units;
+    private SlotSearch.Margin margin = SlotSearch.Margin.NONE;
 
     /**
      * One planned allocation.
@@ -92,6 +93,11 @@ final class FuturePlan {
     /** Whether reservations of jobs ahead have narrowed the choice. */
     boolean isBehindOthers() {
         return isBehindOthers;
+    }
+
+    /** Of the {@link #slots}. */
+    SlotSearch.Margin margin() {
+        return margin;
     }
 
     /** See {@link PlanningBudget}. */
@@ -180,6 +186,7 @@ final class FuturePlan {
                 return List.of();
             }
             if (parts.reader().isPlain(waiter) && ordinals.stream().noneMatch(this::limitsItsAllocations)) {
+                margin = nodes == null ? search.margin() : margin;
                 return ordinals.stream()
                         .map(ordinal -> slotOf(needs, ordinal, null))
                         .toList();

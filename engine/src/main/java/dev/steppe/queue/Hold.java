@@ -44,6 +44,10 @@ final class Hold {
     private long firstMs;
 
     private long lastMs;
+    /** What is left of the {@link SlotSearch.Margin} of its slots. */
+    private int lateCount;
+
+    private boolean hasBusySpare;
     /** The start that its nodes were promised if it is all-at-once. */
     private long promisedMs = Promise.UNKNOWN;
 
@@ -51,6 +55,9 @@ final class Hold {
     private static final class Part {
         private final List<Slot> slots = new ArrayList<>(1);
         private NodeAmounts all = NodeAmounts.NONE;
+        /** When all were to be free. */
+        private long plannedMs;
+
         private long promisedMs = Promise.UNKNOWN;
 
         void sum() {
@@ -178,6 +185,7 @@ final class Hold {
             part.sum();
             NodeAmounts ahead = parts.claims().reservedBefore(precedence, ordinal);
             long allMs = horizon.startMs(ordinal, part.all.plus(ahead));
+            part.plannedMs = allMs;
             boolean isOne = isAllAtOnce || part.slots.size() == 1;
             firstMs = Math.min(
                     firstMs,
@@ -274,37 +282,56 @@ final class Hold {
         return outlook.awaited(need, knownMs, horizon::isOfRival);
     }
 
-    /** Whether a new plan may be better, now that the node has freed something. */
+    /** Of the slots that it takes next. */
+    void setMargin(SlotSearch.Margin margin) {
+        lateCount = margin.lateCount();
+        hasBusySpare = margin.hasBusySpare();
+    }
+
+    /** Notes that the node has freed something; returns whether a new plan may be better by now. */
     boolean mayGainFrom(int ordinal, Horizon horizon) {
-        if (count == 0) {
+        Part own = byNode.get(ordinal);
+        boolean hasKnownStart = isAllAtOnce && lastMs < Ending.SOME_TIME;
+        if (count == 0 || !parts.view().nodeAt(ordinal).isReady()) {
             return false;
         }
-        Part own = byNode.get(ordinal);
-        // A gang with a known start may start sooner, or can leave this node to others.
-        if (own != null && isAllAtOnce && lastMs < Ending.SOME_TIME) {
-            return true;
+        if (own != null && hasKnownStart && hasBusySpare) {
+            return true; // It may leave this node to others.
         }
-        StateView view = parts.view();
-        if (!view.nodeAt(ordinal).isReady() || (own != null && byNode.size() == 1)) {
+        if (own != null && byNode.size() == 1 && !hasKnownStart) {
             return false;
         }
         NodeAmounts taken = parts.claims().reservedBefore(precedence, ordinal);
-        taken = own == null ? taken : taken.plus(own.all);
-        for (Demand demand : waiter.demands) {
-            Demand.Needs needs = Objects.requireNonNull(demand.needs);
-            long startMs =
-                    horizon.startMs(ordinal, needs.amounts().on(ordinal, view).plus(taken));
-            // A single allocation that fits now gets a grant.
-            boolean isGranted = count == 1
-                    && startMs <= horizon.nowMs()
-                    && parts.claims().reservationsOn(ordinal).isEmpty();
-            if (startMs < lastMs
-                    && !isGranted
-                    && parts.reader().feasibility(needs, view).meetsRequirements(ordinal)) {
-                return true;
+        if (own != null) {
+            taken = taken.plus(own.all);
+            if (hasKnownStart && own.plannedMs >= lastMs && horizon.startMs(ordinal, taken) < lastMs) {
+                own.plannedMs = 0;
+                lateCount -= own.slots.size();
             }
         }
-        return false;
+        for (Demand demand : waiter.demands) {
+            lateCount -= soonerCount(Objects.requireNonNull(demand.needs), ordinal, taken, horizon);
+        }
+        return lateCount <= 0;
+    }
+
+    /** How many more slots the node has before the last start, as far as they are missing. */
+    private int soonerCount(Demand.Needs needs, int ordinal, NodeAmounts taken, Horizon horizon) {
+        StateView view = parts.view();
+        NodeAmounts each = needs.amounts().on(ordinal, view);
+        NodeAmounts need = taken.plus(each);
+        long startMs = horizon.startMs(ordinal, need);
+        // A single allocation that fits now gets a grant.
+        boolean isGranted = count == 1
+                && startMs <= horizon.nowMs()
+                && parts.claims().reservationsOn(ordinal).isEmpty();
+        int soonerCount = 0;
+        while (!isGranted && soonerCount < lateCount && startMs < lastMs) {
+            soonerCount++;
+            need = need.plus(each);
+            startMs = soonerCount < lateCount ? horizon.startMs(ordinal, need) : startMs;
+        }
+        return soonerCount > 0 && parts.reader().feasibility(needs, view).meetsRequirements(ordinal) ? soonerCount : 0;
     }
 
     private void drop(int ordinal, Part part, Slot dropped) {

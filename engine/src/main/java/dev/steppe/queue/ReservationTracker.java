@@ -353,7 +353,7 @@ final class ReservationTracker {
             if (holder.needsPlan || holder.hold.awaitsAccount() || movable.contains(holder)) {
                 continue;
             }
-            Horizon horizon = horizonOf(holder, false);
+            Horizon horizon = horizonOf(holder, holder.gainsShare);
             for (int ordinal = sooner.nextSetBit(0); ordinal >= 0; ordinal = sooner.nextSetBit(ordinal + 1)) {
                 budget.spend(1);
                 if (holder.hold.mayGainFrom(ordinal, horizon)) {
@@ -585,12 +585,14 @@ final class ReservationTracker {
             if (gainsShare) {
                 FuturePlan gain = new FuturePlan(horizonOf(candidate, true), hold.precedence(), parts);
                 slots = gain.slots(count);
+                hold.setMargin(gain.margin());
                 budget.spend(gain.units());
             }
             candidate.gainsShare = slots.stream().anyMatch(slot -> kept.isEmpty() || kept.contains(slot.ordinal()));
             if (!candidate.gainsShare) {
                 FuturePlan any = new FuturePlan(horizonOf(candidate, false), hold.precedence(), parts);
                 slots = any.slots(count);
+                hold.setMargin(any.margin());
                 isBehindOthers = any.isBehindOthers();
                 budget.spend(any.units());
             }

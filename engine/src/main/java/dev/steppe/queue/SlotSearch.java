@@ -46,6 +46,18 @@ final class SlotSearch {
     private long lastMs = Ending.NEVER;
     private boolean isBehindOthers;
     private long units;
+    private Margin margin = Margin.NONE;
+
+    /**
+     * What has to change before another search can find better slots.
+     *
+     * @param lateCount so many more slots must be free before the start, or it stays
+     * @param hasBusySpare whether a slot that is not held is free in time, and could replace one that becomes idle
+     */
+    record Margin(int lateCount, boolean hasBusySpare) {
+        /** Any change may help. */
+        static final Margin NONE = new Margin(1, true);
+    }
 
     /** Slot {@code number}, from 1, of a node; {@code lack}: see {@link NodeAmounts#lackOn}. */
     private record Offer(int ordinal, int number, long startMs, boolean isOwn, int lack) implements Comparable<Offer> {
@@ -96,17 +108,27 @@ final class SlotSearch {
         lastMs = chosen.isEmpty() ? Ending.NEVER : chosen.get(chosen.size() - 1).startMs;
         boolean startsAtOnce = demand.isAllAtOnce() && demand.waiter.demands.size() == 1;
         if (startsAtOnce && chosen.size() == count && lastMs > horizon.nowMs() && lastMs < Ending.SOME_TIME) {
+            int lateCount = 0;
+            for (Offer offer : chosen) {
+                lateCount += offer.startMs == lastMs ? 1 : 0;
+            }
             // Twice the count is enough to replace every slot that is earlier.
             while (chosen.size() < 2 * count && !offers.isEmpty() && offers.peek().startMs <= lastMs) {
                 chosen.add(takeNext());
             }
             chosen.sort(Comparator.comparingLong(offer -> -offer.startMs)); // stable
+            margin = new Margin(lateCount, chosen.size() > count && chosen.get(count).startMs > horizon.nowMs());
             offers.addAll(chosen.subList(count, chosen.size()));
             chosen = chosen.subList(0, count);
         }
         List<Integer> ordinals = new ArrayList<>(chosen.size());
         chosen.forEach(offer -> ordinals.add(offer.ordinal));
         return ordinals;
+    }
+
+    /** Of the {@link #slots}. */
+    Margin margin() {
+        return margin;
     }
 
     /** Further nodes that could take an allocation, after {@link #slots}. */
