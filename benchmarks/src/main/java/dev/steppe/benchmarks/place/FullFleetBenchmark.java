@@ -2,7 +2,6 @@ package dev.steppe.benchmarks.place;
 
 import dev.steppe.base.OperatingFault;
 import dev.steppe.bench.place.Fleet;
-import dev.steppe.benchmarks.fixture.Costs;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.AuxCounters;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -18,7 +17,6 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
-import org.openjdk.jmh.infra.BenchmarkParams;
 
 /**
  * What a {@link FullFleet} with a long queue costs a whole server on one thread, with its log in memory. The baseline
@@ -73,7 +71,7 @@ public class FullFleetBenchmark {
     @AuxCounters(AuxCounters.Type.EVENTS)
     @State(Scope.Thread)
     public static class Counters {
-        /** See {@link Costs}. */
+        /** For the gate, which takes the mean of the iterations; JMH prints their sum. */
         public double entriesPerEvent;
     }
 
@@ -91,7 +89,7 @@ public class FullFleetBenchmark {
     /** One event, until the server has done all that follows from it. */
     @Benchmark
     @OperationsPerInvocation(EVENT_COUNT)
-    public void play(Counters counters, BenchmarkParams run) throws OperatingFault {
+    public void play(Counters counters) throws OperatingFault {
         long entryCount = scene.entryCount();
         for (int i = 0; i < EVENT_COUNT; i++) {
             switch (event) {
@@ -100,6 +98,6 @@ public class FullFleetBenchmark {
                 case LIMIT -> scene.changeLimit();
             }
         }
-        counters.entriesPerEvent = Costs.share(run) * (double) (scene.entryCount() - entryCount) / EVENT_COUNT;
+        counters.entriesPerEvent = (double) (scene.entryCount() - entryCount) / EVENT_COUNT;
     }
 }

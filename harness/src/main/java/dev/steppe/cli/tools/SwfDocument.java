@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Each of {@code runs} has a {@code name}, {@code meanWaitS}, {@code meanBoundedSlowdown}, {@code maxWaitS},
  *       {@code meanWideWaitS} (null without wide jobs) and {@code usedPct} (null if all jobs come at once).
  *   <li>A run's {@code percentiles} have the {@code waitS} at each {@code pct}. Its {@code widths} have {@code jobs},
- *       {@code meanWaitS} and {@code maxWaitS} for the jobs of up to 1, 2, 4 and so on {@code nodes}, each job in the
- *       first that holds it. With {@code --users}, its {@code users} have the same for each {@code user}, and
+ *       {@code meanWaitS} and {@code maxWaitS} for each number of {@code nodes}, rounded up to a power of two or to the
+ *       fleet. With {@code --users}, its {@code users} have the same for each {@code user}, and
  *       {@code weights} lists those that were given.
  *   <li>The {@code scheduler} of the last run is {@code easy}. The others are {@code steppe}, and also have
  *       {@code reserveAfterMs} (null = never), {@code reserveByPriority}, {@code smallFirstMs},
@@ -42,11 +42,13 @@ final class SwfDocument {
     private final ObjectNode root = JsonNodeFactory.instance.objectNode();
     private final ArrayNode runs;
     private final int jobCount;
+    private final int nodeCount;
     private final boolean hasUsers;
 
     /** {@code weights} is null unless users are namespaces. */
     SwfDocument(String name, SwfLog log, SwfLog.Selection selection, @Nullable SortedMap<Long, Integer> weights) {
         jobCount = log.jobs().size();
+        nodeCount = log.nodeCount();
         hasUsers = weights != null;
         root.put("schema", "steppe/replay-swf/v1")
                 .put("log", name)
@@ -102,10 +104,14 @@ final class SwfDocument {
                 percentiles.addObject().put("pct", pct).put("waitS", waits.waitAtPercentileS(pct));
             }
         }
-        write(run.putArray("widths"), "nodes", waits.waitsBy(job -> Long.highestOneBit(2L * job.nodeCount() - 1)));
+        write(run.putArray("widths"), "nodes", waits.waitsBy(this::roundedWidth));
         if (hasUsers) {
             write(run.putArray("users"), "user", waits.waitsBy(BatchJob::user));
         }
+    }
+
+    private long roundedWidth(BatchJob job) {
+        return Math.min(nodeCount, Long.highestOneBit(2L * job.nodeCount() - 1));
     }
 
     private static void write(ArrayNode list, String key, Map<Long, LongSummaryStatistics> groups) {

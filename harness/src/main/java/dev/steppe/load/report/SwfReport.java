@@ -16,7 +16,7 @@ public final class SwfReport {
 
     private static final double MINUTE_S = 60;
     private static final double HOUR_S = 3_600;
-    private static final int BUSIEST_USERS = 10;
+    private static final int BUSIEST_USERS = 6;
 
     private static final String LEGEND = "Slowdown: the mean of wait plus run time, divided by the run time or 10 s."
             + " Wide: the mean wait of jobs that need more than half of the nodes."
@@ -62,7 +62,7 @@ public final class SwfReport {
                 "Wait in hours, by percentile", new Axis("percentile of the jobs", Kind.PERCENTILE), hours());
         LineChart widths = new LineChart(
                 "Mean wait in hours, by the width of a job",
-                new Axis("nodes, rounded up to a power of two", Kind.COUNT),
+                new Axis("nodes, rounded up to a power of two or to the fleet", Kind.COUNT),
                 hours());
         for (JsonNode run : runs) {
             percentiles.line(nameOf(run), curve(run.path("percentiles"), "pct", "waitS"));
