@@ -120,6 +120,16 @@ final class TopologyQueueTest {
     }
 
     @Test
+    void withoutTimeLimitsTakesTheEmptiestRackAndStaysThere() {
+        world.reserve(AT_ONCE);
+        registerBusy("a0", "a1", "a2", "b0", "b1", "b2");
+        world.finish("b0");
+        world.run(gang("gang", 3, ONE_RACK));
+        Stream.of("a0", "a1").forEach(world::finish);
+        assertEquals(Set.of("b0", "b1", "b2"), world.reservations().keySet());
+    }
+
+    @Test
     void isWokenOnlyWhenOneRackMayHaveRoom() {
         registerBusy("a0", "a1", "b0", "b1", "c0", "c1");
         world.run(gang("gang", 2, ONE_RACK));
