@@ -209,7 +209,8 @@ final class JobExamplesTest {
                 .attributes(attributes)
                 .equipment(equipment)
                 .build()
-                .withAmount("mbit", 1_000);
+                .withAmount("mbit", 1_000)
+                .withMeta("rack", "r1");
     }
 
     private static boolean hasAllocation(JsonNode allocations, String job, Set<String> statuses) {
