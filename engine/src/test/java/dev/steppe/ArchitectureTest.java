@@ -46,7 +46,7 @@ final class ArchitectureTest extends ArchitectureContract {
                 reconcile        | DETERMINISTIC | model.* state
                 keyvalue         | DETERMINISTIC | model.* codec command reconcile state
                 state.proposal   | DETERMINISTIC | model.* state
-                feasible         | DETERMINISTIC | pattern model.* capacity state state.proposal state.table
+                feasible         | DETERMINISTIC | pattern model.* capacity keyvalue state state.proposal state.table
                 verify           | DETERMINISTIC | model.* capacity feasible keyvalue reconcile state state.proposal
                 fsm              | DETERMINISTIC | model.* capacity codec command keyvalue feasible raft.api.machine reconcile state state.table verify
                 applier          | DETERMINISTIC | model.* command state

@@ -1,6 +1,7 @@
 package dev.steppe.api;
 
 import dev.steppe.base.Required;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.GroupFailure;
@@ -99,7 +100,7 @@ public record DryRun(
      *
      * @param changes how many allocations each change concerns; without those that concern none
      * @param placements the new allocations
-     * @param failure why some allocations found no node; null if each has one
+     * @param failure why some allocations found no node, or would keep their time limit; null if there are none
      * @param nodes the verdict of each ready node in the job's datacenters and pool, for the allocation that found no
      *     node, or for the first allocation if each has one
      * @param remedy the smallest change that would let one more allocation find a node; null if no single change would,
@@ -207,19 +208,37 @@ public record DryRun(
     }
 
     /**
-     * The smallest change that would let one more allocation of a group find a node: smaller requests, fewer
-     * constraints, or both.
+     * The smallest change that would let one more allocation of a group find a node, within its quota and the limits of
+     * the region: smaller requests, fewer constraints, or both.
      *
      * @param nodeId a node that would accept the allocation then
      * @param less the amounts by which to reduce the request; may be all 0
      * @param conditions the constraints to remove together, as written in the job; may be empty
      * @param amounts of that node
      * @param sentence the remedy in words
+     * @param lessAmounts the same as {@code less} for named amounts
+     * @param lessLimits the same for the limits of the region
      */
     public record Remedy(
-            String group, String nodeId, Resources less, List<String> conditions, Amounts amounts, String sentence) {
+            String group,
+            String nodeId,
+            Resources less,
+            List<String> conditions,
+            Amounts amounts,
+            String sentence,
+            NamedAmounts lessAmounts,
+            NamedAmounts lessLimits) {
+        /** Without a change of named amounts or limits. */
+        public Remedy(
+                String group, String nodeId, Resources less, List<String> conditions, Amounts amounts, String sentence) {
+            this(group, nodeId, less, conditions, amounts, sentence, NamedAmounts.NONE, NamedAmounts.NONE);
+        }
+
         /** Takes an ordered copy. */
         public Remedy {
+            // JSON that an earlier release wrote lacks these.
+            lessAmounts = Objects.requireNonNullElse(lessAmounts, NamedAmounts.NONE);
+            lessLimits = Objects.requireNonNullElse(lessLimits, NamedAmounts.NONE);
             Required.value("Remedy.group", group);
             Required.value("Remedy.nodeId", nodeId);
             Required.value("Remedy.less", less);

@@ -3,6 +3,7 @@ package dev.steppe.api;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.JobState;
+import dev.steppe.model.placement.Restriction;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +44,12 @@ public record Placements(List<Allocation> running, List<GroupFailure> failures, 
     }
 
     private static JobState.Wait waitOf(GroupFailure failure) {
-        return JobState.Wait.of(failure.quotaShortage() == null ? JobState.Reason.CAPACITY : JobState.Reason.QUOTA)
-                .withGroup(failure.group(), failure.unplacedCount());
+        JobState.Reason reason = JobState.Reason.CAPACITY;
+        if (failure.quotaShortage() != null) {
+            reason = JobState.Reason.QUOTA;
+        } else if (failure.restrictions().stream().anyMatch(Restriction.Limit.class::isInstance)) {
+            reason = JobState.Reason.LIMIT;
+        }
+        return JobState.Wait.of(reason).withGroup(failure.group(), failure.unplacedCount());
     }
 }

@@ -1,5 +1,6 @@
 package dev.steppe.feasible;
 
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.NamedAmounts;
@@ -55,6 +56,7 @@ public final class StartOrder {
     private int jobRowBudget;
 
     private @Nullable NodeShutdowns lastNode;
+    private @Nullable LimitOrder limitOrder; // null until an allocation with limits asks
 
     /** A canary runs beside the allocation whose name it has. */
     private record Name(JobKey job, String group, int ordinal, boolean isCanary) {}
@@ -112,7 +114,7 @@ public final class StartOrder {
 
     /**
      * The allocations, ordered by id, that {@code row} waits for now; empty if it may start, or its client has reported
-     * it already. For memory or a share of a device, they are all on its node, and the end of some may be enough.
+     * it already. For memory, a share of a device or a limit of the region, the end of some may be enough.
      */
     public List<AllocationId> before(Allocation row) {
         NodeRow node = shuttingDownCount == 0 || row.isTerminal() || row.isReported() ? null : view.node(row.nodeId());
@@ -134,6 +136,10 @@ public final class StartOrder {
             addPredecessors(row, before);
         }
         addVolumeHolders(row, shutdowns.rows(), before);
+        if (!row.held().limits().isEmpty() && view.follows(ApplyRule.EVICTS_FOR_LIMITS)) {
+            limitOrder = limitOrder == null ? new LimitOrder(view) : limitOrder;
+            limitOrder.addHolders(row, before);
+        }
         return before.isEmpty() && shutdowns.lacking().contains(row.id())
                 ? shutdowns.awaitedIds()
                 : List.copyOf(before);

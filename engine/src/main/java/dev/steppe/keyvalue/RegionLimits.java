@@ -5,7 +5,10 @@ import dev.steppe.model.job.AmountMeta;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.placement.Restriction;
+import dev.steppe.model.placement.Usage;
 import dev.steppe.model.quota.LimitStatus;
+import dev.steppe.model.quota.QuotaBudget;
+import dev.steppe.model.quota.QuotaLimit;
 import dev.steppe.state.StateReads;
 import dev.steppe.state.VerifyView;
 import java.util.List;
@@ -42,6 +45,23 @@ public final class RegionLimits {
         } catch (UnreadableRow unreadable) {
             return 0;
         }
+    }
+
+    /** One limit as a quota with that single named amount. */
+    public static QuotaLimit limitOf(VerifyView view, String name) {
+        long amount = Math.min(NamedAmounts.MAX, amountOf(view, name));
+        return QuotaLimit.NONE.withAmount(name, amount <= 0 ? QuotaLimit.NONE_ALLOWED : amount);
+    }
+
+    /** What a plan may take of one limit in {@code view}. */
+    public static QuotaBudget budgetOf(VerifyView view, String name) {
+        return new QuotaBudget(
+                name, limitOf(view, name), usageOf(name, view.limitUsage().get(name)));
+    }
+
+    /** So much of one limit, for its {@linkplain #budgetOf budget}. */
+    public static Usage usageOf(String name, long amount) {
+        return Usage.NONE.with(NamedAmounts.of(name, amount));
     }
 
     /** What no allocation holds of the limits that {@code need} names. */

@@ -337,8 +337,11 @@ final class NodeWatches {
         }
         if (!verdict.awaited().isEmpty()) {
             withheldCount++;
-            awaiting.computeIfAbsent(verdict.awaited().get(0), id -> new LinkedHashSet<>())
-                    .add(client);
+            // The end of any holder may give a limit room.
+            int count = row.held().limits().isEmpty() ? 1 : verdict.awaited().size();
+            for (AllocationId id : verdict.awaited().subList(0, count)) {
+                awaiting.computeIfAbsent(id, unused -> new LinkedHashSet<>()).add(client);
+            }
         }
         return verdict.mayRun();
     }

@@ -11,7 +11,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Usage;
-import dev.steppe.model.quota.QuotaBudget;
+import dev.steppe.rank.Charge;
 import dev.steppe.rank.PlacementChoice;
 import dev.steppe.rank.PlacementSearch;
 import dev.steppe.rank.Wish;
@@ -43,7 +43,7 @@ final class Evictions {
     private final ProposedState proposal;
     private final StateView view;
     private final PlacementSearch search;
-    private final @Nullable QuotaBudget quota; // null if evictions give nothing back to a quota of the job
+    private final AccountBudget accounts;
     private final int firstRow;
     private final List<Row> rows = new ArrayList<>();
     private final Map<AllocationId, Row> rowsById = new HashMap<>(); // never iterated
@@ -64,8 +64,8 @@ final class Evictions {
             this.choice = choice;
         }
 
-        Usage usage() {
-            return Usage.of(choice.resources(), choice.held());
+        Charge charge() {
+            return Charge.of(choice.resources(), choice.held());
         }
     }
 
@@ -79,13 +79,13 @@ final class Evictions {
     /** A placement that has made way for a victim, and where it was. */
     private record Withdrawn(Row row, Allocation allocation, PlacementChoice choice) {}
 
-    /** {@code firstRow} is the first placement with victims; {@code quota} is null if the job has none. */
-    Evictions(ProposedState proposal, PlacementSearch search, @Nullable QuotaFilter quota, int firstRow) {
+    /** {@code firstRow} is the first placement with victims. */
+    Evictions(ProposedState proposal, PlacementSearch search, AccountBudget accounts, int firstRow) {
         this.proposal = proposal;
         this.search = search;
         this.firstRow = firstRow;
         view = proposal.view();
-        this.quota = quota != null && view.follows(ApplyRule.EVICTIONS_FREE_AT_ONCE) ? quota.budget() : null;
+        this.accounts = accounts;
     }
 
     /** Evicts the victims of the last row of {@code placements}, and places that row. */
@@ -109,18 +109,7 @@ final class Evictions {
 
     private void evict(Unit unit) {
         unit.members().forEach(search::stop);
-        if (quota != null) {
-            quota.release(usageOf(unit));
-        }
-    }
-
-    /** What the unit has of the job's quota. */
-    private Usage usageOf(Unit unit) {
-        return isUnderQuota(unit) ? unit.members().stream().map(Usage::of).reduce(Usage.NONE, Usage::plus) : Usage.NONE;
-    }
-
-    private boolean isUnderQuota(Unit unit) {
-        return quota != null && quota.quota().equals(view.quotaOf(unit.job().namespace()));
+        accounts.evict(accounts.freedBy(unit.members()));
     }
 
     /**
@@ -131,7 +120,8 @@ final class Evictions {
      */
     PlanPlacements spare(PlanPlacements placements, long planVersion, boolean hasStops) {
         // The victims of a placement are needed unless others, or the predecessors of later rows, have freed more.
-        boolean mayHelp = rows.size() > 1 ? units.size() > 1 || hasStops : units.size() > 1 && quota != null;
+        boolean hasAccounts = rows.get(0).terms.accounts() != null && view.follows(ApplyRule.EVICTIONS_FREE_AT_ONCE);
+        boolean mayHelp = rows.size() > 1 ? units.size() > 1 || hasStops : units.size() > 1 && hasAccounts;
         // Apply compares a victim with the placement that evicts it, which may become another one.
         if (!mayHelp
                 || rows.stream()
@@ -181,11 +171,10 @@ final class Evictions {
                 .forEach(member -> byNode.computeIfAbsent(member.nodeId(), unused -> new ArrayList<>())
                         .add(member));
         byNode.forEach((nodeId, members) -> makeWay(view.node(nodeId), members, withdrawn));
-        boolean fits = quota == null || quota.shortage(usageOf(unit)) == null;
+        Charge charge = accounts.freedBy(unit.members());
+        boolean fits = accounts.allows(charge);
         unit.members().forEach(search::keep);
-        if (quota != null) {
-            quota.take(usageOf(unit));
-        }
+        accounts.take(charge);
         List<Allocation> placed = new ArrayList<>();
         for (int i = 0; fits && i < withdrawn.size(); i++) {
             PlacementChoice choice = chooseAgain(withdrawn.get(i).row(), hasStops);
@@ -241,14 +230,11 @@ final class Evictions {
     private Withdrawn withdraw(Allocation provisional) {
         Row row = Objects.requireNonNull(rowsById.remove(provisional.id()));
         search.withdraw(provisional);
-        QuotaFilter filter = row.terms.quota();
-        if (filter != null) {
-            filter.budget().release(row.usage());
-        }
+        accounts.release(row.charge());
         return new Withdrawn(row, provisional, row.choice);
     }
 
-    /** The same node if the row still fits there, else any; null if it needs victims or exceeds the quota. */
+    /** The same node if the row still fits there, else any; null if it needs victims or exceeds an account. */
     private @Nullable PlacementChoice chooseAgain(Row row, boolean hasStops) {
         Wish request = row.request;
         Wish.Where there = Wish.Where.only(row.choice.node().node().id());
@@ -259,9 +245,8 @@ final class Evictions {
             // The withdrawal of the row has made the search forget its refusals.
             choice = search.chooseWithoutVictims(request, row.terms);
         }
-        QuotaFilter filter = row.terms.quota();
         boolean isAllowed = choice != null
-                && (filter == null || filter.budget().shortage(Usage.of(choice.resources(), choice.held())) == null);
+                && (row.terms.accounts() == null || accounts.allows(Charge.of(choice.resources(), choice.held())));
         return isAllowed ? choice : null;
     }
 
@@ -286,10 +271,7 @@ final class Evictions {
                 .build();
         search.place(PlanPlacements.of(allocation, choice.nodeOrdinal(), view), 0);
         rowsById.put(proposal.latestId(), row);
-        QuotaFilter filter = row.terms.quota();
-        if (filter != null) {
-            filter.budget().take(row.usage());
-        }
+        accounts.take(row.charge());
         return allocation.under(proposal.latestId());
     }
 
@@ -337,11 +319,24 @@ final class Evictions {
 
     /** Apply frees the resources of a victim only from its placement on, and now an earlier one may need them. */
     private int firstToNeed(Unit unit, Map<String, Integer> firstOn) {
-        int place = isUnderQuota(unit) ? Math.min(unit.row().number, firstChangedRow) : Integer.MAX_VALUE;
+        int place = firstToCharge(accounts.freedBy(unit.members()), Math.min(unit.row().number, firstChangedRow));
         for (Allocation member : unit.members()) {
             place = Math.min(place, firstOn.getOrDefault(member.nodeId(), Integer.MAX_VALUE));
         }
         return place == Integer.MAX_VALUE ? unit.row().number : place;
+    }
+
+    /** The first placement from {@code fromRow} on that takes from an account of {@code freed}; else the maximum. */
+    private int firstToCharge(Charge freed, int fromRow) {
+        if (!freed.ofQuota().equals(Usage.NONE)) {
+            return fromRow;
+        }
+        for (int i = fromRow - firstRow; !freed.ofLimits().isEmpty() && i < rows.size(); i++) {
+            if (rows.get(i).choice.held().limits().overlaps(freed.ofLimits())) {
+                return firstRow + i;
+            }
+        }
+        return Integer.MAX_VALUE;
     }
 
     /** The number of victims for each group that has any. */

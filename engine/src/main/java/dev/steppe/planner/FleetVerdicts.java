@@ -1,8 +1,10 @@
 package dev.steppe.planner;
 
 import dev.steppe.capacity.Dimension;
+import dev.steppe.capacity.GroupAmounts;
 import dev.steppe.feasible.FilteredNodes;
 import dev.steppe.feasible.FleetFeasibility;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.GroupFailure;
@@ -11,6 +13,7 @@ import dev.steppe.rank.PlacementSearch;
 import dev.steppe.rank.Shortages;
 import dev.steppe.rank.Wish;
 import dev.steppe.state.StateView;
+import dev.steppe.state.proposal.ProposedState;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -26,6 +29,7 @@ import java.util.TreeMap;
  * {@code engine/docs/reference/feasibility.md}, Reasons. Used for one report.
  */
 final class FleetVerdicts {
+    private final ProposedState proposal;
     private final StateView view;
     private final GroupContext groupContext;
     private final FleetFeasibility fleet;
@@ -36,13 +40,14 @@ final class FleetVerdicts {
     private final PlacementSearch search;
 
     private FleetVerdicts(
-            StateView view,
+            ProposedState proposal,
             GroupContext terms,
             FilteredNodes refusals,
             Shortages shortages,
             Wish wanted,
             PlacementSearch search) {
-        this.view = view;
+        this.proposal = proposal;
+        view = proposal.view();
         this.request = wanted;
         this.search = search;
         this.groupContext = terms;
@@ -52,11 +57,11 @@ final class FleetVerdicts {
     }
 
     /** Surveys the ready nodes, and compares the request with the free capacity of each feasible one. */
-    static FleetVerdicts of(StateView view, GroupContext terms, Wish wanted, PlacementSearch search) {
+    static FleetVerdicts of(ProposedState proposal, GroupContext terms, Wish wanted, PlacementSearch search) {
         FilteredNodes refusals = terms.feasibility().refusals();
         if (wanted.where().only().isEmpty()) {
             Shortages shortages = search.shortages(wanted, refusals.admitted());
-            FleetVerdicts verdicts = new FleetVerdicts(view, terms, refusals, shortages, wanted, search);
+            FleetVerdicts verdicts = new FleetVerdicts(proposal, terms, refusals, shortages, wanted, search);
             for (int i = 0; terms.claims() != null && i < refusals.admitted().length; i++) {
                 Claim claim = shortages.hasCapacity(i) ? terms.claimOn(refusals.admitted()[i]) : null;
                 if (claim != null) {
@@ -67,7 +72,7 @@ final class FleetVerdicts {
             return verdicts;
         }
         FleetVerdicts all =
-                new FleetVerdicts(view, terms, refusals, new Shortages(refusals.admitted().length), wanted, search);
+                new FleetVerdicts(proposal, terms, refusals, new Shortages(refusals.admitted().length), wanted, search);
         all.recheck(wanted, search);
         return all;
     }
@@ -108,7 +113,7 @@ final class FleetVerdicts {
                                     id,
                                     NodeVerdict.Kind.EXHAUSTED,
                                     shortage,
-                                    all(shortage, shortAmounts(search.excess(request, ordinal))),
+                                    all(shortage, shortAmounts(ordinal)),
                                     requested,
                                     free,
                                     isClaimed));
@@ -132,12 +137,17 @@ final class FleetVerdicts {
         return List.copyOf(all);
     }
 
-    private static List<String> shortAmounts(Resources excess) {
+    private List<String> shortAmounts(int ordinal) {
+        Resources excess = search.excess(request, ordinal);
         List<String> names = new ArrayList<>();
         for (Dimension dimension : Dimension.values()) {
             if (dimension.of(excess) > 0) {
                 names.add(dimension.text());
             }
+        }
+        NamedAmounts named = GroupAmounts.ofNode(groupContext.group(), view.level());
+        if (!named.isEmpty()) {
+            names.addAll(named.beyond(proposal.freeAmounts(ordinal)).toMap().keySet());
         }
         return names;
     }

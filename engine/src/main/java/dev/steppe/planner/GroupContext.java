@@ -14,8 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param config the region's configuration with the overrides of the job's pool
  * @param claims null if no node is claimed
- * @param quota null if the namespace has none
- * @param limits null if the group needs no limit of the region
+ * @param accounts null if the namespace has no quota, and the group needs no limit of the region
  */
 record GroupContext(
         JobVersion version,
@@ -23,15 +22,14 @@ record GroupContext(
         SchedulerConfig config,
         GroupFeasibility feasibility,
         @Nullable ClaimFilter claims,
-        @Nullable QuotaFilter quota,
-        @Nullable LimitBudget limits)
+        @Nullable AccountFilter accounts)
         implements NodeFilter {
     /** Accepts the feasible nodes that no job ahead in the queue claims, and whose parts the quota allows. */
     @Override
     public boolean admits(int ordinal, int nodeClass) {
         return feasibility.admits(ordinal, nodeClass)
                 && claimOn(ordinal) == null
-                && (quota == null || quota.shortageOn(ordinal) == null);
+                && (accounts == null || accounts.admits(ordinal));
     }
 
     @Override
@@ -49,8 +47,8 @@ record GroupContext(
         return feasibility.onlyNodesOfAllocation();
     }
 
-    GroupContext withoutQuota() {
-        return quota == null ? this : new GroupContext(version, group, config, feasibility, claims, null, limits);
+    GroupContext withoutAccounts() {
+        return accounts == null ? this : new GroupContext(version, group, config, feasibility, claims, null);
     }
 
     /** Why the queue keeps the group from the node; null if it does not. */

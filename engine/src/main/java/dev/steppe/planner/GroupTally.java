@@ -1,11 +1,12 @@
 package dev.steppe.planner;
 
+import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.placement.GroupFailure;
-import dev.steppe.model.placement.QuotaShortage;
+import dev.steppe.model.placement.Restriction;
+import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.Objects;
+import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What a {@link PlanDraft} notes about a group that lacked a node. */
@@ -25,13 +26,8 @@ final class GroupTally {
     @Nullable
     Failure failure;
 
-    /** The first limit of the quota that was in the way; null if none. */
-    @Nullable
-    QuotaShortage quotaShortage;
-
-    /** The same for a limit of the region. */
-    @Nullable
-    String limitShortage;
+    /** Why the accounts first refused an allocation; null if they have not. */
+    AccountBudget.@Nullable Shortage shortage;
 
     /** The terms and the verdicts of all nodes when the first allocation of the group found no node. */
     record Failure(GroupContext terms, FleetVerdicts verdicts) {}
@@ -39,18 +35,25 @@ final class GroupTally {
     /** Null if every allocation has a node. */
     @Nullable
     GroupFailure report() {
-        return failure == null
-                ? null
-                : failure.verdicts()
-                        .failure(
-                                Math.max(unplacedCount, expectedCount),
-                                Stream.of(quotaShortage == null ? null : quotaShortage.reason(), limitShortage)
-                                        .filter(Objects::nonNull)
-                                        .toList());
+        return failure == null ? null : failure.verdicts().failure(Math.max(unplacedCount, expectedCount), reasons());
+    }
+
+    private List<String> reasons() {
+        List<String> reasons = new ArrayList<>();
+        if (shortage != null) {
+            if (shortage.quota() != null) {
+                reasons.add(shortage.quota().reason());
+            }
+            shortage.limits().forEach(name -> reasons.add(RegionLimits.reasonOf(name)));
+            if (shortage.isClaimed()) {
+                reasons.add(Restriction.Claim.ACCOUNT.reason());
+            }
+        }
+        return reasons;
     }
 
     /** Whether the quota or a limit was in the way, which no other node would change. */
     boolean lacksBudget() {
-        return quotaShortage != null || limitShortage != null;
+        return shortage != null;
     }
 }

@@ -11,9 +11,11 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.JobState;
 import dev.steppe.model.placement.JobState.Reason;
 import dev.steppe.model.placement.JobState.Wait;
+import dev.steppe.model.placement.Restriction.Claim;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutMembership;
@@ -100,10 +102,15 @@ final class JobWaits {
         if (RegionLimits.shortage(need.times(job.spec().isGang() ? wanted.count() : 1), view) != null) {
             return Reason.LIMIT;
         }
-        boolean lacksQuota = blocked != null
-                && blocked.failures().stream()
-                        .anyMatch(failure -> failure.group().equals(wanted.group()) && failure.quotaShortage() != null);
-        return lacksQuota ? Reason.QUOTA : Reason.CAPACITY;
+        for (GroupFailure failure : blocked == null ? List.<GroupFailure>of() : blocked.failures()) {
+            if (failure.group().equals(wanted.group()) && failure.quotaShortage() != null) {
+                return Reason.QUOTA;
+            } else if (failure.group().equals(wanted.group())
+                    && failure.restrictions().contains(Claim.ACCOUNT)) {
+                return Reason.LIMIT;
+            }
+        }
+        return Reason.CAPACITY;
     }
 
     private void addDeployment(Deployment deployment) {

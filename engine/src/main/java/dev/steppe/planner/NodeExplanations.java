@@ -5,7 +5,6 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.rank.PlacementSearch;
 import dev.steppe.rank.Wish;
-import dev.steppe.state.StateView;
 import dev.steppe.state.proposal.ProposedState;
 import java.util.List;
 import java.util.SortedMap;
@@ -17,13 +16,13 @@ final class NodeExplanations {
     private final SortedMap<String, Remedy> remedies = new TreeMap<>();
 
     /** Collects the verdicts of the nodes before anything is placed. */
-    void checkNodes(JobVersion job, PlanDraft.TermsSource source, StateView view, PlacementSearch search) {
+    void checkNodes(JobVersion job, PlanDraft.TermsSource source, ProposedState proposal, PlacementSearch search) {
         for (TaskGroup group : job.spec().groups()) {
             GroupContext groupContext = source.terms(job, group.name());
             Wish request = groupContext.request(0, Wish.Where.ANYWHERE, false);
             nodes.put(
                     group.name(),
-                    FleetVerdicts.of(view, groupContext, request, search).verdicts());
+                    FleetVerdicts.of(proposal, groupContext, request, search).verdicts());
         }
     }
 
@@ -34,8 +33,8 @@ final class NodeExplanations {
             // No smaller request helps on a node that is kept for another job.
             List<NodeVerdict> unclaimed =
                     verdicts.stream().filter(verdict -> !verdict.isClaimed()).toList();
-            Remedy remedy = new RemedySearch(proposal, search, memo, groupContext).find(unclaimed);
-            if (remedy != null && !draft.lacksQuota(group)) {
+            Remedy remedy = new RemedySearch(proposal, search, memo, groupContext, draft.shortage(group)).find(unclaimed);
+            if (remedy != null) {
                 remedies.put(group, remedy);
             }
         });

@@ -237,7 +237,7 @@ public final class PlacementTrial {
         SchedulerConfig packing = new SchedulerConfig(
                 SchedulerConfig.Algorithm.BINPACK, config.preemption(), config.memoryOversubscription(), false, false);
         return new GroupContext(
-                work.version(), work.group(), packs ? packing : config, withMembers(work), null, null, null);
+                work.version(), work.group(), packs ? packing : config, withMembers(work), null, null);
     }
 
     /** Work that requires a topology goes only where its gang runs in the view, and so nowhere if it does not run. */

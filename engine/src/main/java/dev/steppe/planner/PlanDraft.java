@@ -4,6 +4,7 @@ import dev.steppe.base.Invariant;
 import dev.steppe.capacity.GroupResources;
 import dev.steppe.feasible.PlacementConstraints;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.NodeRow;
@@ -14,9 +15,7 @@ import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.PlanSize;
-import dev.steppe.model.placement.QuotaShortage;
-import dev.steppe.model.placement.Usage;
-import dev.steppe.model.quota.QuotaBudget;
+import dev.steppe.rank.Charge;
 import dev.steppe.rank.PlacementChoice;
 import dev.steppe.rank.PlacementSearch;
 import dev.steppe.rank.Wish;
@@ -67,10 +66,12 @@ final class PlanDraft {
     private boolean needsLessThanRequested;
 
     /** Provides the placement terms of a planner. */
-    @FunctionalInterface
     interface TermsSource {
         /** The terms of a group in this version. */
         GroupContext terms(JobVersion version, String group);
+
+        /** What the plan may still take from its quota and the limits; the same object throughout a draft. */
+        AccountBudget accounts();
     }
 
     /**
@@ -85,18 +86,16 @@ final class PlanDraft {
         this.isGuess = isGuess;
     }
 
-    /** Adds the stops, which must come first, and frees their resources and their part of the quota. */
-    void stop(List<Plan.Stop> wanted, @Nullable QuotaBudget quota) {
+    /** Adds the stops, which must come first, and frees their resources and their part of the accounts. */
+    void stop(List<Plan.Stop> wanted) {
         List<Plan.Stop> fitting = fitting(wanted, limits.rowsMax());
         for (int i = 0; i < fitting.size(); i++) {
             Plan.Stop stop = fitting.get(i);
             stops.add(stop);
             Allocation stopped = existing(stop.id());
             free(stopped);
-            if (quota != null && stop.lost()) {
-                quota.releaseLost(usageOf(stopped));
-            } else if (quota != null) {
-                quota.release(usageOf(stopped));
+            if (source.accounts().counts(stopped)) {
+                source.accounts().stop(stopped, stop.lost());
             }
         }
     }
@@ -180,7 +179,7 @@ final class PlanDraft {
 
     /**
      * Whether an allocation of the same version has found no node. Other versions may need less, or other nodes, and a
-     * replacement may fit into a quota that has no room for its siblings.
+     * replacement may fit into an account that has no room for its siblings.
      */
     private boolean hasSiblingFailed(Placement wanted) {
         GroupTally tally = tallies.get(wanted.group());
@@ -189,8 +188,10 @@ final class PlanDraft {
         }
         boolean isOtherVersion = !tally.failedVersions.isEmpty()
                 && !tally.failedVersions.contains(wanted.version().version());
-        boolean mayInherit = tally.limitShortage != null && wanted.previous() != null;
-        return !isOtherVersion && !mayInherit && (wanted.stop() == null || tally.quotaShortage == null);
+        AccountBudget.Shortage shortage = tally.shortage;
+        boolean mayInherit = shortage != null
+                && (shortage.limits().isEmpty() ? wanted.stop() != null : wanted.previous() != null);
+        return !isOtherVersion && !mayInherit;
     }
 
     private boolean place(Placement wanted, int ordinal) {
@@ -207,21 +208,15 @@ final class PlanDraft {
         }
         Wish request =
                 now.request(ordinal, NodePreference.of(wanted, stopped, now, proposal.view()), false, wanted.canary());
-        QuotaFilter quota = now.quota();
+        AccountFilter accounts = now.accounts();
         PlacementChoice choice = null;
-        String exhausted = now.limits() == null ? null : now.limits().shortage(now.group(), wanted.previous());
-        if (exhausted != null) {
-            tallyOf(wanted.group()).limitShortage = exhausted;
-        } else if (stopped == null || !hasSiblingFailed(wanted) || mayFitInPlaceOf(stopped, request, now)) {
-            choice = quota == null ? choose(request, now) : chooseWithin(quota, stopped, request, now);
+        if (stopped == null || !hasSiblingFailed(wanted) || mayFitInPlaceOf(stopped, request, now)) {
+            choice = accounts == null ? choose(request, now) : chooseReplacing(accounts, wanted, request, now);
         }
         if (choice == null) {
             fail(wanted, now, request);
         } else if (reserveBytes(wanted, choice)) {
             take(wanted, request, now, choice);
-            if (now.limits() != null) {
-                now.limits().take(now.group(), wanted.previous());
-            }
             if (claims != null) {
                 claims.placed(choice.nodeOrdinal());
             }
@@ -237,42 +232,63 @@ final class PlanDraft {
     private boolean mayFitInPlaceOf(Allocation stopped, Wish request, GroupContext now) {
         Wish.Where there = Wish.Where.only(stopped.nodeId());
         return freesOtherNodes(now)
-                || choose(now.request(request.ordinal(), there, false, request.canary()), now.withoutQuota()) != null;
+                || choose(now.request(request.ordinal(), there, false, request.canary()), now.withoutAccounts()) != null;
     }
 
-    /** Chooses a node and charges the quota, or notes the limit that is in the way. */
-    private @Nullable PlacementChoice chooseWithin(
-            QuotaFilter quota, @Nullable Allocation stopped, Wish request, GroupContext now) {
-        QuotaBudget budget = quota.budget();
-        Usage released = usageOf(stopped);
-        budget.release(released);
-        QuotaShortage shortage = quota.shortage();
-        if (shortage == null) {
-            PlacementChoice choice = chooseByParts(quota, request, now);
-            Usage needed = choice == null ? Usage.NONE : Usage.of(choice.resources(), choice.held());
-            shortage = budget.shortage(needed);
-            if (choice != null && shortage == null) {
-                budget.take(needed);
+    /** Like {@link #chooseWithin}, with what the placement gets back from its predecessor. */
+    private @Nullable PlacementChoice chooseReplacing(
+            AccountFilter accounts, Placement wanted, Wish request, GroupContext now) {
+        AllocationId id = wanted.previous();
+        Allocation previous = id != null && proposal.isStopped(id) ? existing(id) : null;
+        if (previous == null || previous.isTerminal()) {
+            return chooseWithin(accounts, request, now);
+        }
+        AccountBudget budget = accounts.budget();
+        if (wanted.stop() != null) {
+            budget.stop(previous, /* isLost= */ false);
+        }
+        // Without this, no update could pass a limit that is used up.
+        NamedAmounts inherited = previous.held().limits().min(accounts.least().ofLimits());
+        budget.inherit(inherited);
+        PlacementChoice choice = chooseWithin(accounts, request, now);
+        if (choice == null) {
+            budget.inherit(inherited.times(-1));
+            if (wanted.stop() != null) {
+                budget.keep(previous);
+            }
+        }
+        return choice;
+    }
+
+    /** Chooses a node and charges the accounts, or notes why they are in the way. */
+    private @Nullable PlacementChoice chooseWithin(AccountFilter accounts, Wish request, GroupContext now) {
+        AccountBudget budget = accounts.budget();
+        Charge need = accounts.least();
+        if (budget.allows(need)) {
+            PlacementChoice choice = chooseByParts(accounts, request, now);
+            if (choice == null) {
+                return null;
+            }
+            need = Charge.of(choice.resources(), choice.held());
+            if (budget.allows(need)) {
+                budget.take(need);
                 return choice;
             }
         }
-        PlacementChoice evicting = (shortage == null || isGuess)
+        PlacementChoice evicting = isGuess || !now.allowPreemption()
                 ? null
-                : QuotaEviction.choose(search, quota, request, now, terms -> choose(request, terms));
+                : new AccountEviction(search, accounts, request).choose(now, terms -> choose(request, terms));
         if (evicting != null) {
-            budget.take(Usage.of(evicting.resources(), evicting.held()));
-            return evicting;
+            budget.take(Charge.of(evicting.resources(), evicting.held()));
+        } else if (!lacksQuota(now.group().name()) && !budget.allows(need)) {
+            tallyOf(now.group().name()).shortage = budget.shortage(need);
         }
-        budget.take(released);
-        if (shortage != null && !lacksQuota(now.group().name())) {
-            tallyOf(now.group().name()).quotaShortage = shortage;
-        }
-        return null;
+        return evicting;
     }
 
     /** Prefers a node whose cores and devices the quota allows; any other shows which limit is in the way. */
-    private @Nullable PlacementChoice chooseByParts(QuotaFilter quota, Wish request, GroupContext now) {
-        if (!quota.usage().dependsOnNode()) {
+    private @Nullable PlacementChoice chooseByParts(AccountFilter accounts, Wish request, GroupContext now) {
+        if (!accounts.dependsOnNode()) {
             return choose(request, now);
         }
         search.forgetRefusals();
@@ -281,7 +297,7 @@ final class PlanDraft {
             return choice;
         }
         search.forgetRefusals();
-        return choose(request, now.withoutQuota());
+        return choose(request, now.withoutAccounts());
     }
 
     /** By ordinal, what a node would have free for the job without the placements of this draft. */
@@ -310,8 +326,10 @@ final class PlanDraft {
         return tally != null && tally.lacksBudget();
     }
 
-    private static Usage usageOf(@Nullable Allocation stopped) {
-        return stopped == null || stopped.isTerminal() ? Usage.NONE : Usage.of(stopped);
+    /** Why the accounts refused an allocation of the group; null if they did not. */
+    AccountBudget.@Nullable Shortage shortage(String group) {
+        GroupTally tally = tallies.get(group);
+        return tally == null ? null : tally.shortage;
     }
 
     /** Takes free capacity if there is any, then that of jobs behind in the queue, and only then preempts. */
@@ -399,7 +417,7 @@ final class PlanDraft {
     }
 
     private GroupTally.Failure failureOf(GroupContext now, Wish request) {
-        return new GroupTally.Failure(now, FleetVerdicts.of(proposal.view(), now, request, search));
+        return new GroupTally.Failure(now, FleetVerdicts.of(proposal, now, request, search));
     }
 
     private GroupTally tallyOf(String group) {
@@ -441,7 +459,7 @@ final class PlanDraft {
                 .held(choice.held())
                 .rescheduled(wanted.rescheduled());
         if (evictions == null && !choice.victims().isEmpty()) {
-            evictions = new Evictions(proposal, search, now.quota(), placed.count() - 1);
+            evictions = new Evictions(proposal, search, source.accounts(), placed.count() - 1);
         }
         if (evictions == null) {
             search.place(placed, placed.count() - 1);

@@ -1,5 +1,6 @@
 package dev.steppe.planner;
 
+import dev.steppe.capacity.GroupAmounts;
 import dev.steppe.capacity.GroupUsage;
 import dev.steppe.feasible.ConditionParser;
 import dev.steppe.feasible.FeasibilityMemo;
@@ -8,6 +9,7 @@ import dev.steppe.feasible.PluginChecks;
 import dev.steppe.keyvalue.BatchRun;
 import dev.steppe.keyvalue.JobGate;
 import dev.steppe.keyvalue.Quota;
+import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.JobKey;
@@ -27,6 +29,7 @@ import dev.steppe.model.placement.Usage;
 import dev.steppe.model.placement.Waiting;
 import dev.steppe.model.quota.QuotaBudget;
 import dev.steppe.planner.Explanation.Counts;
+import dev.steppe.rank.Charge;
 import dev.steppe.rank.PlacementSearch;
 import dev.steppe.rank.Scorer;
 import dev.steppe.rank.Shard;
@@ -353,7 +356,7 @@ public final class Planner {
         private @Nullable TopologySearch topology; // null unless the gang has one
         private @Nullable ChangedNodes changed; // null unless only they are reconciled
         private @Nullable QuotaBudget quota;
-        private @Nullable LimitBudget regionLimits; // null until a group needs it
+        private @Nullable AccountBudget accounts; // null until it is needed
 
         private @Nullable GroupContext inPlaceTerms; // of the last allocation that was checked for an update in place
         private boolean hasRefusedUpdate; // in place, for a reason that plans in flight may have caused
@@ -368,7 +371,7 @@ public final class Planner {
         }
 
         private void readQuota() {
-            regionLimits = null;
+            accounts = null;
             QuotaBudget budget = Quota.budgetOf(view, evaluation.job().namespace());
             quota = budget == null ? null : budget.after(inFlight.usageUnder(budget.quota(), view));
         }
@@ -447,7 +450,7 @@ public final class Planner {
             restart(job);
             for (GroupOrder order = new GroupOrder(wanted.placements(), this, packsGangs); ; restart(job)) {
                 PlanDraft draft = new PlanDraft(proposal, search(), this, PlanLimits.NONE, false);
-                draft.stop(wanted.stops(), quota);
+                draft.stop(wanted.stops());
                 draft.place(order.placements(), job.version(), Integer.MAX_VALUE);
                 if (!order.tryAgain(draft, view, claims)) {
                     return draft.failedTerms().isEmpty() ? draft : null;
@@ -519,11 +522,11 @@ public final class Planner {
             PlanLimits limits = isWhole ? PlanLimits.NONE : new PlanLimits(config.rowsMax(), bytesMax);
             boolean isGuess = explanations == null && !inFlight.isEmpty();
             PlanDraft draft = new PlanDraft(proposal, search(), this, limits, isGuess);
-            draft.stop(wanted.stops(), quota);
+            draft.stop(wanted.stops());
             List<Plan.InPlace> updates = draft.update(pinned(wanted.updates()));
             List<Plan.Mark> marks = draft.mark(wanted.marks());
             if (explanations != null && job != null) {
-                explanations.checkNodes(job, this, view, search());
+                explanations.checkNodes(job, this, proposal, search());
             }
             before.accept(draft);
             int rowsLeft = limits.rowsMax() - draft.stops().size() - updates.size();
@@ -701,24 +704,36 @@ public final class Planner {
 
         @Override
         public int admittedByQuota(JobVersion version, TaskGroup group, int count) {
-            QuotaFilter filter =
-                    quota == null ? null : terms(version, group.name()).quota();
-            LimitBudget budget = limitsFor(group);
-            int most = budget == null ? count : budget.fittingCount(group, count);
-            return filter == null
-                    ? most
-                    : filter.budget().fittingCount(filter.usage().least(), most);
+            AccountFilter filter =
+                    filterOf(group, view.config().in(view.pool(version.spec().nodePool())));
+            return filter == null ? count : filter.budget().fittingCount(filter.least(), count);
         }
 
-        private @Nullable LimitBudget limitsFor(TaskGroup group) {
-            if (group.limits().isEmpty() || !view.follows(ApplyRule.AMOUNTS_HAVE_NAMES) || allClaims.future() != null) {
+        @Override
+        public AccountBudget accounts() {
+            if (accounts == null) {
+                accounts = new AccountBudget(view, quota, this::readLimit);
+            }
+            return accounts;
+        }
+
+        private QuotaBudget readLimit(String name) {
+            NamedAmounts claimed = allClaims.onLimits(evaluation.job(), position, runMs);
+            return RegionLimits.budgetOf(view, name)
+                    .after(RegionLimits.usageOf(name, inFlight.limitUsage().get(name)))
+                    .behind(RegionLimits.usageOf(name, claimed.get(name)), evaluation.type() == JobType.BATCH);
+        }
+
+        private @Nullable AccountFilter filterOf(TaskGroup group, SchedulerConfig ofPool) {
+            boolean hasLimits = !group.limits().isEmpty()
+                    && view.follows(ApplyRule.AMOUNTS_HAVE_NAMES)
+                    && allClaims.future() == null;
+            if (quota == null && !hasLimits) {
                 return null;
             }
-            if (regionLimits == null) {
-                NamedAmounts claimed = allClaims.onLimits(evaluation.job(), position, runMs);
-                regionLimits = new LimitBudget(proposal, inFlight.limitUsage().plus(claimed));
-            }
-            return regionLimits;
+            GroupUsage usage = GroupUsage.of(group, ofPool, view.level());
+            NamedAmounts limits = hasLimits ? GroupAmounts.ofLimits(group, view.level()) : NamedAmounts.NONE;
+            return new AccountFilter(accounts(), usage, new Charge(usage.least(), limits), view);
         }
 
         @Override
@@ -729,9 +744,7 @@ public final class Planner {
             feasibility.use(proposal, 0);
             SchedulerConfig ofPool = view.config().in(view.pool(version.spec().nodePool()));
             ofPool = topology == null ? ofPool : topology.config(ofPool);
-            QuotaFilter filter =
-                    quota == null ? null : new QuotaFilter(quota, GroupUsage.of(spec, ofPool, view.level()), view);
-            return new GroupContext(version, spec, ofPool, feasibility, claims, filter, limitsFor(spec));
+            return new GroupContext(version, spec, ofPool, feasibility, claims, filterOf(spec, ofPool));
         }
     }
 }

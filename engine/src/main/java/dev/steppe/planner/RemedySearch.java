@@ -10,6 +10,8 @@ import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.placement.QuotaShortage;
+import dev.steppe.rank.Charge;
 import dev.steppe.rank.PlacementSearch;
 import dev.steppe.rank.Wish;
 import dev.steppe.state.proposal.ProposedState;
@@ -24,9 +26,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the smallest change that would let a group find a node. Reducing the request is preferred to removing
- * constraints, and few constraints to many; among reductions, the smallest relative to the request wins. Used for one
- * report.
+ * Finds the smallest change that would let a group find a node, within its quota and the limits of the region. Reducing
+ * the request is preferred to removing constraints, and few constraints to many; among reductions, the smallest
+ * relative to the request wins. Used for one report.
  */
 final class RemedySearch {
     private final ProposedState proposal;
@@ -34,13 +36,24 @@ final class RemedySearch {
     private final FeasibilityMemo memo;
     private final GroupContext groupContext;
     private final NamedAmounts amounts;
+    private final AccountBudget.@Nullable Shortage shortage;
 
-    /** A search for the group of {@code terms} on {@code proposal}, the state that {@code search} uses. */
-    RemedySearch(ProposedState proposal, PlacementSearch search, FeasibilityMemo memo, GroupContext terms) {
+    /**
+     * A search for the group of {@code terms} on {@code proposal}, the state that {@code search} uses.
+     *
+     * @param shortage null if the accounts have room for the request
+     */
+    RemedySearch(
+            ProposedState proposal,
+            PlacementSearch search,
+            FeasibilityMemo memo,
+            GroupContext terms,
+            AccountBudget.@Nullable Shortage shortage) {
         this.proposal = proposal;
         this.search = search;
         this.memo = memo;
         this.groupContext = terms;
+        this.shortage = shortage;
         amounts = GroupAmounts.ofNode(terms.group(), proposal.view().level());
     }
 
@@ -51,37 +64,60 @@ final class RemedySearch {
         double bestPart = Double.MAX_VALUE;
         Resources requested = groupContext.group().resources();
         for (NodeVerdict verdict : verdicts) {
-            Resources less = verdict.kind() == NodeVerdict.Kind.EXHAUSTED ? excess(requested, verdict.nodeId()) : null;
+            boolean isOption = verdict.kind() == NodeVerdict.Kind.EXHAUSTED
+                    || (verdict.kind() == NodeVerdict.Kind.FITS && shortage != null);
+            Remedy remedy = isOption ? reduction(verdict.nodeId(), List.of()) : null;
             double part =
-                    less == null ? Double.MAX_VALUE : partOf(less, requested) + partOf(namedExcess(verdict.nodeId()));
-            if (less != null && part < bestPart) {
+                    remedy == null ? Double.MAX_VALUE : partOf(remedy.less(), requested) + partOf(remedy.lessNamed());
+            if (part < bestPart) {
                 bestPart = part;
-                best = new Remedy(verdict.nodeId(), less, List.of(), namedExcess(verdict.nodeId()));
+                best = remedy;
             }
         }
         return best != null ? best : withoutConditions(verdicts);
     }
 
-    /** The amounts by which the request exceeds the node's free capacity; null if the node lacks something else. */
-    private @Nullable Resources excess(Resources requested, String nodeId) {
+    /**
+     * The amounts by which the request exceeds the node's free capacity or its accounts; null if something else is
+     * lacking, or nothing would be left of an amount.
+     */
+    private @Nullable Remedy reduction(String nodeId, List<String> conditions) {
         int ordinal = Objects.requireNonNull(proposal.view().node(nodeId)).ordinal();
         Wish request = groupContext.request(0, Wish.Where.ANYWHERE, false);
-        if (!search.lacksOnlyAmounts(request, ordinal)) {
+        Charge ofAccounts = accountExcess(ordinal);
+        if (ofAccounts == null
+                || !(search.lacksOnlyAmounts(request, ordinal) || search.shortage(request, ordinal) == null)) {
             return null;
         }
-        NamedAmounts named = namedExcess(nodeId);
-        Resources less = search.excess(request, ordinal);
+        Resources ofNode = search.excess(request, ordinal);
+        Resources less = new Resources(
+                (int) Math.max(ofNode.cpuMhz(), ofAccounts.ofQuota().cpuMhz()),
+                (int) Math.max(ofNode.memoryMb(), ofAccounts.ofQuota().memoryMb()),
+                ofNode.diskMb());
+        NamedAmounts named = (amounts.isEmpty() ? amounts : amounts.beyond(proposal.freeAmounts(ordinal)))
+                .max(ofAccounts.ofQuota().amounts());
+        NamedAmounts ofLimits = ofAccounts.ofLimits();
+        NamedAmounts limits =
+                GroupAmounts.ofLimits(groupContext.group(), proposal.view().level());
+        Resources requested = groupContext.group().resources();
         boolean leavesSomething = less.cpuMhz() < requested.cpuMhz()
                 && less.memoryMb() < requested.memoryMb()
-                && amounts.minus(named).size() == amounts.size();
-        return (less.equals(Resources.NONE) && named.isEmpty()) || !leavesSomething ? null : less;
+                && amounts.beyond(named).size() == amounts.size()
+                && limits.beyond(ofLimits).size() == limits.size();
+        if (!leavesSomething || (less.equals(Resources.NONE) && named.isEmpty() && ofLimits.isEmpty())) {
+            return null;
+        }
+        QuotaShortage quota = shortage == null ? null : shortage.quota();
+        return new Remedy(nodeId, less, conditions, named, ofLimits, quota == null ? "" : quota.quota());
     }
 
-    private NamedAmounts namedExcess(String nodeId) {
-        return amounts.isEmpty()
-                ? amounts
-                : amounts.beyond(proposal.freeAmounts(
-                        Objects.requireNonNull(proposal.view().node(nodeId)).ordinal()));
+    /** Null if no smaller request is sure to fit the accounts on this node, whose cores or devices may count. */
+    private @Nullable Charge accountExcess(int ordinal) {
+        AccountFilter accounts = groupContext.accounts();
+        if (shortage == null || accounts == null) {
+            return Charge.NONE;
+        }
+        return accounts.admits(ordinal) ? shortage.excess() : null;
     }
 
     private double partOf(NamedAmounts less) {
@@ -164,11 +200,10 @@ final class RemedySearch {
             if (relaxed.reason(ordinal) != null) {
                 continue;
             }
-            if (search.shortage(request, ordinal) == null) {
+            if (shortage == null && search.shortage(request, ordinal) == null) {
                 return new Remedy(nodeId, Resources.NONE, written);
             }
-            Resources less = fallback == null ? excess(group.resources(), nodeId) : null;
-            fallback = less == null ? fallback : new Remedy(nodeId, less, written, namedExcess(nodeId));
+            fallback = fallback == null ? reduction(nodeId, written) : fallback;
         }
         return fallback;
     }

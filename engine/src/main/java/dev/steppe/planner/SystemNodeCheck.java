@@ -64,6 +64,6 @@ final class SystemNodeCheck implements NodeCheck {
         }
         Wish request = groupContext.request(ordinal, Wish.Where.only(node.node().id()), groupContext.allowPreemption());
         // The quota is left to the plan, which knows what its stops release.
-        return search.choose(request, groupContext.withoutQuota()) == null ? Verdict.EXHAUSTED : Verdict.FITS;
+        return search.choose(request, groupContext.withoutAccounts()) == null ? Verdict.EXHAUSTED : Verdict.FITS;
     }
 }

@@ -177,7 +177,7 @@ final class Account {
                     reserved.get(Long.numberOfTrailingZeros(bits)).claim.amounts());
         }
         QuotaBudget budget = budgetBeside(taken);
-        budget.release(evictable(priority));
+        budget.release(takeOver(budget, priority));
         if (headrooms.size() == Long.SIZE) {
             headrooms.clear();
         }
@@ -185,10 +185,20 @@ final class Account {
         return budget;
     }
 
-    private Usage evictable(int priority) {
-        return priority != 0 && id.isEvictableIn(calendar.view())
-                ? calendar.outlook(id).evictable(priority)
-                : Usage.NONE;
+    /**
+     * Returns what a job of this priority can evict. If there is any, the job also counts the holders that are shutting
+     * down as gone, and so does {@code budget} from now on.
+     */
+    private Usage takeOver(QuotaBudget budget, int priority) {
+        if (priority == 0 || !id.isEvictableIn(calendar.view())) {
+            return Usage.NONE;
+        }
+        AccountOutlook outlook = calendar.outlook(id);
+        Usage evictable = outlook.evictable(priority);
+        if (!evictable.equals(Usage.NONE)) {
+            budget.forget(used.minus(outlook.live()));
+        }
+        return evictable;
     }
 
     /** Whether it has room for one more allocation of the demand on {@code node}; null = at best. */
@@ -207,8 +217,11 @@ final class Account {
         Predicate<Usage> isEnough = freed -> budget.shortageWithout(freed, need) == null
                 && (!needsAll || budget.shortageWithout(freed, waiter.partOf(id)) == null);
         int priority = demand.lane.reclaim().priority();
-        boolean fits = isEnough.test(Usage.NONE)
-                || (priority != 0 && budget.mayEvictFor(need) && isEnough.test(evictable(priority)));
+        boolean fits = isEnough.test(Usage.NONE);
+        if (!fits && priority != 0) {
+            Usage evictable = takeOver(budget, priority);
+            fits = budget.mayEvictFor(need) && isEnough.test(evictable);
+        }
         hasRefused |= !fits;
         return fits;
     }

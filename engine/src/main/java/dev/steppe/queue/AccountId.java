@@ -47,7 +47,7 @@ record AccountId(boolean isLimit, String name) {
 
     /** What an allocation of this account with this usage and these limits takes from it. */
     Usage partOf(Usage usage, NamedAmounts limits) {
-        return isLimit ? Usage.NONE.with(NamedAmounts.of(name, limits.get(name))) : usage;
+        return isLimit ? RegionLimits.usageOf(name, limits.get(name)) : usage;
     }
 
     /** False only if the budget lacks room for every allocation of at least this size. */
@@ -60,11 +60,7 @@ record AccountId(boolean isLimit, String name) {
     }
 
     QuotaLimit limitIn(StateView view) {
-        if (!isLimit) {
-            return Quota.limitOf(view, name);
-        }
-        long amount = Math.min(NamedAmounts.MAX, RegionLimits.amountOf(view, name));
-        return QuotaLimit.NONE.withAmount(name, amount <= 0 ? QuotaLimit.NONE_ALLOWED : amount);
+        return isLimit ? RegionLimits.limitOf(view, name) : Quota.limitOf(view, name);
     }
 
     /** A limit is also used by allocations that were stopped, and have not ended yet. */
@@ -74,7 +70,7 @@ record AccountId(boolean isLimit, String name) {
 
     /** Whether preemption can make room in it. */
     boolean isEvictableIn(StateView view) {
-        return !isLimit && view.follows(ApplyRule.EVICTIONS_FREE_AT_ONCE);
+        return view.follows(isLimit ? ApplyRule.EVICTS_FOR_LIMITS : ApplyRule.EVICTIONS_FREE_AT_ONCE);
     }
 
     /** Whether it may have been in the way of the attempt that ended with this shortfall. */

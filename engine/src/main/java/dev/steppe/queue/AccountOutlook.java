@@ -61,6 +61,11 @@ final class AccountOutlook {
         return left;
     }
 
+    /** What all live allocations take. */
+    Usage live() {
+        return byPriority.values().stream().reduce(Usage.NONE, Usage::plus);
+    }
+
     /** The most that a job of this priority can free by preemption. */
     Usage evictable(int priority) {
         Usage sum = Usage.NONE;

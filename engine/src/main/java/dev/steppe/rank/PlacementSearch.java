@@ -8,7 +8,6 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.Usage;
-import dev.steppe.model.quota.QuotaBudget;
 import dev.steppe.rank.fragment.FragmentPolicy;
 import dev.steppe.rank.fragment.FragmentTerm;
 import dev.steppe.rank.score.GroupRequestCache;
@@ -22,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -188,11 +188,11 @@ public final class PlacementSearch {
 
     /** See {@link VictimSearch#victimsUnder}; null if preemption is off. */
     public @Nullable List<Allocation> victimsUnder(
-            QuotaBudget budget, Usage need, Wish request, List<Allocation> gone) {
+            AccountScope scope, Predicate<Charge> suffices, Wish request, List<Allocation> gone) {
         return victimSearch == null
                 ? null
                 : victimSearch.victimsUnder(
-                        budget, need, request, gone, attempt().proposal());
+                        scope, suffices, request, gone, attempt().proposal());
     }
 
     /** The filters of this attempt may admit nodes from now on that they have refused. */

@@ -3,13 +3,13 @@ package dev.steppe.rank;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Usage;
-import dev.steppe.model.quota.QuotaBudget;
 import dev.steppe.rank.score.GroupRequest;
 import dev.steppe.state.StateView;
 import dev.steppe.state.proposal.ProposedState;
 import java.util.BitSet;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,12 +54,17 @@ public interface VictimSearch {
     Victims victims(Wish request, GroupRequest needs, int nodeOrdinal, ProposedState proposal);
 
     /**
-     * The allocations, on any nodes, whose removal gives the budget room for {@code need} with little loss; empty if it
-     * has room, null if preemption does not help. Leaves the budget as it is.
+     * Holders of these accounts, on any nodes, whose removal frees enough with little loss; empty if none is needed,
+     * null if preemption does not help.
      *
-     * @param gone allocations that are preempted anyway, and that the budget still counts
+     * @param suffices whether it is enough to free so much; also true for any more
+     * @param gone allocations that are preempted anyway
      */
     @Nullable
     List<Allocation> victimsUnder(
-            QuotaBudget budget, Usage need, Wish request, List<Allocation> gone, ProposedState proposal);
+            AccountScope scope,
+            Predicate<Charge> suffices,
+            Wish request,
+            List<Allocation> gone,
+            ProposedState proposal);
 }

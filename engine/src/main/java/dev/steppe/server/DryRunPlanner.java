@@ -221,7 +221,9 @@ final class DryRunPlanner {
                         remedy.less(),
                         remedy.conditions(),
                         amounts(verdict),
-                        remedy.message());
+                        remedy.message(),
+                        remedy.lessNamed(),
+                        remedy.lessLimits());
             }
         }
         return null;

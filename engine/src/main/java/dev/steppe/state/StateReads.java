@@ -307,7 +307,7 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
         return follows(ApplyRule.HELD_UNTIL_ENDED) ? count : 0;
     }
 
-    /** Visits {@link #shuttingDownCursorOn} of each node for which it is not empty. */
+    @Override
     public final void forEachShuttingDown(Consumer<AllocationCursor> visitor) {
         for (int first = 0; first < nodeCount(); first += Page.ROWS) {
             int end = nodeRows().pageOf(first).shuttingDownCount() == 0 ? 0 : Math.min(nodeCount(), first + Page.ROWS);

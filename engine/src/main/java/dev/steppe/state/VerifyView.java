@@ -17,6 +17,7 @@ import dev.steppe.model.placement.Usage;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.volume.Volume;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -109,6 +110,9 @@ public interface VerifyView {
     default List<Allocation> shuttingDownOn(int nodeOrdinal) {
         return List.of();
     }
+
+    /** Visits {@link #shuttingDownCursorOn} of each node for which it is not empty. */
+    void forEachShuttingDown(Consumer<AllocationCursor> visitor);
 
     /** The allocations of {@link #shuttingDownOn}, without their records. */
     default AllocationCursor shuttingDownCursorOn(int nodeOrdinal) {

@@ -1,12 +1,15 @@
 package dev.steppe.verify;
 
 import dev.steppe.keyvalue.RegionLimits;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.state.AllocationCursor;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -15,18 +18,38 @@ import org.jspecify.annotations.Nullable;
 /**
  * Verifies that the named amounts of placements are free on their nodes, and within the region's limits. Used for one
  * plan.
+ *
+ * <p>A plan that may preempt is held to the rule of quotas: it may not raise what live allocations hold above a limit.
+ * For any other plan, allocations that are shutting down count too, except for their successors.
  */
 final class NamedAmountsCheck {
     private final PlanContext context;
     private final Set<AllocationId> evicted; // never iterated
     private final Map<Integer, NamedAmounts> takenOn = new HashMap<>(); // look-up only
     private final Set<AllocationId> succeeded = new HashSet<>(); // look-up only
+    private final boolean countsOnlyLive;
+    /** If only live allocations count, less what the plan stops and evicts. */
     private NamedAmounts takenOfLimits = NamedAmounts.NONE;
+
+    private @Nullable NamedAmounts shuttingDown; // null until a limit lacks room beside them
 
     /** {@code evicted}: the allocations that are evicted so far; the caller keeps them up to date. */
     NamedAmountsCheck(PlanContext context, Set<AllocationId> evicted) {
         this.context = context;
         this.evicted = evicted;
+        countsOnlyLive = context.view().follows(ApplyRule.EVICTS_FOR_LIMITS) && EvictionCheck.mayTakeOver(context);
+        for (int i = 0; countsOnlyLive && i < context.plan().stops().size(); i++) {
+            AllocationCursor stopped =
+                    context.allocations().known(context.plan().stops().get(i).id());
+            if (!stopped.isTerminal()) {
+                takenOfLimits = takenOfLimits.minus(stopped.held().limits());
+            }
+        }
+    }
+
+    /** A victim gives back so much of the limits; negative amounts revert that. */
+    void evict(NamedAmounts ofLimits) {
+        takenOfLimits = countsOnlyLive ? takenOfLimits.minus(ofLimits) : takenOfLimits;
     }
 
     /** Why place {@code row} is refused on {@code node}, or null. */
@@ -46,10 +69,39 @@ final class NamedAmountsCheck {
             return "it has " + free.get(name) + " " + name + " free, " + need.get(name) + " are needed";
         }
         NamedAmounts ofLimits = needOfLimits(row);
-        name = RegionLimits.freeFor(ofLimits, context.view())
-                .minus(takenOfLimits)
-                .firstShortOf(ofLimits);
+        name = countsOnlyLive
+                ? exceededByLive(ofLimits)
+                : RegionLimits.freeFor(ofLimits, context.view())
+                        .minus(takenOfLimits)
+                        .firstShortOf(ofLimits);
         return name == null ? null : RegionLimits.reasonOf(name) + " is exhausted";
+    }
+
+    /** The first limit that the live allocations would exceed with {@code need}; null if there is none. */
+    private @Nullable String exceededByLive(NamedAmounts need) {
+        NamedAmounts free = RegionLimits.freeFor(need, context.view());
+        for (int i = 0; i < need.size(); i++) {
+            String name = need.nameAt(i);
+            long growth = takenOfLimits.get(name) + need.amountAt(i);
+            if (growth > Math.max(0, free.get(name))
+                    && growth > free.get(name) + shuttingDown().get(name)) {
+                return name;
+            }
+        }
+        return null;
+    }
+
+    private NamedAmounts shuttingDown() {
+        if (shuttingDown == null) {
+            List<NamedAmounts> parts = new ArrayList<>();
+            context.view().forEachShuttingDown(row -> {
+                while (row.next()) {
+                    parts.add(row.held().limits());
+                }
+            });
+            shuttingDown = parts.stream().reduce(NamedAmounts.NONE, NamedAmounts::plus);
+        }
+        return shuttingDown;
     }
 
     /** Records an accepted place. */
@@ -63,7 +115,7 @@ final class NamedAmountsCheck {
     private NamedAmounts needOfLimits(int row) {
         NamedAmounts need = context.places().held(row).limits();
         AllocationId id = context.places().previous(row);
-        if (id == null || !context.isStopped(id) || succeeded.contains(id)) {
+        if (countsOnlyLive || id == null || !context.isStopped(id) || succeeded.contains(id)) {
             return need;
         }
         AllocationCursor previous = context.allocations().known(id);

@@ -271,6 +271,9 @@ final class PlacementCheck {
         if (EvictionCheck.freesQuota(context, victim)) {
             Objects.requireNonNull(context.quota()).release(Usage.of(victim));
         }
+        if (!victim.held().limits().isEmpty()) {
+            namedAmounts().evict(victim.held().limits());
+        }
     }
 
     /** Reverts {@link #evict}. */
@@ -282,6 +285,9 @@ final class PlacementCheck {
         }
         if (EvictionCheck.freesQuota(context, victim)) {
             Objects.requireNonNull(context.quota()).take(Usage.of(victim));
+        }
+        if (!victim.held().limits().isEmpty()) {
+            namedAmounts().evict(victim.held().limits().times(-1));
         }
     }
 

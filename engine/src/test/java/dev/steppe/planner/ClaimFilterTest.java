@@ -26,6 +26,7 @@ import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Held;
+import dev.steppe.model.placement.Restriction;
 import dev.steppe.model.placement.Restriction.Claim;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.model.quota.QuotaLimit;
@@ -272,19 +273,45 @@ final class ClaimFilterTest {
         region.write(RegionLimits.put("seats", 8));
         Claims claims = onQuota(QuotaClaim.LIMITS, Usage.NONE.with(NamedAmounts.of("seats", 3)));
 
-        assertEquals(5, placedCount(withTask(EIGHT, task -> task.withLimit("seats", 1)), claims));
+        PlanAttempt attempt = attempt(withTask(EIGHT, task -> task.withLimit("seats", 1)), claims);
+
+        assertEquals(5, nodesOf(attempt).size());
+        assertEquals(
+                List.of(new Restriction.Limit("seats"), Claim.ACCOUNT),
+                attempt.failures().get(0).restrictions());
+    }
+
+    @Test
+    void evictsNothingForALimitThatAJobAheadLacks() {
+        region.allowPreemption();
+        region.nodes(16);
+        region.write(RegionLimits.put("seats", 2));
+        region.run(withTask(batch("low", 10, 2, 1), task -> task.withLimit("seats", 1)));
+        Job job = withTask(EIGHT, task -> task.withLimit("seats", 1));
+        PlanAttempt behind = attempt(job, onQuota(QuotaClaim.LIMITS, RegionLimits.usageOf("seats", 2)));
+
+        assertEquals(List.of(), nodesOf(behind));
+        assertEquals(
+                List.of(new Restriction.Limit("seats")),
+                behind.failures().get(0).restrictions());
+        assertEquals(2, placedCount(job, claims()));
     }
 
     @ParameterizedTest
-    @CsvSource({"SERVICE, 1", "BATCH, 0"})
-    void onlyLostBatchWorkYieldsItsQuota(JobType type, int placedCount) {
+    @CsvSource({"SERVICE, true, 1", "BATCH, true, 0", "SERVICE, false, 1", "BATCH, false, 0"})
+    void onlyLostBatchWorkYieldsItsAccount(JobType type, boolean isQuota, int placedCount) {
         region.nodes(4, 8);
         region.quota(QuotaLimit.of(4_000, 0));
-        Job job = service("job", 1, 4).withType(type);
+        region.write(RegionLimits.put("seats", 4));
+        Job job = withTask(service("job", 1, 4), task -> task.withLimit("seats", 4))
+                .withType(type);
         region.run(job);
         region.world.status(NodeStatus.DOWN, "n0");
 
-        assertEquals(placedCount, placedCount(job, onQuota("q", Usage.of(Resources.cores(2), Held.NONE))));
+        Claims claims = isQuota
+                ? onQuota("q", Usage.of(Resources.cores(2), Held.NONE))
+                : onQuota(QuotaClaim.LIMITS, RegionLimits.usageOf("seats", 2));
+        assertEquals(placedCount, placedCount(job, claims));
     }
 
     /** The gang fits on two nodes of eight cores only without gaps. */

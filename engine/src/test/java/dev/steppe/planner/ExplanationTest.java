@@ -150,9 +150,11 @@ final class ExplanationTest {
     }
 
     @Test
-    void suggestsNothingAgainstAQuota() {
+    void suggestsWhatFitsBothTheNodeAndTheQuota() {
         region.quota(QuotaLimit.of(1_000, 0));
-        assertNull(remedy(JOB, sized("n0", 3_000, 9_000, 9_000)));
+        assertEquals(
+                new Remedy("n0", new Resources(3_000, 0, 0), List.of(), NamedAmounts.NONE, NamedAmounts.NONE, "q"),
+                remedy(JOB, sized("n0", 3_000, 9_000, 9_000)));
     }
 
     @Test

@@ -9,6 +9,7 @@ import dev.steppe.api.EngineAnswer;
 import dev.steppe.api.EngineConfig;
 import dev.steppe.api.EngineThreads;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Resources;
@@ -123,6 +124,11 @@ final class ManualEngine implements AutoCloseable {
 
     void register(Node... nodes) {
         must(engine.register(List.of(nodes)));
+    }
+
+    void allowPreemption() {
+        SchedulerConfig.Preemption all = new SchedulerConfig.Preemption(true, true, true, true);
+        must(engine.configure(new SchedulerConfig(SchedulerConfig.Algorithm.BINPACK, all, false, false, false)));
     }
 
     void submit(Job... jobs) {

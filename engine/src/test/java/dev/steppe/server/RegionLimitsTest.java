@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.api.Engine;
-import dev.steppe.model.config.SchedulerConfig;
+import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.NamedAmounts;
@@ -65,13 +65,7 @@ final class RegionLimitsTest {
     }
 
     @Test
-    void servesAHigherPriorityFirstButEvictsNothing() {
-        manual.must(engine.configure(new SchedulerConfig(
-                SchedulerConfig.Algorithm.BINPACK,
-                new SchedulerConfig.Preemption(true, true, true, true),
-                false,
-                false,
-                false)));
+    void servesAHigherPriorityFirst() {
         manual.submit(
                 batch("first", 1, holding(3)),
                 batch("older", 1, holding(2)),
@@ -84,7 +78,8 @@ final class RegionLimitsTest {
     }
 
     @Test
-    void letsASmallJobPassALargeOne() {
+    void letsASmallJobPassALargeOneThatReservesNothing() {
+        manual.must(engine.setReservation(ReservationConfig.OFF));
         manual.submit(
                 batch("first", 1, holding(1)),
                 batch("second", 1, holding(2)),

@@ -4,6 +4,7 @@ import static dev.steppe.verify.PlanScene.WEB;
 
 import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.config.SchedulerConfig;
+import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Task;
@@ -11,6 +12,7 @@ import dev.steppe.model.job.need.GroupNeeds;
 import dev.steppe.model.job.need.NetworkAsk;
 import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.NodeStatus;
+import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.Plan;
@@ -110,6 +112,43 @@ final class OccupancyCheckTest {
 
         scene.refuses(stopping(id, holding(0, solver)), "is exhausted");
         scene.accepts(stopping(id, holding(0, solver).toBuilder().previous(id).build()));
+    }
+
+    @Test
+    void aPlanThatMayPreemptCountsOnlyTheLiveHoldersOfALimit() {
+        scene = withTask(task -> task.withLimit("solver", 1));
+        scene.state()
+                .putKeyValue(
+                        RegionLimits.TABLE.storedKey("solver"),
+                        RegionLimits.TABLE.values().encode(1L),
+                        2);
+        SchedulerConfig.Preemption all = new SchedulerConfig.Preemption(true, true, true, true);
+        scene.state().putConfig(new SchedulerConfig(SchedulerConfig.Algorithm.BINPACK, all, false, false, false));
+        Held solver = new Held(List.of(), List.of(), List.of(), 0, NamedAmounts.NONE, NamedAmounts.of("solver", 1));
+        Job low = StateSamples.job("low", 2, 100).withPriority(40);
+        scene.state().putJob(StateSamples.version(low, 0, 1));
+        Allocation other = StateSamples.allocation(AllocationId.of(0, 1, 0), low, 0, "n2", 3);
+        Allocation holder = StateSamples.allocation(AllocationId.of(0, 2, 0), low, 1, "n2", 3).toBuilder()
+                .held(solver)
+                .build();
+        scene.state().putAllocation(other);
+        scene.state().putAllocation(holder);
+        List<Plan.Eviction> eviction = List.of(new Plan.Eviction(holder.id(), 0));
+        Plan.Place first = holding(0, solver);
+
+        scene.refuses(scene.placing(first), "is exhausted");
+        scene.refuses(scene.placing(first).evictions(List.of(new Plan.Eviction(other.id(), 0))), "is on n2");
+        scene.refuses(scene.placing(first, holding(1, solver)).evictions(eviction), "is exhausted");
+        scene.accepts(scene.placing(first).evictions(eviction));
+        scene.state().putLevel(3);
+        scene.refuses(scene.placing(first).evictions(eviction), "is on n2");
+
+        scene.state().putAllocation(StateSamples.stopped(holder, 4));
+
+        scene.refuses(scene.placing(first), "is exhausted");
+        scene.state().putLevel(4);
+        scene.accepts(scene.placing(first));
+        scene.refuses(scene.placing(first, holding(1, solver)), "is exhausted");
     }
 
     @Test

@@ -395,6 +395,12 @@ public enum ApplyRule {
     TASK_STATES_ARE_A_COLUMN(4),
     /** The queue follows the stored {@link QueuePolicy}. Before, that row has no effect. */
     QUEUE_HAS_A_POLICY(4),
+    /**
+     * A job that may preempt may evict the holders of a limit of the region on any node, and need not count those that
+     * are shutting down; new allocations start only when the limit has room for them. Before, nothing is evicted for a
+     * limit, and only a successor inherits a part of it.
+     */
+    EVICTS_FOR_LIMITS(4),
     /** Each claim of a volume enters the state's hash by itself. Before, a volume is hashed with all its claims. */
     HASHES_CLAIMS(4),
 

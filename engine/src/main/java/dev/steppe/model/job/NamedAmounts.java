@@ -106,6 +106,17 @@ public final class NamedAmounts {
         return firstShortOf(need) == null;
     }
 
+    /** Whether both have a name in common. */
+    @Internal
+    public boolean overlaps(NamedAmounts other) {
+        for (String name : names) {
+            if (other.get(name) != 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** The sum. */
     public NamedAmounts plus(NamedAmounts other) {
         return other.isEmpty() ? this : isEmpty() ? other : merged(other, Long::sum);

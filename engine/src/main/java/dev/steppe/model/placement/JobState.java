@@ -66,7 +66,9 @@ public final class JobState {
         /** The queue names them. */
         DEPENDENCIES("other jobs"),
         RELEASE("an operator to release it"),
-        LOST_TOO_OFTEN("an operator: allocations were lost as often as max_losses allows");
+        LOST_TOO_OFTEN("an operator: allocations were lost as often as max_losses allows"),
+        /** Running allocations keep their earlier time limit until no reservation is in the way. */
+        TIME_LIMIT("a job ahead in the queue, which its higher time limit would delay");
 
         private final String description;
 

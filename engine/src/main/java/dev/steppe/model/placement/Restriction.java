@@ -34,10 +34,14 @@ public sealed interface Restriction permits QuotaShortage, Restriction.Limit, Re
         }
     }
 
-    /** A job ahead in the queue has claimed the room of a node ({@code engine/docs/jobs/queue.md#claims}). */
+    /** A job ahead in the queue has claimed the room ({@code engine/docs/jobs/queue.md#claims}). */
     enum Claim implements Restriction {
         GRANTED("granted to a job ahead in the queue"),
-        RESERVED("reserved for a job ahead in the queue");
+        RESERVED("reserved for a job ahead in the queue"),
+        /** Not the room of a node, but that of the quota or a limit which the same failure names. */
+        ACCOUNT("the rest is kept for a job ahead in the queue"),
+        /** Running allocations keep their earlier time limit. No allocation lacks a node for this reason. */
+        TIME_LIMIT("a higher time limit would delay a job ahead in the queue");
 
         private final String spelling;
 

@@ -11,9 +11,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one plan may still take from a quota. Planners, the queue and apply decide by this one rule: a plan may not
- * raise any usage above its limit. A usage that is above its limit already may be kept, so that allocations can be
- * replaced. Used by one thread.
+ * What one plan may still take from an account: a quota, or a limit of the region. Planners, the queue and apply decide
+ * by this one rule: a plan may not raise any usage above its limit. A usage that is above its limit already may be
+ * kept, so that allocations can be replaced. Used by one thread.
  */
 @Internal
 public final class QuotaBudget {
@@ -84,6 +84,13 @@ public final class QuotaBudget {
     public void releaseLost(Usage amounts) {
         release(amounts);
         before = yieldsLost ? before.minus(amounts) : before;
+    }
+
+    /** So much of the usage with which the plan began does not count. */
+    public void forget(Usage amounts) {
+        release(amounts);
+        before = before.minus(amounts);
+        live = live.minus(amounts);
     }
 
     /** The plan places an allocation. */
@@ -160,6 +167,35 @@ public final class QuotaBudget {
         QuotaShortage shortage = shortage(need);
         used = now;
         return shortage;
+    }
+
+    /** Whether {@code need} exceeds a limit only because of what the jobs ahead have claimed. */
+    public boolean isShortByClaims(Usage need) {
+        if (claimed.equals(Usage.NONE) || shortage(need) == null) {
+            return false;
+        }
+        QuotaBudget unclaimed = new QuotaBudget(quota, limit, live);
+        unclaimed.used = used.minus(claimed);
+        return unclaimed.shortage(need) == null;
+    }
+
+    /** By how much the CPU, the memory and the named amounts of {@code need} exceed what is left. */
+    public Usage excess(Usage need) {
+        NamedAmounts named = NamedAmounts.NONE;
+        for (int i = 0; i < need.amounts().size(); i++) {
+            String name = need.amounts().nameAt(i);
+            long left = left(
+                    limit.amounts().get(name),
+                    1,
+                    before.amounts().get(name),
+                    used.amounts().get(name));
+            named = named.plus(NamedAmounts.of(name, Math.max(0, need.amounts().amountAt(i) - left)));
+        }
+        long cpuMhz = Math.max(0, need.cpuMhz() - cpuMhzLeft());
+        long memoryMb = Math.max(0, need.memoryMb() - memoryMbLeft());
+        // Without a higher limit of its own, an allocation counts with its memory.
+        long memoryMaxMb = need.memoryMaxMb() == need.memoryMb() ? memoryMb : 0;
+        return new Usage(cpuMhz, 0, memoryMb, memoryMaxMb, 0, Usage.NONE.devices(), named);
     }
 
     /** How many allocations that each need {@code need} fit, up to {@code countMax}. */

@@ -3,6 +3,7 @@ package dev.steppe.rank.preempt;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.placement.Usage;
+import dev.steppe.rank.AccountScope;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import dev.steppe.state.table.NodeChanges;
@@ -60,29 +61,29 @@ public final class EvictionIndex {
             return Usage.NONE;
         }
         show(view);
+        AccountScope scope = AccountScope.ofQuota(quota);
         PartialSum part = sums.computeIfAbsent(List.of(quota, priority), unused -> new PartialSum());
         for (boolean isDone = isEnough.test(part.usage);
                 !isDone && part.nodeCount < view.nodeCount();
                 part.nodeCount++) {
-            if (mayEvictUnder(quota, part.nodeCount, priority, view)) {
+            if (mayEvictUnder(scope, part.nodeCount, priority, view)) {
                 part.usage = part.usage.plus(
-                        view.liveCursorOn(part.nodeCount).liveUsage(victimsUnder(quota, priority, view)));
+                        view.liveCursorOn(part.nodeCount).liveUsage(victimsUnder(scope, priority, view)));
                 isDone = isEnough.test(part.usage);
             }
         }
         return part.usage;
     }
 
-    /** False only if a job of this priority can evict nothing of the quota on the node. Reads no allocation. */
-    boolean mayEvictUnder(String quota, int ordinal, int priority, StateView view) {
+    /** False only if a job of this priority can evict no holder of the accounts on the node. Reads no allocation. */
+    boolean mayEvictUnder(AccountScope scope, int ordinal, int priority, StateView view) {
         return mayEvictOn(ordinal, priority, view)
-                && on(ordinal, view).hasAnyUnder(quota, priority - Preemption.PRIORITY_GAP, view);
+                && on(ordinal, view).hasAnyUnder(scope, priority - Preemption.PRIORITY_GAP, view);
     }
 
-    /** Which live allocations under the quota make way for a job of this priority. */
-    static Predicate<AllocationCursor> victimsUnder(String quota, int priority, StateView view) {
-        return live -> quota.equals(view.quotaOf(live.job().namespace()))
-                && PreemptionSearch.isEvictable(live, priority, view);
+    /** Which live holders of the accounts make way for a job of this priority. */
+    static Predicate<AllocationCursor> victimsUnder(AccountScope scope, int priority, StateView view) {
+        return live -> scope.gainsBy(live, view) && PreemptionSearch.isEvictable(live, priority, view);
     }
 
     /**

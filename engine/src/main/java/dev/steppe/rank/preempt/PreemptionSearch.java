@@ -9,7 +9,8 @@ import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Usage;
-import dev.steppe.model.quota.QuotaBudget;
+import dev.steppe.rank.AccountScope;
+import dev.steppe.rank.Charge;
 import dev.steppe.rank.PreemptionLoss;
 import dev.steppe.rank.VictimSearch;
 import dev.steppe.rank.Victims;
@@ -20,11 +21,14 @@ import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import dev.steppe.state.proposal.ProposedState;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Searches victims by the rules of {@link Preemption}. Owned by one planner; caches the latest results. */
@@ -34,10 +38,10 @@ public final class PreemptionSearch implements VictimSearch {
     private final long inheritedReadCount;
     private @Nullable GroupNeed lastNeed;
     private @Nullable ProposedNeighbours lastNeighbours;
-    private @Nullable UnderQuota lastUnderQuota;
+    private @Nullable UnderAccounts lastUnderAccounts;
 
-    /** The candidates of one version of a job in one proposal. */
-    private record UnderQuota(ProposedNeighbours neighbours, JobKey job, int priority, QuotaCandidates search) {}
+    /** The candidates of one version of a job in one proposal, by the accounts that it has lacked; look-up only. */
+    private record UnderAccounts(JobKey job, int priority, Map<AccountScope, AccountCandidates> byScope) {}
 
     /** A search with an empty cache. */
     public PreemptionSearch(NodeReader reader) {
@@ -159,36 +163,28 @@ public final class PreemptionSearch implements VictimSearch {
 
     @Override
     public @Nullable List<Allocation> victimsUnder(
-            QuotaBudget budget, Usage need, Wish request, List<Allocation> gone, ProposedState proposal) {
+            AccountScope scope,
+            Predicate<Charge> suffices,
+            Wish request,
+            List<Allocation> gone,
+            ProposedState proposal) {
         Set<AllocationId> goneIds = new HashSet<>(); // never iterated
-        Usage freed = Usage.NONE;
-        for (Allocation victim : gone) {
-            goneIds.add(victim.id());
-            if (budget.quota()
-                    .equals(proposal.view().quotaOf(victim.slot().job().namespace()))) {
-                freed = freed.plus(Usage.of(victim));
-            }
-        }
-        budget.release(freed);
-        List<Allocation> victims = searchUnder(budget.quota(), request.version(), proposal)
-                .victims(budget, need, id -> proposal.isStopped(id) || goneIds.contains(id));
-        budget.take(freed);
-        return victims;
+        gone.forEach(victim -> goneIds.add(victim.id()));
+        return candidatesIn(scope, request.version(), proposal)
+                .victims(suffices, id -> proposal.isStopped(id) || goneIds.contains(id));
     }
 
-    private QuotaCandidates searchUnder(String quota, JobVersion version, ProposedState proposal) {
+    private AccountCandidates candidatesIn(AccountScope scope, JobVersion version, ProposedState proposal) {
         int priority = version.spec().priority();
-        UnderQuota last = lastUnderQuota;
-        if (last != null
-                && last.neighbours().areOf(proposal)
-                && last.job().equals(version.key())
-                && last.priority() == priority) {
-            return last.search();
-        }
         ProposedNeighbours neighbours = neighboursIn(proposal);
-        QuotaCandidates search = new QuotaCandidates(quota, version, neighbours, index, proposal.view());
-        lastUnderQuota = new UnderQuota(neighbours, version.key(), priority, search);
-        return search;
+        UnderAccounts last = lastUnderAccounts;
+        if (last == null || !last.job().equals(version.key()) || last.priority() != priority) {
+            last = new UnderAccounts(version.key(), priority, new HashMap<>());
+            lastUnderAccounts = last;
+        }
+        return last.byScope()
+                .computeIfAbsent(
+                        scope, unused -> new AccountCandidates(scope, version, neighbours, index, proposal.view()));
     }
 
     private GroupNeed needOf(TaskGroup group, GroupRequest needs) {
@@ -205,7 +201,7 @@ public final class PreemptionSearch implements VictimSearch {
         if (last == null || !last.areOf(proposal)) {
             last = new ProposedNeighbours(proposal);
             lastNeighbours = last;
-            lastUnderQuota = null;
+            lastUnderAccounts = null;
         }
         return last;
     }

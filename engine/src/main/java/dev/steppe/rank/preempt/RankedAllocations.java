@@ -6,6 +6,7 @@ import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Held;
+import dev.steppe.rank.AccountScope;
 import dev.steppe.rank.PreemptionLoss;
 import dev.steppe.rank.score.DeviceCapacity;
 import dev.steppe.state.AllocationCursor;
@@ -31,6 +32,7 @@ final class RankedAllocations {
     private final boolean hasFixedPriorities;
     private final int count;
     private final int lowestPriority; // also in the numbers, which most nodes then need not load
+    private final int lowestWithLimits; // the lowest priority of an allocation that holds a limit of the region
     /** By column, then by allocation. One array, since a search reads those of all nodes. */
     private final int[] numbers;
 
@@ -63,11 +65,14 @@ final class RankedAllocations {
         Arrays.sort(order);
         numbers = new int[(HOLDS_PARTS + 1) * count];
         namespaces = new String[count];
+        int withLimits = Integer.MAX_VALUE;
         for (int i = 0; i < count; i++) {
             row.moveTo((int) order[i]);
             namespaces[i] = row.job().namespace();
             write(i, (int) (order[i] >> Integer.SIZE), row.resources(), row.held());
+            withLimits = row.held().limits().isEmpty() ? withLimits : Math.min(withLimits, at(PRIORITY, i));
         }
+        lowestWithLimits = withLimits;
         lowestPriority = count == 0 ? 0 : at(PRIORITY, 0);
         boolean hasParts = !node.equipment().devices().isEmpty()
                 || !node.equipment().cores().ids().isEmpty();
@@ -150,9 +155,13 @@ final class RankedAllocations {
         return count > 0 && lowestPriority <= priorityMax;
     }
 
-    /** The same among the allocations under {@code quota}. */
-    boolean hasAnyUnder(String quota, int priorityMax, StateView view) {
-        for (int i = 0; i < count && at(PRIORITY, i) <= priorityMax; i++) {
+    /** The same among the allocations under the quota of {@code scope}, and with any limit if it has limits. */
+    boolean hasAnyUnder(AccountScope scope, int priorityMax, StateView view) {
+        if (!scope.limits().isEmpty() && lowestWithLimits <= priorityMax) {
+            return true;
+        }
+        String quota = scope.quota();
+        for (int i = 0; quota != null && i < count && at(PRIORITY, i) <= priorityMax; i++) {
             if ((i == 0 || !namespaces[i].equals(namespaces[i - 1])) && quota.equals(view.quotaOf(namespaces[i]))) {
                 return true;
             }

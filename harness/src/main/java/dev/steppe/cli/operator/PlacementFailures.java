@@ -2,7 +2,9 @@ package dev.steppe.cli.operator;
 
 import dev.steppe.agent.object.PlacementFailure;
 import dev.steppe.model.placement.Restriction;
+import dev.steppe.model.placement.Restriction.Claim;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -12,38 +14,54 @@ final class PlacementFailures {
 
     /** Prints the failures that an evaluation or a plan has by group; nothing if there are none. */
     static void print(Map<String, PlacementFailure> failures, ReportText text) {
-        failures.forEach((group, failure) -> text.line(message(group, failure)));
+        failures.forEach((group, failure) -> messages(failure).forEach(line -> text.line("group " + group + ": " + line)));
     }
 
-    private static String message(String group, PlacementFailure failure) {
+    static List<String> messages(PlacementFailure failure) {
+        Map<String, Integer> dimensions = new LinkedHashMap<>(failure.dimensionExhausted());
+        dimensions.keySet().removeIf(reason -> reason.startsWith(PlacementFailure.PLACE_IN_QUEUE));
+        if (dimensions.remove(Claim.TIME_LIMIT.reason()) == null) {
+            return List.of(unplaced(failure, dimensions));
+        }
+        String kept = "running allocations keep their time limit for now: " + Claim.TIME_LIMIT.reason();
+        boolean lacksNothing = failure.nodesEvaluated() == 0
+                && dimensions.isEmpty()
+                && failure.quotaExhausted().isEmpty();
+        return lacksNothing ? List.of(kept) : List.of(unplaced(failure, dimensions), kept);
+    }
+
+    private static String unplaced(PlacementFailure failure, Map<String, Integer> dimensions) {
         int unplacedCount = failure.coalescedFailures() + 1;
-        List<String> reasons = new ArrayList<>();
-        add(reasons, failure.constraintFiltered(), "");
-        add(reasons, failure.dimensionExhausted(), "too little ");
         int evaluatedCount = failure.nodesEvaluated();
         String allocations = unplacedCount + (unplacedCount == 1 ? " allocation" : " allocations");
-        List<String> waits = failure.dimensionExhausted().keySet().stream()
-                .filter(reason -> !reason.startsWith(PlacementFailure.PLACE_IN_QUEUE))
-                .toList();
-        if (evaluatedCount == 0 && !waits.isEmpty()) { // No node was tried, as for a job that awaits others.
-            return "group " + group + ": " + allocations + " not started: " + String.join(", ", waits);
+        List<String> accounts = new ArrayList<>();
+        failure.quotaExhausted().forEach(detail -> accounts.add("the quota of the namespace: " + detail));
+        for (String reason : dimensions.keySet()) {
+            if (Restriction.ofReason(reason) instanceof Restriction.Limit limit) {
+                accounts.add("the limit " + limit.name() + " of the region");
+            }
         }
+        if (!accounts.isEmpty()) {
+            boolean isClaimed = dimensions.containsKey(Claim.ACCOUNT.reason());
+            return allocations + " would exceed " + String.join(", and ", accounts)
+                    + (isClaimed ? "; " + Claim.ACCOUNT.reason() : "");
+        }
+        if (evaluatedCount == 0 && !dimensions.isEmpty()) { // No node was tried, as for a job that awaits others.
+            return allocations + " not started: " + String.join(", ", dimensions.keySet());
+        }
+        List<String> reasons = new ArrayList<>();
+        add(reasons, failure.constraintFiltered(), "");
+        add(reasons, dimensions, "too little ");
         String nodes = evaluatedCount == 0
                 ? "no node is ready in its datacenters and pool"
                 : "of " + evaluatedCount + " nodes: " + String.join(", ", reasons);
-        return "group " + group + ": " + allocations
-                + (failure.quotaExhausted().isEmpty()
-                        ? " found no node (" + nodes + ")"
-                        : " would exceed the quota of the namespace: "
-                                + failure.quotaExhausted().get(0));
+        return allocations + " found no node (" + nodes + ")";
     }
 
     private static void add(List<String> reasons, Map<String, Integer> counts, String prefix) {
         counts.forEach((reason, count) -> {
-            if (!reason.startsWith(PlacementFailure.PLACE_IN_QUEUE)) {
-                boolean isPhrase = Restriction.ofReason(reason) instanceof Restriction.Claim || reason.contains(": ");
-                reasons.add(count + " " + (isPhrase ? "" : prefix) + reason);
-            }
+            boolean isPhrase = Restriction.ofReason(reason) instanceof Claim || reason.contains(": ");
+            reasons.add(count + " " + (isPhrase ? "" : prefix) + reason);
         });
     }
 }

@@ -11,6 +11,7 @@ import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.QuotaShortage;
+import dev.steppe.model.placement.Restriction;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -46,11 +47,21 @@ public final class PlacementWriter {
                                 ? null
                                 : Amounts.of(verdicts.get(0).amounts().asked()),
                         shortage == null ? null : shortage.detail(),
+                        restrictions(failure),
                         obstacles(verdicts),
                         plan.remedy() == null ? null : remedy(plan.remedy())));
             }
         }
         return groups;
+    }
+
+    /** Those that no node is counted for, apart from the quota. */
+    private static List<String> restrictions(GroupFailure failure) {
+        return failure.restrictions().stream()
+                .filter(restriction -> !(restriction instanceof QuotaShortage))
+                .map(Restriction::reason)
+                .filter(reason -> failure.exhaustedBy().getOrDefault(reason, 0) == 0)
+                .toList();
     }
 
     /** The most frequent reasons come first. */
@@ -90,6 +101,8 @@ public final class PlacementWriter {
     private ApiPlacement.Remedy remedy(DryRun.Remedy remedy) {
         return new ApiPlacement.Remedy(
                 Amounts.of(remedy.less()),
+                remedy.lessAmounts().toMap(),
+                remedy.lessLimits().toMap(),
                 remedy.conditions(),
                 namesNodes ? candidate(remedy.nodeId(), remedy.amounts()) : null);
     }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import dev.steppe.model.job.Resources;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Why allocations of a job have no node, judged on the newest state. */
@@ -16,6 +17,10 @@ public record ApiPlacement(long index, ApiQueue.@Nullable WaitingJob queue, List
             int allocations,
             @Nullable Amounts requested,
             @Omitted @Nullable String quotaExhausted,
+
+            @JsonPropertyDescription("what else is in the way on every node, such as a limit of the region")
+            List<String> restrictions,
+
             List<Obstacle> obstacles,
             @Nullable Remedy remedy) {}
 
@@ -36,6 +41,8 @@ public record ApiPlacement(long index, ApiQueue.@Nullable WaitingJob queue, List
     @Schema("PlacementRemedy")
     public record Remedy(
             Amounts less,
+            Map<String, Long> lessAmounts,
+            Map<String, Long> lessLimits,
             List<String> withoutConstraints,
 
             @JsonPropertyDescription("null without the right to read nodes") @Nullable

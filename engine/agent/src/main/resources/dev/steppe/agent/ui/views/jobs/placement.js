@@ -39,7 +39,9 @@ function Group({ group }) {
   return html`
     <section class="stack job-unplaced">
       <div>
-        <h3>Group ${group.Name}: no node for ${plural(group.Allocations, 'allocation')}</h3>
+        <h3>
+          Group ${group.Name}${group.Allocations > 0 && `: no node for ${plural(group.Allocations, 'allocation')}`}
+        </h3>
         <p class="muted">
           ${requested
             ? `Each requests ${megahertz(requested.CPU)}, ${mebibytes(requested.MemoryMB)} of memory`
@@ -48,6 +50,8 @@ function Group({ group }) {
         </p>
       </div>
       ${group.QuotaExhausted && html`<${Notice} tone="wait">The quota is used up: ${group.QuotaExhausted}<//>`}
+      ${group.Restrictions?.length > 0 && html`
+        <${Notice} tone="wait">It has to wait: ${group.Restrictions.join('; ')}<//>`}
       ${group.Remedy && html`<${Remedy} remedy=${group.Remedy} />`}
       <div>
         ${obstacles.map((obstacle) => html`
@@ -57,10 +61,13 @@ function Group({ group }) {
 }
 
 /** The amounts are exact, so that they can be copied into the job file. */
-function Remedy({ remedy: { Less: less, WithoutConstraints: constraints, Node: node } }) {
+function Remedy({ remedy }) {
+  const { Less: less, WithoutConstraints: constraints, Node: node } = remedy;
+  const named = (amounts, words) => Object.entries(amounts ?? {}).map(([name, amount]) => [amount, words + name]);
   const changes = [
     ...constraints.map((constraint) => html`without the constraint <code>${constraint}</code>`),
     ...[[less.CPU, 'MHz less CPU'], [less.MemoryMB, 'MiB less memory'], [less.DiskMB, 'MiB less disk']]
+      .concat(named(remedy.LessAmounts, 'less '), named(remedy.LessLimits, 'less of limit '))
       .filter(([amount]) => amount > 0)
       .map(([amount, words]) => html`with <strong>${count(amount)} ${words}</strong>`),
   ];

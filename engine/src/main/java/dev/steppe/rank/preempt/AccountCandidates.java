@@ -3,8 +3,8 @@ package dev.steppe.rank.preempt;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
-import dev.steppe.model.placement.Usage;
-import dev.steppe.model.quota.QuotaBudget;
+import dev.steppe.rank.AccountScope;
+import dev.steppe.rank.Charge;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -14,14 +14,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The allocations under a quota among which one job chooses its victims. Nodes are read in the order of their lowest
+ * The holders of accounts among which one job chooses its victims. Nodes are read in the order of their lowest
  * priority, and only until no further node could lower the highest priority of the victims. Valid for one proposal.
  */
-final class QuotaCandidates {
+final class AccountCandidates {
     /** So many allocations are compared in any case, for victims that are few and small. */
     private static final int COMPARED_MIN = 256;
 
-    private final String quota;
+    private final AccountScope scope;
     private final int priority;
     private final ProposedNeighbours neighbours;
     private final EvictionIndex index;
@@ -31,10 +31,11 @@ final class QuotaCandidates {
     private final TreeMap<Integer, BitSet> unreadNodes = new TreeMap<>();
 
     private final List<Allocation> read = new ArrayList<>();
-    private QuotaPreemption search = new QuotaPreemption(List.of());
+    private AccountPreemption search;
 
-    QuotaCandidates(String quota, JobVersion job, ProposedNeighbours neighbours, EvictionIndex index, StateView view) {
-        this.quota = quota;
+    AccountCandidates(
+            AccountScope scope, JobVersion job, ProposedNeighbours neighbours, EvictionIndex index, StateView view) {
+        this.scope = scope;
         this.neighbours = neighbours;
         this.index = index;
         this.view = view;
@@ -42,16 +43,16 @@ final class QuotaCandidates {
         preemption = new Preemption(job.key(), priority, neighbours);
         index.tiersFor(priority, view).forEach((lowest, nodes) -> unreadNodes.put(lowest, (BitSet) nodes.clone()));
         unreadNodes.values().removeIf(BitSet::isEmpty);
-        readUpTo(COMPARED_MIN);
+        search = readUpTo(COMPARED_MIN);
     }
 
-    /** See {@link QuotaPreemption#victims}. */
+    /** See {@link AccountPreemption#victims}. */
     @Nullable
-    List<Allocation> victims(QuotaBudget budget, Usage need, Predicate<AllocationId> isGone) {
-        List<Allocation> victims = search.victims(budget, need, isGone);
+    List<Allocation> victims(Predicate<Charge> suffices, Predicate<AllocationId> isGone) {
+        List<Allocation> victims = search.victims(suffices, isGone);
         while (!unreadNodes.isEmpty() && (victims == null || victims.stream().anyMatch(this::mayOutrankUnread))) {
-            readUpTo(4 * read.size());
-            victims = search.victims(budget, need, isGone);
+            search = readUpTo(4 * read.size());
+            victims = search.victims(suffices, isGone);
         }
         return victims;
     }
@@ -60,19 +61,19 @@ final class QuotaCandidates {
         return neighbours.priority(victim) > unreadNodes.firstKey();
     }
 
-    private void readUpTo(int count) {
+    private AccountPreemption readUpTo(int count) {
         while (read.size() < count && !unreadNodes.isEmpty()) {
             BitSet nodes = unreadNodes.firstEntry().getValue();
             for (int node = nodes.nextSetBit(0); node >= 0 && read.size() < count; node = nodes.nextSetBit(node)) {
                 nodes.clear(node);
-                if (index.mayEvictUnder(quota, node, priority, view)) {
-                    read.addAll(view.liveCursorOn(node).records(EvictionIndex.victimsUnder(quota, priority, view)));
+                if (index.mayEvictUnder(scope, node, priority, view)) {
+                    read.addAll(view.liveCursorOn(node).records(EvictionIndex.victimsUnder(scope, priority, view)));
                 }
             }
             if (nodes.isEmpty()) {
                 unreadNodes.pollFirstEntry();
             }
         }
-        search = new QuotaPreemption(preemption.candidatesAmong(read));
+        return new AccountPreemption(preemption.candidatesAmong(read), scope, view);
     }
 }

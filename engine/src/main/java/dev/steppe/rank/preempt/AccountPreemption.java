@@ -2,8 +2,9 @@ package dev.steppe.rank.preempt;
 
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
-import dev.steppe.model.placement.Usage;
-import dev.steppe.model.quota.QuotaBudget;
+import dev.steppe.rank.AccountScope;
+import dev.steppe.rank.Charge;
+import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -12,30 +13,34 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the allocations to preempt so that a quota has room: those of the lowest possible highest priority, then the
- * smallest allocation that suffices alone, else few. None of them could stay. Valid for one view and one preempting
- * job.
+ * Finds the allocations to preempt so that a quota and limits have room: those of the lowest possible highest priority,
+ * then the smallest allocation that suffices alone, else few. None of them could stay. Valid for one view and one
+ * preempting job.
  */
-final class QuotaPreemption {
-    /** Single allocations before gangs; the largest allocations first, so that few suffice. */
+final class AccountPreemption {
+    /** Single allocations before gangs; those with most of what is lacking first, so that few suffice. */
     private static final Comparator<Candidate> FEWEST = Comparator.comparingInt(Candidate::memberCount)
+            .thenComparingLong(candidate -> -candidate.lacked())
             .thenComparingLong(candidate -> -candidate.victim().amount());
 
     private final List<Candidate> byPriority;
     private final List<Candidate> smallestFirst;
     private final List<Candidate> fewestFirst;
 
-    private record Candidate(Victim victim, Usage usage) {
+    /** {@code lacked}: see {@link AccountScope#lackedIn}. */
+    private record Candidate(Victim victim, Charge freed, long lacked) {
         int memberCount() {
             return victim.members().size();
         }
     }
 
-    /** {@code victims}: the candidates under the quota, ordered by {@link Victim#LEAST_IMPORTANT}. */
-    QuotaPreemption(List<Victim> victims) {
+    /** {@code victims}: the holders of the accounts, ordered by {@link Victim#LEAST_IMPORTANT}. */
+    AccountPreemption(List<Victim> victims, AccountScope scope, StateView view) {
         byPriority = victims.stream()
-                .map(victim -> new Candidate(
-                        victim, victim.members().stream().map(Usage::of).reduce(Usage.NONE, Usage::plus)))
+                .map(victim -> {
+                    Charge freed = Charge.freedBy(victim.members(), scope.quota(), view);
+                    return new Candidate(victim, freed, scope.lackedIn(freed));
+                })
                 .toList();
         smallestFirst = byPriority.stream()
                 .sorted(Comparator.comparing(Candidate::victim, Victim.SMALLEST))
@@ -44,13 +49,12 @@ final class QuotaPreemption {
     }
 
     /**
-     * The allocations whose removal gives the budget room for {@code need}; null if all together do not.
+     * The allocations whose removal suffices; null if all together do not.
      *
-     * @param isGone whether an allocation is preempted already, and the budget has its usage back
+     * @param isGone whether an allocation is preempted already, and {@code suffices} counts on that
      */
     @Nullable
-    List<Allocation> victims(QuotaBudget budget, Usage need, Predicate<AllocationId> isGone) {
-        Predicate<Usage> suffices = freed -> budget.shortageWithout(freed, need) == null;
+    List<Allocation> victims(Predicate<Charge> suffices, Predicate<AllocationId> isGone) {
         Predicate<Candidate> isLive =
                 candidate -> !isGone.test(candidate.victim().id());
         List<Candidate> leastImportant = firstThatSuffice(byPriority, isLive, suffices);
@@ -67,7 +71,7 @@ final class QuotaPreemption {
                 i < smallestFirst.size() && smallestFirst.get(i).victim().cost() <= cost;
                 i++) {
             Candidate candidate = smallestFirst.get(i);
-            if (isOption.test(candidate) && suffices.test(candidate.usage())) {
+            if (isOption.test(candidate) && suffices.test(candidate.freed())) {
                 return candidate.victim().members();
             }
         }
@@ -78,14 +82,14 @@ final class QuotaPreemption {
 
     /** The shortest prefix of the options that suffices; null if none does. */
     private static @Nullable List<Candidate> firstThatSuffice(
-            List<Candidate> candidates, Predicate<Candidate> isOption, Predicate<Usage> suffices) {
+            List<Candidate> candidates, Predicate<Candidate> isOption, Predicate<Charge> suffices) {
         List<Candidate> first = new ArrayList<>();
-        Usage freed = Usage.NONE;
+        Charge freed = Charge.NONE;
         boolean isEnough = suffices.test(freed);
         for (int i = 0; !isEnough && i < candidates.size(); i++) {
             if (isOption.test(candidates.get(i))) {
                 first.add(candidates.get(i));
-                freed = freed.plus(candidates.get(i).usage());
+                freed = freed.plus(candidates.get(i).freed());
                 isEnough = suffices.test(freed);
             }
         }
@@ -93,11 +97,11 @@ final class QuotaPreemption {
     }
 
     /** Spares as many as possible, the last first. */
-    private static List<Candidate> needed(List<Candidate> enough, Predicate<Usage> suffices) {
+    private static List<Candidate> needed(List<Candidate> enough, Predicate<Charge> suffices) {
         List<Candidate> needed = new ArrayList<>();
-        Usage freed = enough.stream().map(Candidate::usage).reduce(Usage.NONE, Usage::plus);
+        Charge freed = enough.stream().map(Candidate::freed).reduce(Charge.NONE, Charge::plus);
         for (int i = enough.size() - 1; i >= 0; i--) {
-            Usage without = freed.minus(enough.get(i).usage());
+            Charge without = freed.minus(enough.get(i).freed());
             if (suffices.test(without)) {
                 freed = without;
             } else {

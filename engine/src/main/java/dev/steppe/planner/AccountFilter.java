@@ -1,0 +1,25 @@
+package dev.steppe.planner;
+
+import dev.steppe.capacity.GroupUsage;
+import dev.steppe.model.quota.QuotaBudget;
+import dev.steppe.rank.Charge;
+import dev.steppe.state.StateView;
+
+/**
+ * Keeps the allocations of one group within the quota of their namespace and the limits of the region. Used for one
+ * attempt.
+ *
+ * @param least what one allocation takes from them on any node
+ */
+record AccountFilter(AccountBudget budget, GroupUsage usage, Charge least, StateView view) {
+    /** Whether the choice of the node matters: a quota counts the CPU of its cores, and the models of its devices. */
+    boolean dependsOnNode() {
+        return usage.dependsOnNode() && budget.quota() != null;
+    }
+
+    /** False if the cores or devices of this node exceed the quota. */
+    boolean admits(int ordinal) {
+        QuotaBudget quota = usage.dependsOnNode() ? budget.quota() : null;
+        return quota == null || quota.shortage(usage.on(view.nodeAt(ordinal).node())) == null;
+    }
+}

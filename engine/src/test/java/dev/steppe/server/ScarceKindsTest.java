@@ -1,0 +1,140 @@
+package dev.steppe.server;
+
+import static dev.steppe.server.ManualEngine.batch;
+import static dev.steppe.server.ManualEngine.service;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.steppe.api.AllocationReport;
+import dev.steppe.api.DryRun;
+import dev.steppe.api.Engine;
+import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.NamedAmounts;
+import dev.steppe.model.job.Task;
+import dev.steppe.model.placement.Allocation;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Preemption, the return of a service, and remedies are the same for every kind of thing that is scarce. */
+final class ScarceKindsTest {
+    private final ManualEngine manual = new ManualEngine();
+    private final Engine engine = manual.engine;
+
+    @AfterEach
+    void close() {
+        manual.close();
+    }
+
+    /** A service of two units runs, batch work has the other two, and more batch work waits. */
+    private void fill(Scarce kind, int priority) {
+        kind.provide(manual, "a", "b");
+        manual.must(engine.setReservation(ReservationConfig.BY_PRIORITY));
+        manual.submit(service("web", 1, kind.needing(2)).withPriority(priority));
+        manual.start("web");
+        manual.submit(batch("sweep", 100, kind.needing(1)).withPriority(10));
+        assertEquals(2, manual.live("sweep").size());
+    }
+
+    /** Ends batch allocations until the service is back. It must not have to wait for any that starts later. */
+    private void endBatchWorkUntilItIsBack() {
+        List<Allocation> running = manual.live("sweep");
+        for (int i = 0; i < running.size() && manual.live("web").isEmpty(); i++) {
+            manual.report(running.subList(i, i + 1), AllocationReport::complete);
+        }
+        assertEquals(1, manual.live("web").size());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aCrashedServiceWaitsOnlyForWorkThatRunsAlready(Scarce kind) {
+        fill(kind, 90);
+        manual.fail("web");
+        assertEquals(4, manual.live("sweep").size(), "nothing is kept during the reschedule delay");
+
+        manual.pass(31_000);
+
+        endBatchWorkUntilItIsBack();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aLostServiceWaitsOnlyForWorkThatRunsAlready(Scarce kind) {
+        fill(kind, 90);
+
+        manual.must(engine.down(manual.nodesOf("web").get(0)));
+
+        endBatchWorkUntilItIsBack();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aCrashedServiceThatMayPreemptEvictsJustEnough(Scarce kind) {
+        manual.allowPreemption();
+        fill(kind, 90);
+        manual.fail("web");
+
+        manual.pass(31_000);
+
+        assertEquals(1, manual.live("web").size());
+        assertEquals(2, manual.live("sweep").size());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aWaitingJobEvictsOnceThatIsEnough(Scarce kind) {
+        kind.provide(manual, "a");
+        manual.allowPreemption();
+        manual.must(engine.setReservation(ReservationConfig.OFF));
+        manual.submit(
+                batch("low", 1, kind.needing(2)).withPriority(10),
+                batch("equal", 1, kind.needing(2)),
+                batch("large", 1, kind.needing(4)));
+        assertEquals(1, manual.live("low").size());
+
+        manual.complete("equal");
+
+        assertEquals(1, manual.live("large").size());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "CPU, with 100 MHz of CPU less it would fit on node a",
+        "AMOUNT, with 1 mbit less it would fit on node a",
+        "QUOTA, with 100 MHz of CPU less it would fit on node a and in quota q",
+        "QUOTA_AMOUNT, with 1 mbit less it would fit on node a and in quota q",
+        "LIMIT, with 1 of limit nuke less it would fit on node a"
+    })
+    void aRemedyNamesWhatIsTooMuch(Scarce kind, String sentence) {
+        kind.provide(manual, "a");
+        manual.submit(batch("first", 1, kind.needing(2)));
+
+        assertEquals(List.of(sentence), remedies(batch("next", 1, kind.needing(3))));
+        manual.submit(batch("second", 1, kind.needing(2)));
+        assertEquals(List.of(), remedies(batch("next", 1, kind.needing(3))), "nothing is left");
+    }
+
+    @Test
+    void aRemedyCoversTheNodeAndTheLimitTogether() {
+        Scarce.LIMIT.provide(manual, "a");
+        Task task = Scarce.LIMIT.needing(6).withAmount("mbit", 103).withAmount("iops", 1);
+        manual.register(ManualEngine.node("b").withAmount("mbit", 90).withAmount("iops", 1));
+
+        DryRun run = manual.done(engine.explain(batch("job", 1, task)));
+
+        assertEquals(List.of("iops", "mbit"), run.groups().get(0).nodes().get(0).reasons());
+        DryRun.Remedy remedy = run.remedies().get(0);
+        assertEquals("b", remedy.nodeId());
+        assertEquals(NamedAmounts.of("mbit", 13), remedy.lessAmounts());
+        assertEquals(NamedAmounts.of("nuke", 2), remedy.lessLimits());
+    }
+
+    private List<String> remedies(Job job) {
+        return manual.done(engine.explain(job)).remedies().stream()
+                .map(DryRun.Remedy::sentence)
+                .toList();
+    }
+}
