@@ -230,7 +230,12 @@ public record DryRun(
             NamedAmounts lessLimits) {
         /** Without a change of named amounts or limits. */
         public Remedy(
-                String group, String nodeId, Resources less, List<String> conditions, Amounts amounts, String sentence) {
+                String group,
+                String nodeId,
+                Resources less,
+                List<String> conditions,
+                Amounts amounts,
+                String sentence) {
             this(group, nodeId, less, conditions, amounts, sentence, NamedAmounts.NONE, NamedAmounts.NONE);
         }
 

@@ -4,6 +4,7 @@ import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.QuotaShortage;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.model.quota.QuotaBudget;
@@ -29,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * a holder <em>takes the limit over</em>: it counts only live allocations from then on, exactly as a quota does, and
  * {@link dev.steppe.feasible.StartOrder} keeps its placements from starting too early.
  *
- * <p>Example: a limit of 8 has a holder of 4 that is shutting down, and four live holders of 1. An ordinary plan has
- * no room. One that takes over has room for 4, and evicts one holder to place an allocation of 5.
+ * <p>Example: a limit of 8 has a holder of 4 that is shutting down, and four live holders of 1. An ordinary plan has no
+ * room. One that takes over has room for 4, and evicts one holder to place an allocation of 5.
  */
 final class AccountBudget {
     private final StateView view;
@@ -38,6 +39,7 @@ final class AccountBudget {
     private final Function<String, QuotaBudget> opening;
     private final Map<String, QuotaBudget> limits = new HashMap<>(); // look-up only
     private final Set<String> takenOver = new HashSet<>(); // look-up only
+    private final Set<AllocationId> stopped = new HashSet<>(); // look-up only
     private NamedAmounts withheld = NamedAmounts.NONE;
     private @Nullable NamedAmounts comingFree; // null until a limit is taken over
 
@@ -77,12 +79,18 @@ final class AccountBudget {
     void stop(Allocation live, boolean isLost) {
         forEach(Charge.of(live.resources(), live.held()), isLost ? QuotaBudget::releaseLost : QuotaBudget::release);
         withheld = withheld.plus(live.held().limits());
+        stopped.add(live.id());
+    }
+
+    boolean hasStopped(Allocation own) {
+        return stopped.contains(own.id());
     }
 
     /** Reverts the {@link #stop} of an allocation that is not lost. */
     void keep(Allocation live) {
         take(Charge.of(live.resources(), live.held()));
         withheld = withheld.minus(live.held().limits());
+        stopped.remove(live.id());
     }
 
     /** A successor gets so much of the limits of a stopped allocation; negative amounts revert that. */
@@ -180,7 +188,8 @@ final class AccountBudget {
                 || (view.follows(ApplyRule.EVICTIONS_FREE_AT_ONCE) && quota.mayEvictFor(need.ofQuota()));
         return mayEvict
                 && lacking.limits().stream()
-                        .allMatch(name -> takenOver.contains(name) && limit(name).mayEvictFor(asked(name, need)));
+                        .allMatch(
+                                name -> takenOver.contains(name) && limit(name).mayEvictFor(asked(name, need)));
     }
 
     /** Describes why the accounts do not {@linkplain #allows allow} {@code need}. */
@@ -213,7 +222,8 @@ final class AccountBudget {
         }
         for (int i = 0; i < charge.ofLimits().size(); i++) {
             String name = charge.ofLimits().nameAt(i);
-            change.accept(limit(name), RegionLimits.usageOf(name, charge.ofLimits().amountAt(i)));
+            change.accept(
+                    limit(name), RegionLimits.usageOf(name, charge.ofLimits().amountAt(i)));
         }
     }
 

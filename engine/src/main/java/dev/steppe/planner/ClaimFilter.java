@@ -7,6 +7,8 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Restriction.Claim;
 import dev.steppe.rank.PlacementSearch;
+import dev.steppe.state.AllocationCursor;
+import dev.steppe.state.StateView;
 import dev.steppe.state.proposal.ProposedState;
 import java.util.Collections;
 import java.util.Iterator;
@@ -25,6 +27,7 @@ final class ClaimFilter {
     private static final int PASSED_MAX = 64;
 
     private final Claims claims;
+    private final JobVersion version;
     private final JobKey job;
     private final QueuePosition position;
     private final PlacementSearch search;
@@ -47,8 +50,9 @@ final class ClaimFilter {
     private NodeAmounts lastNeed = NodeAmounts.NONE;
 
     private ClaimFilter(
-            Claims claims, Job job, QueuePosition position, PlacementSearch search, ProposedState proposal) {
+            Claims claims, JobVersion job, QueuePosition position, PlacementSearch search, ProposedState proposal) {
         this.claims = claims;
+        version = job;
         this.job = job.key();
         this.position = position;
         this.search = search;
@@ -104,7 +108,7 @@ final class ClaimFilter {
         if (claims.isEmpty() || job == null || job.spec().type().isOnEveryNode()) {
             return null;
         }
-        ClaimFilter filter = new ClaimFilter(claims, job.spec(), position, search, proposal);
+        ClaimFilter filter = new ClaimFilter(claims, job, position, search, proposal);
         granted.show(claims);
         filter.readGrants(job.spec(), granted);
         return filter;
@@ -133,6 +137,9 @@ final class ClaimFilter {
             return leaves(future.claimedOn(ordinal), ordinal, group) ? null : Claim.RESERVED;
         }
         NodeClaim claim = claims.on(ordinal);
+        if (claim != null && outstaysPredecessors(ordinal, claim, group)) {
+            return Claim.RESERVED;
+        }
         if (claim == null
                 || ordinal == replacedOn
                 || (shareLeft > 0 && placedCounts.get(ordinal) < claim.grantedTo(job))) {
@@ -157,6 +164,35 @@ final class ClaimFilter {
                         .covers(need)
                 ? null
                 : Claim.RESERVED;
+    }
+
+    /** Whether the allocation would keep what a reservation expects back from allocations that the plan stops. */
+    private boolean outstaysPredecessors(int ordinal, NodeClaim claim, TaskGroup group) {
+        if (claim.reservations().isEmpty()
+                || !proposal.isChangedOn(ordinal)
+                || !TimeExtensions.matter(claims, version)) {
+            return false;
+        }
+        StateView view = proposal.view();
+        NodeAmounts had = NodeAmounts.NONE;
+        long oldEndMs = Long.MAX_VALUE;
+        for (AllocationCursor live = view.liveCursorOn(ordinal); live.next(); ) {
+            boolean isStopped = live.job().equals(job) && proposal.isStopped(live.id());
+            long endMs = isStopped ? TimeExtensions.endMs(live, view) : Long.MAX_VALUE;
+            if (endMs != Long.MAX_VALUE) {
+                had = had.plus(NodeAmounts.of(live.resources(), live.held()));
+                oldEndMs = Math.min(oldEndMs, endMs);
+            }
+        }
+        if (oldEndMs == Long.MAX_VALUE) {
+            return false;
+        }
+        long runMs = group.policies().maxRunDurationMs();
+        NodeAmounts need = needOn(ordinal, group);
+        var stay = new TimeExtensions.Stay(
+                ordinal, had, oldEndMs, need, runMs == 0 ? Long.MAX_VALUE : claims.endMs(runMs));
+        return !new TimeExtensions(claims, version, position, view)
+                .admitsOnNode(stay, freeFor(need, ordinal).minus(had), claim);
     }
 
     /** What the jobs ahead leave of {@code free} to allocations without a time limit. */

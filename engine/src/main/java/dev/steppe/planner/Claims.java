@@ -135,6 +135,11 @@ public final class Claims {
         return byOrdinal == other.byOrdinal;
     }
 
+    /** The claims on all quotas and limits. */
+    public List<QuotaClaim> ofAccounts() {
+        return quotaClaims;
+    }
+
     /** Null unless a reservation is being planned. */
     @Nullable
     FutureView future() {

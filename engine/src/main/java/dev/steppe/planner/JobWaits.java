@@ -90,7 +90,18 @@ final class JobWaits {
             }
         }
         vacant.values().forEach(this::addVacancy);
+        if (blocked != null && KeptTimeLimits.isWaitOf(blocked)) {
+            addKeptTimeLimits();
+        }
         return JobState.waitingFor(List.copyOf(waits.values()));
+    }
+
+    private void addKeptTimeLimits() {
+        for (AllocationCursor row = view.cursorOfJob(job.key()); row.nextLive(row.position() + 1); ) {
+            if (TimeExtensions.endMs(row, job, view) > TimeExtensions.endMs(row, view)) {
+                add(Reason.TIME_LIMIT, row.group(), 1, 0);
+            }
+        }
     }
 
     private Reason reasonOf(Placement wanted, @Nullable Evaluation blocked) {

@@ -33,7 +33,8 @@ final class NodeExplanations {
             // No smaller request helps on a node that is kept for another job.
             List<NodeVerdict> unclaimed =
                     verdicts.stream().filter(verdict -> !verdict.isClaimed()).toList();
-            Remedy remedy = new RemedySearch(proposal, search, memo, groupContext, draft.shortage(group)).find(unclaimed);
+            Remedy remedy =
+                    new RemedySearch(proposal, search, memo, groupContext, draft.shortage(group)).find(unclaimed);
             if (remedy != null) {
                 remedies.put(group, remedy);
             }

@@ -236,8 +236,7 @@ public final class PlacementTrial {
                 view.config().in(view.pool(work.version().spec().nodePool()));
         SchedulerConfig packing = new SchedulerConfig(
                 SchedulerConfig.Algorithm.BINPACK, config.preemption(), config.memoryOversubscription(), false, false);
-        return new GroupContext(
-                work.version(), work.group(), packs ? packing : config, withMembers(work), null, null);
+        return new GroupContext(work.version(), work.group(), packs ? packing : config, withMembers(work), null, null);
     }
 
     /** Work that requires a topology goes only where its gang runs in the view, and so nowhere if it does not run. */

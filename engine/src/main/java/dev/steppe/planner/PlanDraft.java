@@ -72,6 +72,9 @@ final class PlanDraft {
 
         /** What the plan may still take from its quota and the limits; the same object throughout a draft. */
         AccountBudget accounts();
+
+        /** False if a reservation counts on what the live allocation has of the accounts. Ask once for each. */
+        boolean mayPassOn(Allocation own);
     }
 
     /**
@@ -94,7 +97,7 @@ final class PlanDraft {
             stops.add(stop);
             Allocation stopped = existing(stop.id());
             free(stopped);
-            if (source.accounts().counts(stopped)) {
+            if (source.accounts().counts(stopped) && source.mayPassOn(stopped)) {
                 source.accounts().stop(stopped, stop.lost());
             }
         }
@@ -189,8 +192,8 @@ final class PlanDraft {
         boolean isOtherVersion = !tally.failedVersions.isEmpty()
                 && !tally.failedVersions.contains(wanted.version().version());
         AccountBudget.Shortage shortage = tally.shortage;
-        boolean mayInherit = shortage != null
-                && (shortage.limits().isEmpty() ? wanted.stop() != null : wanted.previous() != null);
+        boolean mayInherit =
+                shortage != null && (shortage.limits().isEmpty() ? wanted.stop() != null : wanted.previous() != null);
         return !isOtherVersion && !mayInherit;
     }
 
@@ -232,7 +235,8 @@ final class PlanDraft {
     private boolean mayFitInPlaceOf(Allocation stopped, Wish request, GroupContext now) {
         Wish.Where there = Wish.Where.only(stopped.nodeId());
         return freesOtherNodes(now)
-                || choose(now.request(request.ordinal(), there, false, request.canary()), now.withoutAccounts()) != null;
+                || choose(now.request(request.ordinal(), there, false, request.canary()), now.withoutAccounts())
+                        != null;
     }
 
     /** Like {@link #chooseWithin}, with what the placement gets back from its predecessor. */
@@ -244,8 +248,11 @@ final class PlanDraft {
             return chooseWithin(accounts, request, now);
         }
         AccountBudget budget = accounts.budget();
-        if (wanted.stop() != null) {
+        if (wanted.stop() != null && source.mayPassOn(previous)) {
             budget.stop(previous, /* isLost= */ false);
+        }
+        if (!budget.hasStopped(previous)) {
+            return chooseWithin(accounts, request, now);
         }
         // Without this, no update could pass a limit that is used up.
         NamedAmounts inherited = previous.held().limits().min(accounts.least().ofLimits());

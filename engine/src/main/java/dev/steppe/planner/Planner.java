@@ -21,6 +21,8 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.MissingParts;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.Blockage;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.Plan;
@@ -49,6 +51,7 @@ import dev.steppe.state.proposal.ProposedState;
 import dev.steppe.state.proposal.RecordCache;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -87,6 +90,7 @@ public final class Planner {
     private @Nullable ProposedState latest; // the state under the plan of the last attempt
     private @Nullable PlanPlacements latestPlacements; // of that plan
     private @Nullable ProposedState context; // the view plus all plans in flight, as known to the search
+    private boolean latestExtends; // whether that plan raises time limits into what reservations leave
     private boolean foundNothingToTake; // of the last attempt that was not sure
 
     /** A planner with the built-in score terms. */
@@ -235,7 +239,7 @@ public final class Planner {
         Plan plan = attempt.plan();
         if (plan != null && latestPlacements != null) {
             inFlight.add(plan, latestPlacements);
-        } else if (plan != null && !plan.stops().isEmpty()) {
+        } else if (plan != null && (!plan.stops().isEmpty() || latestExtends)) {
             inFlight.add(plan, new PlanPlacements(Objects.requireNonNull(latest).view(), 0, 0));
         }
         context = attempt.onlyPlaces() ? latest : null;
@@ -293,6 +297,7 @@ public final class Planner {
         }
         latest = proposal;
         latestPlacements = null;
+        latestExtends = false;
         return proposal;
     }
 
@@ -358,6 +363,10 @@ public final class Planner {
         private @Nullable QuotaBudget quota;
         private @Nullable AccountBudget accounts; // null until it is needed
 
+        private @Nullable JobVersion extending; // the job, if reservations may count on the ends of its allocations
+        private @Nullable TimeExtensions extensions; // null until it is needed
+        private List<AllocationId> heldBack = List.of();
+
         private @Nullable GroupContext inPlaceTerms; // of the last allocation that was checked for an update in place
         private boolean hasRefusedUpdate; // in place, for a reason that plans in flight may have caused
 
@@ -380,6 +389,8 @@ public final class Planner {
         private void yieldTo(Claims all, @Nullable JobVersion job, QueuePosition position) {
             allClaims = all;
             this.position = position;
+            extending = job != null && TimeExtensions.matter(all, job) ? job : null;
+            extensions = null;
             runMs = job == null || all.isEmpty() ? Long.MAX_VALUE : QuotaClaim.runMsOf(job.spec());
             claims = ClaimFilter.of(all, job, position, search(), proposal, grantedNodes);
             all.ended().forEach(search()::stop);
@@ -418,7 +429,7 @@ public final class Planner {
             if (gate.isClosed()) {
                 boolean updatesInPlace = GatedJob.updatesInPlace(job, gate, view);
                 PlanAttempt rest = plan(job, GatedJob.withoutStarts(wanted, updatesInPlace), unused -> {}, null);
-                return rest.isSure()
+                return rest.isSure() && heldBack.isEmpty()
                         ? GatedJob.waiting(rest, wanted, gate.reasons(view, evaluation.job()), evaluation)
                         : rest;
             }
@@ -523,7 +534,7 @@ public final class Planner {
             boolean isGuess = explanations == null && !inFlight.isEmpty();
             PlanDraft draft = new PlanDraft(proposal, search(), this, limits, isGuess);
             draft.stop(wanted.stops());
-            List<Plan.InPlace> updates = draft.update(pinned(wanted.updates()));
+            List<Plan.InPlace> updates = draft.update(pinned(withoutDelays(wanted.updates())));
             List<Plan.Mark> marks = draft.mark(wanted.marks());
             if (explanations != null && job != null) {
                 explanations.checkNodes(job, this, proposal, search());
@@ -532,7 +543,7 @@ public final class Planner {
             int rowsLeft = limits.rowsMax() - draft.stops().size() - updates.size();
             var ordered = groupOrder == null ? wanted.placements() : groupOrder.placements();
             draft.place(ordered, job == null ? 0 : job.version(), rowsLeft);
-            if (!draft.isSure() || (isGuess && needsPlansInFlight(job, draft, updates))) {
+            if (!draft.isSure() || (isGuess && (latestExtends || needsPlansInFlight(job, draft, updates)))) {
                 foundNothingToTake = !draft.isSure() && ordered.size() == 1 && canTakeNothing(job, draft);
                 return PlanAttempt.unsure(view.index());
             }
@@ -546,6 +557,7 @@ public final class Planner {
             if (allAtOnce && !draft.failures().isEmpty()) {
                 draft.dropPlaces(wanted.stops());
                 updates = List.of();
+                heldBack = List.of();
                 change = new Plan.DeploymentChange(List.of(), change.cancelId(), false);
             }
             if (sparesVictims) {
@@ -603,6 +615,31 @@ public final class Planner {
             return !ofPool.preemption().isAllowedFor(job.spec().type());
         }
 
+        /** Holds back the updates whose higher time limit would delay a reservation. */
+        private List<Plan.InPlace> withoutDelays(List<Plan.InPlace> updates) {
+            if (extending == null || updates.isEmpty()) {
+                return updates;
+            }
+            TimeExtensions check = extensionsOf(extending);
+            heldBack = check.heldBack(updates.stream().map(Plan.InPlace::id).toList());
+            latestExtends = check.hasMetReservation();
+            Set<AllocationId> ids = Set.copyOf(heldBack); // look-up only
+            return updates.stream().filter(update -> !ids.contains(update.id())).toList();
+        }
+
+        @Override
+        public boolean mayPassOn(Allocation own) {
+            return extending == null
+                    || extensionsOf(extending).mayPassOn(Objects.requireNonNull(view.cursorAt(own.id())));
+        }
+
+        private TimeExtensions extensionsOf(JobVersion job) {
+            if (extensions == null) {
+                extensions = new TimeExtensions(allClaims, job, position, view);
+            }
+            return extensions;
+        }
+
         private List<Plan.InPlace> pinned(List<Plan.InPlace> updates) {
             return checks.isEmpty() || !view.follows(ApplyRule.RUNS_NO_PLUGINS)
                     ? updates
@@ -618,9 +655,12 @@ public final class Planner {
                 @Nullable SystemReconcileResult system) {
             String fullNodeId =
                     system == null || system.blockedNodeId().isEmpty() ? draft.fullNodeId() : system.blockedNodeId();
-            List<GroupFailure> failures = draft.failures();
+            List<GroupFailure> failures =
+                    heldBack.isEmpty() ? draft.failures() : KeptTimeLimits.noted(draft.failures(), heldBack, view);
             boolean waits = !failures.isEmpty() && (system == null || !fullNodeId.isEmpty());
             boolean staysBlocked = waits && evaluation.status() == Evaluation.Status.BLOCKED;
+            Blockage blockage = waits ? BlockedReasons.of(draft, view) : Blockage.NONE;
+            blockage = heldBack.isEmpty() ? blockage : KeptTimeLimits.noted(blockage);
             return new PlanAttempt(
                     view.index(),
                     true,
@@ -631,12 +671,11 @@ public final class Planner {
                                     && changed == null
                                     && PlanAttempt.isStepOfUpdate(job, plan, view)),
                     failures,
-                    waits
-                            ? BlockedReasons.waiting(BlockedReasons.of(draft, view), fullNodeId, evaluation)
-                            : Waiting.NONE,
+                    waits ? BlockedReasons.waiting(blockage, fullNodeId, evaluation) : Waiting.NONE,
                     staysBlocked ? Evaluation.Status.BLOCKED : Evaluation.Status.COMPLETE,
                     waits
                             ? Shortfall.of(job, wanted.placements(), draft.placements(), failures, view)
+                                    .holdingBack(heldBack)
                             : Shortfall.NONE);
         }
 

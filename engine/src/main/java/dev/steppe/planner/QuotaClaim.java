@@ -6,14 +6,30 @@ import dev.steppe.model.placement.Usage;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** The part of a quota that the queue has granted to a waiting job, or that the job has reserved. */
-public record QuotaClaim(String quota, Precedence precedence, Usage amounts, long startMs) implements Promise {
+/**
+ * The part of a quota that the queue has granted to a waiting job, or that the job has reserved.
+ *
+ * @param amounts without what is sure to come free by {@code startMs}
+ * @param need all that a reservation is for; nothing for a grant
+ */
+public record QuotaClaim(String quota, Precedence precedence, Usage amounts, long startMs, Usage need)
+        implements Promise {
     /** In place of a quota: the named amounts of the claim are of the region's limits. */
     public static final String LIMITS = "";
+
+    /** A claim that counts on the end of no allocation. */
+    public QuotaClaim(String quota, Precedence precedence, Usage amounts, long startMs) {
+        this(quota, precedence, amounts, startMs, Usage.NONE);
+    }
 
     /** A claim that no job may backfill. */
     public QuotaClaim(String quota, Precedence precedence, Usage amounts) {
         this(quota, precedence, amounts, UNKNOWN);
+    }
+
+    /** The same claim as a reservation for so much. */
+    public QuotaClaim needing(Usage newNeed) {
+        return new QuotaClaim(quota, precedence, amounts, startMs, newNeed);
     }
 
     /** The longest time limit of the job's groups; Long.MAX_VALUE if one has none. */

@@ -6,6 +6,7 @@ import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.Plan;
@@ -29,14 +30,25 @@ import org.jspecify.annotations.Nullable;
  * @param groups empty if the planner gave no account, because it threw or lost its races
  * @param replaces whether an allocation may use what a running allocation of the job frees
  * @param lacksQuota whether the quota was in the way
+ * @param heldBack the allocations that keep their time limit; see {@link TimeExtensions}
  */
-public record Shortfall(List<Group> groups, boolean replaces, boolean lacksQuota) {
+public record Shortfall(List<Group> groups, boolean replaces, boolean lacksQuota, List<AllocationId> heldBack) {
     /** No account. */
     public static final Shortfall NONE = new Shortfall(List.of(), false, false);
 
-    /** Takes an ordered copy. */
+    /** Takes ordered copies. */
     public Shortfall {
         groups = List.copyOf(groups);
+        heldBack = List.copyOf(heldBack);
+    }
+
+    /** Without allocations that keep their time limit. */
+    public Shortfall(List<Group> groups, boolean replaces, boolean lacksQuota) {
+        this(groups, replaces, lacksQuota, List.of());
+    }
+
+    Shortfall holdingBack(List<AllocationId> ids) {
+        return ids.isEmpty() ? this : new Shortfall(groups, replaces, lacksQuota, ids);
     }
 
     /** {@code count} allocations of the group, in this version of the job, have no node. */

@@ -262,7 +262,17 @@ final class Account {
         Usage then = id.partOf(all, all.amounts());
         QuotaClaim own = grants.get(waiter);
         Usage now = grantedBefore(waiter).plus(binding(waiter, nowMs)).minus(own == null ? Usage.NONE : own.amounts());
-        return !then.equals(Usage.NONE) && !then.equals(now);
+        return (!then.equals(Usage.NONE) && !then.equals(now))
+                || (waiter.replaces() && failedUnder.ofAccounts().stream().anyMatch(old -> isWithdrawn(old, waiter)));
+    }
+
+    /** A reservation that claims nothing may still count on the end of an allocation that the waiter would replace. */
+    private boolean isWithdrawn(QuotaClaim old, Waiter waiter) {
+        return old.quota().equals(id.claimName())
+                && !id.partOf(old.need(), old.need().amounts()).equals(Usage.NONE)
+                && old.precedence().binds(waiter.job, waiter.position)
+                && reserved.stream()
+                        .noneMatch(each -> each.claim.needing(each.need).equals(old));
     }
 
     /** Whether another job has a grant that holds against the waiter. */
@@ -363,6 +373,6 @@ final class Account {
 
     void addClaimsTo(List<QuotaClaim> all) {
         all.addAll(grants.values());
-        reserved.forEach(each -> all.add(each.claim));
+        reserved.forEach(each -> all.add(each.claim.needing(each.need)));
     }
 }

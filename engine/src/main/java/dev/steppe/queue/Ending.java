@@ -8,8 +8,8 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.Usage;
-import dev.steppe.model.time.Timeline;
 import dev.steppe.planner.NodeAmounts;
+import dev.steppe.planner.TimeExtensions;
 import dev.steppe.rank.preempt.PreemptionSearch;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
@@ -53,12 +53,10 @@ record Ending(
         }
         TaskGroup group = version.spec().group(live.group()).orElse(null);
         long runMs = group == null ? 0 : group.policies().maxRunDurationMs();
-        Timeline timeline = view.timeline();
-        if (runMs == 0 || timeline.markCount() == 0) {
+        if (runMs == 0 || view.timeline().markCount() == 0) {
             return SOME_TIME;
         }
-        long ageMs = timeline.wallMs(view.logTimeMs(), view.index()) - timeline.writtenMs(live.createIndex());
-        return after(Math.max(0, view.logTimeMs() - Math.max(0, ageMs)), runMs);
+        return after(TimeExtensions.placedMs(live, view), runMs);
     }
 
     /** When work ends that begins at {@code startMs}; at most {@link #SOME_TIME}. */

@@ -40,6 +40,7 @@ public final class JobQueue {
     private final LongConsumer wake;
     private final PluginChecks checks;
     private final Map<JobKey, Waiter> waiters = new LinkedHashMap<>();
+    private final ExtensionWaits extensions = new ExtensionWaits();
     private @Nullable StateView view;
     private @Nullable CapacityMatcher matcher;
     private CapacityMatcher.@Nullable Indexes indexes;
@@ -61,6 +62,7 @@ public final class JobQueue {
     /** Forgets all waiters, and starts from {@code newView}; null = this server does not lead. */
     public void reset(@Nullable StateView newView) {
         waiters.clear();
+        extensions.clear();
         view = newView;
         indexes = null;
         matcher = null;
@@ -128,6 +130,10 @@ public final class JobQueue {
      */
     public void add(Evaluation blocked, @Nullable Shortfall shortfall, @Nullable Claims failedUnder, long nowMs) {
         StateView current = Objects.requireNonNull(view);
+        if (extensions.add(blocked, shortfall, failedUnder)) {
+            removeWaiter(blocked.job());
+            return;
+        }
         Waiter waiter = waiters.computeIfAbsent(blocked.job(), unused -> new Waiter(blocked, current, nowMs));
         if (waiter.evalId != blocked.id()) {
             throw Invariant.broken("a job waits twice: evaluations", waiter.evalId, blocked.id());
@@ -152,6 +158,11 @@ public final class JobQueue {
 
     /** The job waits no longer. */
     public void remove(JobKey job) {
+        extensions.remove(job);
+        removeWaiter(job);
+    }
+
+    private void removeWaiter(JobKey job) {
         Waiter waiter = waiters.remove(job);
         if (matcher != null && isIdle(Objects.requireNonNull(view))) {
             matcher = null;
@@ -162,7 +173,9 @@ public final class JobQueue {
 
     /** The job is about to be planned; returns the index of the view that its planner needs. */
     public long woken(JobKey job) {
-        Objects.requireNonNull(waiters.get(job)).isWoken = true;
+        if (!extensions.woken(job) || waiters.containsKey(job)) {
+            Objects.requireNonNull(waiters.get(job)).isWoken = true;
+        }
         return Objects.requireNonNull(view).index();
     }
 
@@ -188,6 +201,11 @@ public final class JobQueue {
         StateView current = Objects.requireNonNull(view);
         QueuePosition byAge = QueuePosition.of(evaluation, current);
         JobVersion job = policy.smallFirstMs() == 0 ? null : current.job(evaluation.job());
+        QueuePosition extending =
+                job == null || published == null ? null : extensions.positionOf(byAge, job.spec(), published.claims());
+        if (extending != null) {
+            return extending;
+        }
         return matcher == null || job == null ? byAge : matcher.order().positionOf(byAge, job.spec(), 0);
     }
 
@@ -212,6 +230,7 @@ public final class JobQueue {
             indexes = matcher == null ? null : indexes;
             lowestArrival = Integer.MAX_VALUE;
             published = null;
+            wakeExtensions(Claims.NONE, nowMs);
             return null;
         }
         StateView current = Objects.requireNonNull(view);
@@ -221,11 +240,25 @@ public final class JobQueue {
                     current, new CapacityMatcher.Context(waiters, wake, checks, indexes, pastUse), nowMs);
             published = null;
         }
-        matcher.match(lowestArrival, nowMs);
+        matcher.match(Math.min(lowestArrival, extensions.lowestPriority()), nowMs);
         if (published == null || published.view().index() != current.index() || matcher.haveClaimsChanged()) {
             published = new QueueView(current, matcher.claims(nowMs));
         }
+        if (!extensions.isEmpty() && !matcher.hasBacklog()) { // Else a reservation may be missing that is due.
+            wakeExtensions(published.claims(), nowMs);
+        }
         return published;
+    }
+
+    private void wakeExtensions(Claims claims, long nowMs) {
+        if (!extensions.isEmpty()) {
+            extensions.wake(
+                    Objects.requireNonNull(view),
+                    claims,
+                    row -> Objects.requireNonNullElse(positionOf(row), QueuePosition.LAST),
+                    wake,
+                    nowMs);
+        }
     }
 
     /** Reading a node costs about as much as following 16 rows, and 64 nodes are read at no noticeable cost. */

@@ -8,6 +8,7 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Blockage;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.planner.GatedJob;
+import dev.steppe.planner.KeptTimeLimits;
 import dev.steppe.planner.QueueOrder;
 import dev.steppe.planner.QueuePosition;
 import dev.steppe.planner.Shortfall;
@@ -98,7 +99,7 @@ final class QueueEntry {
             job.groups().forEach(group -> counts.put(group.name(), group.count()));
             return counts;
         }
-        row.failures().forEach(each -> counts.merge(each.group(), Math.max(1, each.unplacedCount()), Integer::sum));
+        row.failures().stream().filter(each -> !KeptTimeLimits.isOnlyReasonOf(each)).forEach(each -> counts.merge(each.group(), Math.max(1, each.unplacedCount()), Integer::sum));
         if (!counts.isEmpty() && job.isGang()) {
             // The row does not count the allocations that found a node, and were dropped with the others.
             JobVersion version = Objects.requireNonNull(view.job(key()));

@@ -23,6 +23,7 @@ import dev.steppe.model.placement.QueueStatus.WaitingJob;
 import dev.steppe.model.placement.Restriction;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.planner.Claims;
+import dev.steppe.planner.KeptTimeLimits;
 import dev.steppe.planner.NodeAmounts;
 import dev.steppe.planner.NodeClaim;
 import dev.steppe.planner.QueueOrder;
@@ -157,7 +158,7 @@ public final class QueueReport {
         view.forEachOpenEvaluation(row -> {
             Evaluation newest = row.status() == Evaluation.Status.BLOCKED ? blockedOf(row.job(), view) : null;
             JobVersion job = newest != null && newest.id() == row.id() ? view.job(row.job()) : null;
-            if (job != null && !job.stopped()) {
+            if (job != null && !job.stopped() && !KeptTimeLimits.isOnlyWaitOf(row)) {
                 entries.add(new QueueEntry(job.spec(), row, false, order, view));
             }
         });
@@ -243,6 +244,16 @@ public final class QueueReport {
         Set<String> reasons = new LinkedHashSet<>(row.blockage().missing());
         boolean lackedAccount = false;
         for (GroupFailure failure : row.failures()) {
+            if (KeptTimeLimits.isOnlyReasonOf(failure)) {
+                continue;
+            }
+            if (failure.restrictions().contains(Restriction.Claim.ACCOUNT) && shortages.isEmpty()) {
+                failure.restrictions().stream()
+                        .filter(restriction -> !(restriction instanceof Restriction.Claim))
+                        .forEach(account -> reasons.add(account.reason()));
+                reasons.add("its turn");
+                continue;
+            }
             if (failure.quotaShortage() != null) {
                 lackedAccount = true;
                 continue;

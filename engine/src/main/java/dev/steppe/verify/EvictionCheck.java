@@ -117,7 +117,8 @@ final class EvictionCheck {
                 || (context.view().follows(ApplyRule.EVICTS_FOR_LIMITS)
                         && victim.held()
                                 .limits()
-                                .overlaps(context.places().held(eviction.place()).limits()))
+                                .overlaps(
+                                        context.places().held(eviction.place()).limits()))
                 || (freesAtOnce(context) && isGang(context, victim.slot().job()));
         if (!victim.nodeId().equals(nodeId) && !mayBeElsewhere) {
             return "allocation " + eviction.id() + " to be evicted is on " + victim.nodeId() + ", its place on "

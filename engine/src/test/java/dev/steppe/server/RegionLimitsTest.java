@@ -90,6 +90,18 @@ final class RegionLimitsTest {
     }
 
     @Test
+    void namesALimitThatIsReservedForAJobAhead() {
+        manual.must(engine.setReservation(ReservationConfig.BY_PRIORITY));
+        manual.submit(
+                batch("first", 1, holding(1)),
+                batch("large", 1, holding(3)).withPriority(90),
+                batch("small", 1, holding(1)));
+
+        assertEquals(List.of("limit nuke", "its turn"), manual.waitsFor("small"));
+        assertEquals(List.of(JobState.Reason.LIMIT), manual.reasons("small"));
+    }
+
+    @Test
     void startsAGangOnlyWhenTheLimitHasRoomForAllMembers() {
         Job gang = batch("gang", 3, holding(1)).toBuilder().allAtOnce(true).build();
         manual.submit(batch("first", 1, holding(1)), gang);

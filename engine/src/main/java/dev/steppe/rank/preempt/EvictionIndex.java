@@ -32,19 +32,13 @@ public final class EvictionIndex {
     private final IntArrayList keys = new IntArrayList();
 
     private final IntArrayList changed = new IntArrayList();
-    private final Map<List<Object>, PartialSum> sums = new HashMap<>(); // by quota and priority; look-up only
+    private final Map<List<Object>, Usage> sums = new HashMap<>(); // by quota and priority; look-up only
     private final LossBounds bounds = new LossBounds();
     private @Nullable RankedAllocations[] ranked = {}; // by node
     private @Nullable NodeChanges shown;
     private long shownIndex;
     private long originChangeCount;
     private long readCount;
-
-    /** What can be evicted on the first {@code nodeCount} nodes of the view that is shown. */
-    private static final class PartialSum {
-        private int nodeCount;
-        private Usage usage = Usage.NONE;
-    }
 
     /** An index that has seen no view. */
     public EvictionIndex() {}
@@ -55,24 +49,22 @@ public final class EvictionIndex {
         return keys.getInt(ordinal) <= priority - Preemption.PRIORITY_GAP;
     }
 
-    /** The most that a job of this priority can free of the quota by preemption, or a part that {@code isEnough}. */
-    public Usage evictableUsage(StateView view, String quota, int priority, Predicate<Usage> isEnough) {
+    /** The most that a job of this priority can free of the quota by preemption. */
+    Usage evictableUsage(StateView view, String quota, int priority) {
         if (!view.follows(ApplyRule.EVICTIONS_FREE_AT_ONCE)) {
             return Usage.NONE;
         }
         show(view);
         AccountScope scope = AccountScope.ofQuota(quota);
-        PartialSum part = sums.computeIfAbsent(List.of(quota, priority), unused -> new PartialSum());
-        for (boolean isDone = isEnough.test(part.usage);
-                !isDone && part.nodeCount < view.nodeCount();
-                part.nodeCount++) {
-            if (mayEvictUnder(scope, part.nodeCount, priority, view)) {
-                part.usage = part.usage.plus(
-                        view.liveCursorOn(part.nodeCount).liveUsage(victimsUnder(scope, priority, view)));
-                isDone = isEnough.test(part.usage);
+        return sums.computeIfAbsent(List.of(quota, priority), unused -> {
+            Usage sum = Usage.NONE;
+            for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
+                if (mayEvictUnder(scope, ordinal, priority, view)) {
+                    sum = sum.plus(view.liveCursorOn(ordinal).liveUsage(victimsUnder(scope, priority, view)));
+                }
             }
-        }
-        return part.usage;
+            return sum;
+        });
     }
 
     /** False only if a job of this priority can evict no holder of the accounts on the node. Reads no allocation. */

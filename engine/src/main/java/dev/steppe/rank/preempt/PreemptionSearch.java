@@ -104,7 +104,7 @@ public final class PreemptionSearch implements VictimSearch {
 
     @Override
     public Usage evictableUsage(StateView view, String quota, int priority) {
-        return index.evictableUsage(view, quota, priority, sum -> false);
+        return index.evictableUsage(view, quota, priority);
     }
 
     @Override

@@ -14,7 +14,8 @@ final class PlacementFailures {
 
     /** Prints the failures that an evaluation or a plan has by group; nothing if there are none. */
     static void print(Map<String, PlacementFailure> failures, ReportText text) {
-        failures.forEach((group, failure) -> messages(failure).forEach(line -> text.line("group " + group + ": " + line)));
+        failures.forEach(
+                (group, failure) -> messages(failure).forEach(line -> text.line("group " + group + ": " + line)));
     }
 
     static List<String> messages(PlacementFailure failure) {

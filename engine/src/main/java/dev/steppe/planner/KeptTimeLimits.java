@@ -1,0 +1,71 @@
+package dev.steppe.planner;
+
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.Blockage;
+import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.GroupFailure;
+import dev.steppe.model.placement.Restriction.Claim;
+import dev.steppe.state.StateView;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** How an evaluation records that {@link TimeExtensions} has held updates back. Stateless. */
+public final class KeptTimeLimits {
+    /** The key among the missing resources of a blockage, and among the reasons of a failure. */
+    private static final String KEY = Claim.TIME_LIMIT.reason();
+
+    private KeptTimeLimits() {}
+
+    /** Whether allocations of the job keep their time limit while this evaluation is blocked. */
+    public static boolean isWaitOf(Evaluation blocked) {
+        return blocked.blockage().missing().contains(KEY);
+    }
+
+    /** Whether the job waits for nothing else, and so has no place in the queue. */
+    public static boolean isOnlyWaitOf(Evaluation blocked) {
+        return isWaitOf(blocked) && blocked.failures().stream().allMatch(KeptTimeLimits::isOnlyReasonOf);
+    }
+
+    /** Whether the group lacks no allocation. */
+    public static boolean isOnlyReasonOf(GroupFailure failure) {
+        return failure.unplacedCount() == 0 && failure.restrictions().contains(Claim.TIME_LIMIT);
+    }
+
+    static Blockage noted(Blockage blockage) {
+        List<String> missing = Stream.concat(blockage.missing().stream(), Stream.of(KEY))
+                .sorted()
+                .toList();
+        return new Blockage(blockage.classes(), blockage.escaped(), missing, blockage.least());
+    }
+
+    /** {@code failures} with the reason for the groups of the allocations that are {@code held} back; by name. */
+    static List<GroupFailure> noted(List<GroupFailure> failures, List<AllocationId> held, StateView view) {
+        SortedMap<String, GroupFailure> byGroup = new TreeMap<>();
+        failures.forEach(failure -> byGroup.put(failure.group(), failure));
+        held.stream()
+                .map(id -> Objects.requireNonNull(view.cursorAt(id)).group())
+                .distinct()
+                .forEach(group -> byGroup.put(
+                        group,
+                        noted(byGroup.getOrDefault(
+                                group, new GroupFailure(group, 0, 0, 0, 0, new TreeMap<>(), new TreeMap<>())))));
+        return List.copyOf(byGroup.values());
+    }
+
+    private static GroupFailure noted(GroupFailure failure) {
+        SortedMap<String, Integer> reasons = new TreeMap<>(failure.exhaustedBy());
+        reasons.put(KEY, 0);
+        return new GroupFailure(
+                failure.group(),
+                failure.unplacedCount(),
+                failure.nodesEvaluated(),
+                failure.nodesFiltered(),
+                failure.nodesExhausted(),
+                failure.filteredBy(),
+                reasons,
+                failure.detail());
+    }
+}

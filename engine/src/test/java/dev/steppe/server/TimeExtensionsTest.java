@@ -1,0 +1,182 @@
+package dev.steppe.server;
+
+import static dev.steppe.server.ManualEngine.batch;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.steppe.api.AllocationReport;
+import dev.steppe.api.Engine;
+import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Task;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.JobState.Reason;
+import dev.steppe.model.placement.Restriction.Claim;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A job cannot delay a reservation by running longer than its time limit has promised. */
+final class TimeExtensionsTest {
+    private static final JobKey SHORT = JobKey.of("short");
+
+    private final ManualEngine manual = new ManualEngine();
+    private final Engine engine = manual.engine;
+
+    @AfterEach
+    void close() {
+        manual.close();
+    }
+
+    /** 0 minutes = no limit. */
+    private static Job timed(String id, int count, Task task, int minutes) {
+        Job job = batch(id, count, task).withPriority(10);
+        TaskGroup group = job.groups().get(0);
+        return minutes == 0 ? job : job.withGroups(List.of(group.withMaxRunDuration(Duration.ofMinutes(minutes))));
+    }
+
+    /** Job "big" reserves all four units for the end of "long" in an hour, and "short" backfills two of them. */
+    private Allocation backfill(Scarce kind) {
+        kind.provide(manual, "a");
+        manual.must(engine.setReservation(ReservationConfig.BY_PRIORITY));
+        manual.submit(
+                timed("long", 1, kind.needing(2), 60),
+                batch("big", 1, kind.needing(4)).withPriority(90),
+                timed("short", 1, kind.needing(2), 30));
+        return manual.live("short").get(0);
+    }
+
+    private List<Long> versions(String job) {
+        return manual.live(job).stream().map(row -> row.origin().jobVersion()).toList();
+    }
+
+    private List<Evaluation> evaluations() {
+        return engine.view().evaluations(SHORT);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aHigherLimitWaitsUntilTheReservationIsGone(Scarce kind) {
+        Allocation running = backfill(kind);
+        manual.start("short");
+        Job raised = timed("short", 1, kind.needing(2), 120);
+        assertEquals(
+                List.of(Claim.TIME_LIMIT),
+                manual.done(engine.explain(raised)).groups().get(0).failure().restrictions());
+
+        manual.submit(raised);
+
+        assertEquals(List.of(0L), versions("short"));
+        assertEquals(List.of(Reason.TIME_LIMIT), manual.reasons("short"));
+        assertTrue(engine.queue().of(SHORT).isEmpty());
+        List<Evaluation> waiting = evaluations();
+        manual.pass(10_000);
+        manual.pass(10_000);
+        assertEquals(waiting, evaluations());
+
+        manual.must(engine.stop(JobKey.of("big")));
+
+        assertEquals(List.of(1L), versions("short"));
+        assertEquals(running.id(), manual.live("short").get(0).id());
+        assertEquals(List.of(), manual.reasons("short"));
+        assertEquals(waiting.size(), evaluations().size(), "the sweep has repaired nothing");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CPU, 50, 1", "CPU, 0, 0", "LIMIT, 50, 1", "LIMIT, 0, 0", "QUOTA, 61, 0"})
+    void aLimitMayRiseUpToTheStartOfTheReservationAlsoBeforeTheWorkRuns(Scarce kind, int minutes, long version) {
+        backfill(kind);
+        manual.submit(timed("short", 1, kind.needing(2), minutes));
+        assertEquals(List.of(version), versions("short"));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"CPU", "QUOTA", "LIMIT"})
+    void aReplacementDoesNotGetAroundIt(Scarce kind) {
+        Allocation running = backfill(kind);
+        Task changed = kind.needing(2).withEnv(new TreeMap<>(Map.of("TRY", "2")));
+
+        manual.submit(timed("short", 1, changed, 120));
+        assertEquals(List.of(running), manual.live("short"));
+
+        manual.must(engine.stop(JobKey.of("big")));
+        assertEquals(List.of(1L), versions("short"));
+    }
+
+    @Test
+    void aHigherPriorityPassesTheReservation() {
+        backfill(Scarce.CPU);
+        manual.submit(timed("short", 1, Scarce.CPU.needing(2), 120).withPriority(95));
+        assertEquals(List.of(1L), versions("short"));
+    }
+
+    @Test
+    void workThatEndsWithItsOldLimitEndsItsJob() {
+        backfill(Scarce.CPU);
+        manual.submit(timed("short", 1, Scarce.CPU.needing(2), 120));
+
+        manual.complete("short");
+
+        assertTrue(evaluations().stream().allMatch(row -> row.status().isTerminal()));
+        assertTrue(engine.finished(SHORT).isDone());
+    }
+
+    @Test
+    void workThatTimesOutIsRetriedAfterTheReservingJob() {
+        Allocation running = backfill(Scarce.CPU);
+        manual.submit(timed("short", 1, Scarce.CPU.needing(2), 120));
+
+        manual.report(List.of(running), AllocationReport::timedOut);
+        assertEquals(List.of(), versions("short"));
+        manual.complete("long");
+        assertEquals(List.of(0L), versions("big"));
+        manual.complete("big");
+
+        assertEquals(List.of(1L), versions("short"));
+    }
+
+    /** Three units are reserved, for the end of "long". Two jobs of one unit have backfilled, or one of two members. */
+    private void leaveOneToSpare(Job... backfill) {
+        Scarce.CPU.provide(manual, "a");
+        manual.must(engine.setReservation(ReservationConfig.BY_PRIORITY));
+        manual.submit(
+                timed("long", 1, Scarce.CPU.needing(2), 60),
+                batch("big", 1, Scarce.CPU.needing(3)).withPriority(90));
+        manual.submit(backfill);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 1", "true, 0"})
+    void asManyAllocationsRunLongerAsTheReservationCanSpare(boolean isGang, long raisedCount) {
+        Task unit = Scarce.CPU.needing(1);
+        leaveOneToSpare(timed("short", 2, unit, 30).toBuilder().allAtOnce(isGang).build());
+
+        manual.submit(timed("short", 2, unit, 120).toBuilder().allAtOnce(isGang).build());
+
+        assertEquals(List.of(raisedCount, 0L), versions("short"));
+    }
+
+    @Test
+    void twoJobsThatAreEditedAtOnceDoNotBothGetWhatIsToSpare() {
+        Task unit = Scarce.CPU.needing(1);
+        leaveOneToSpare(timed("first", 1, unit, 30), timed("second", 1, unit, 30));
+
+        manual.done(CompletableFuture.allOf(
+                engine.submit(timed("first", 1, unit, 120)), engine.submit(timed("second", 1, unit, 120))));
+
+        assertEquals(
+                List.of(1L, 0L),
+                Stream.of("first", "second").map(job -> versions(job).get(0)).toList());
+    }
+}

@@ -1,0 +1,41 @@
+package dev.steppe.cli.operator;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.steppe.agent.object.PlacementFailure;
+import dev.steppe.model.placement.GroupFailure;
+import dev.steppe.model.placement.QuotaShortage;
+import dev.steppe.model.placement.Restriction;
+import dev.steppe.model.placement.Restriction.Claim;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** The words for what is in the way on every node. */
+final class PlacementFailuresTest {
+    private static List<String> messages(int count, Restriction... restrictions) {
+        SortedMap<String, Integer> reasons = new TreeMap<>();
+        List.of(restrictions).forEach(restriction -> reasons.put(restriction.reason(), 0));
+        GroupFailure failure = new GroupFailure("g", count, count, 0, 0, new TreeMap<>(), reasons);
+        return PlacementFailures.messages(PlacementFailure.of(failure, null, null));
+    }
+
+    @Test
+    void namesQuotasAndLimitsAlike() {
+        assertEquals(
+                List.of("2 allocations would exceed the quota of the namespace: cpu, and the limit nuke of the region;"
+                        + " the rest is kept for a job ahead in the queue"),
+                messages(2, new QuotaShortage("q", "cpu"), new Restriction.Limit("nuke"), Claim.ACCOUNT));
+    }
+
+    @Test
+    void aKeptTimeLimitIsNoMissingAllocation() {
+        String kept = "running allocations keep their time limit for now: " + Claim.TIME_LIMIT.reason();
+
+        assertEquals(List.of(kept), messages(0, Claim.TIME_LIMIT));
+        assertEquals(
+                List.of("1 allocation would exceed the limit nuke of the region", kept),
+                messages(1, Claim.TIME_LIMIT, new Restriction.Limit("nuke")));
+    }
+}
