@@ -105,6 +105,20 @@ final class PlacementTrialTest {
     }
 
     @Test
+    void placementsTakeNamedAmountsUntilTheyAreWithdrawn() {
+        region.world.nodes(PlannerFixture.node("n3", 8).withAmount("mbit", 100));
+        Work work = work(withTask(service("web", 3, 1), task -> task.withAmount("mbit", 40)));
+        Work third = new Work(work.version(), work.group(), 2);
+        PlacementTrial trial = trial();
+        Allocation first = trial.place(work, 3);
+        trial.place(new Work(work.version(), work.group(), 1), 3);
+
+        assertEquals("mbit", trial.refusal(third, 3));
+        trial.withdraw(first);
+        assertNull(trial.refusal(third, 3));
+    }
+
+    @Test
     void aResetForgetsPlacements() {
         Work work = work(service("web", 1, 2));
         PlacementTrial trial = trial();
