@@ -323,7 +323,8 @@ final class Account {
         onChange(next == null
                 || (before != null && !next.isAsStrictAs(before))
                 || ((before == null || !before.precedence().equals(next.precedence()))
-                        && reserved.stream().anyMatch(other -> other.precedence().givesWayTo(next.precedence()))));
+                        && reserved.stream()
+                                .anyMatch(other -> other.precedence().givesWayTo(next.precedence()))));
         owner.onClaim(this);
         owner.onReservable(this);
     }

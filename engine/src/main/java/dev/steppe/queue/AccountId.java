@@ -56,7 +56,10 @@ record AccountId(boolean isLimit, String name) {
         int count = least.count();
         return isLimit
                 ? budget.mayHaveRoomFor(0, 0, least.limits().times(count))
-                : budget.mayHaveRoomFor(count * amounts.cpuMhz(), count * amounts.memoryMb(), amounts.named().times(count));
+                : budget.mayHaveRoomFor(
+                        count * amounts.cpuMhz(),
+                        count * amounts.memoryMb(),
+                        amounts.named().times(count));
     }
 
     QuotaLimit limitIn(StateView view) {

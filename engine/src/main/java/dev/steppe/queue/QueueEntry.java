@@ -99,7 +99,9 @@ final class QueueEntry {
             job.groups().forEach(group -> counts.put(group.name(), group.count()));
             return counts;
         }
-        row.failures().stream().filter(each -> !KeptTimeLimits.isOnlyReasonOf(each)).forEach(each -> counts.merge(each.group(), Math.max(1, each.unplacedCount()), Integer::sum));
+        row.failures().stream()
+                .filter(each -> !KeptTimeLimits.isOnlyReasonOf(each))
+                .forEach(each -> counts.merge(each.group(), Math.max(1, each.unplacedCount()), Integer::sum));
         if (!counts.isEmpty() && job.isGang()) {
             // The row does not count the allocations that found a node, and were dropped with the others.
             JobVersion version = Objects.requireNonNull(view.job(key()));

@@ -112,7 +112,14 @@ public interface VerifyView {
     }
 
     /** Visits {@link #shuttingDownCursorOn} of each node for which it is not empty. */
-    void forEachShuttingDown(Consumer<AllocationCursor> visitor);
+    default void forEachShuttingDown(Consumer<AllocationCursor> visitor) {
+        for (int ordinal = 0; ordinal < nodeCount(); ordinal++) {
+            AllocationCursor rows = shuttingDownCursorOn(ordinal);
+            if (rows.count() > 0) {
+                visitor.accept(rows);
+            }
+        }
+    }
 
     /** The allocations of {@link #shuttingDownOn}, without their records. */
     default AllocationCursor shuttingDownCursorOn(int nodeOrdinal) {
