@@ -41,6 +41,7 @@ final class EngineGenerator {
     private final NodeGenerator nodes;
     private final JobGenerator jobs;
     private final @Nullable MixedGenerator mixed;
+    private final @Nullable QueueGenerator queue;
 
     EngineGenerator(EngineRun run, Script script) {
         this.script = script;
@@ -53,6 +54,7 @@ final class EngineGenerator {
         nodes = new NodeGenerator(run, script, random, work);
         jobs = new JobGenerator(run, script, random);
         mixed = work == null ? null : new MixedGenerator(run, script, random, work);
+        queue = work == null ? null : new QueueGenerator(run, script, work, seed);
     }
 
     /** Draws the first nodes, and the settings of the mixed workload. */
@@ -62,8 +64,9 @@ final class EngineGenerator {
         for (int i = mixed == null ? basicCount : 6 + basicCount % 12; i > 0; i--) {
             nodes.join();
         }
-        if (mixed != null) {
+        if (mixed != null && queue != null) {
             mixed.prepare();
+            queue.prepare();
         }
     }
 
@@ -81,6 +84,9 @@ final class EngineGenerator {
         repeat(rates.server(), this::strike);
         // The state nearly fills the budget, or exceeds it.
         repeat(rates.budget(), () -> script.act(new Action.LimitState((int) random.between(80, 160))));
+        if (queue != null) {
+            queue.act();
+        }
     }
 
     private void repeat(int permille, Runnable event) {

@@ -54,12 +54,16 @@ enum EngineMark {
     LEVEL_RAISED,
     /** A job waited for its quota. */
     QUOTA_REACHED,
-    /** A job held a node that another job could have used. */
+    /** A job left a node alone that a job ahead may have reserved. */
     NODE_RESERVED,
     /** The same for a quota. */
     QUOTA_RESERVED,
+    /** The same for a limit of the region. */
+    LIMIT_RESERVED,
     /** With reservations, a job waited for the end of batch allocations. */
     WAITED_FOR_BATCH_WORK,
+    /** The same, and a node that the job could then use lacked a named amount. */
+    WAITED_FOR_AMOUNT,
     DEVICE_SHARED,
     VOLUME_CLAIMED,
     SYSBATCH_PLACED,
@@ -69,13 +73,25 @@ enum EngineMark {
     /** A node seemed too small for its allocations, and kept them. */
     PROBE_MISSED_PARTS,
     LIMIT_REACHED,
+    LIMIT_CHANGED_IN_USE,
+    /** A holder of a limit was evicted for a placement on another node. */
+    EVICTED_FOR_LIMIT,
+    /** A running allocation got a longer {@code max_run_duration}. */
+    TIME_LIMIT_RAISED,
+    /** A higher limit had to wait for a reservation. */
+    TIME_LIMIT_KEPT,
+    /** While small jobs went first, a younger and smaller job ran, and a job waited for batch work. */
+    SMALL_WENT_FIRST,
+    PAST_USE_STORED,
     DEPENDENCY_MET,
     MOVE_BEGUN;
 
-    static final List<EngineMark> ONLY_BASIC = List.of(CORE_ASSIGNED, LEVEL_RAISED);
+    static final List<EngineMark> ONLY_BASIC = List.of(LEVEL_RAISED);
     static final List<EngineMark> ONLY_MIXED = List.of(
             QUOTA_REACHED,
             QUOTA_RESERVED,
+            LIMIT_RESERVED,
+            WAITED_FOR_AMOUNT,
             DEVICE_SHARED,
             VOLUME_CLAIMED,
             SYSBATCH_PLACED,
@@ -84,6 +100,12 @@ enum EngineMark {
             NODE_SHRUNK,
             PROBE_MISSED_PARTS,
             LIMIT_REACHED,
+            LIMIT_CHANGED_IN_USE,
+            EVICTED_FOR_LIMIT,
+            TIME_LIMIT_RAISED,
+            TIME_LIMIT_KEPT,
+            SMALL_WENT_FIRST,
+            PAST_USE_STORED,
             DEPENDENCY_MET,
             MOVE_BEGUN);
 }

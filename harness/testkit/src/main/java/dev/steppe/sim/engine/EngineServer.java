@@ -14,10 +14,8 @@ import dev.steppe.leader.LeaderAgent;
 import dev.steppe.leader.LeaderMessage;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Plan;
-import dev.steppe.model.placement.QueueStatus;
 import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
-import dev.steppe.queue.QueueReport;
 import dev.steppe.queue.QueueView;
 import dev.steppe.raft.api.ChangeListener;
 import dev.steppe.raft.api.Member;
@@ -169,10 +167,6 @@ final class EngineServer implements ServerProgram.ServerProcess {
 
     void limitState(long budgetBytes) {
         leader.limitState(budgetBytes);
-    }
-
-    QueueStatus queue() {
-        return QueueReport.of(view(), leader.queueView());
     }
 
     /** Passes a request to the leader agent; {@code onResponse} is called once. */

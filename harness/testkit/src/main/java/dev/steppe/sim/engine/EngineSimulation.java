@@ -29,10 +29,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>The mixed workload runs on 6 to 17 nodes, which are shrunk until jobs contend for them. Jobs run for seconds,
- *       and periodic jobs launch every six. The operator also changes quotas, weights, reservations and single-writer
- *       volumes, and lets large and small jobs contend for one node. Clients send task states before their reports. Two
- *       in five seeds also have amounts, limits and dependencies, and hold jobs, shrink nodes and rebalance.
- *   <li>Only the basic workload has reserved cores, and regions that begin at an older apply level.
+ *       and periodic jobs launch every six. The operator also changes quotas, limits, weights, reservations, the
+ *       queue's policy and single-writer volumes. Large and small jobs contend for each resource of a node, for quotas
+ *       and for a limit, and some raise their time limits. Clients send task states before their reports. Two in five
+ *       seeds also have named amounts and chains of jobs, and hold jobs, shrink nodes and rebalance.
+ *   <li>Only the basic workload has regions that begin at an older apply level.
  * </ul>
  *
  * <p>A run that does not come to rest within 15 million events violates {@code LIVENESS}.

@@ -7,6 +7,7 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.DesiredStatus;
 import dev.steppe.model.placement.AllocationId;
@@ -14,6 +15,7 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,6 +23,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 final class EvictionChecker {
     /** The priority of an allocation whose job is gone. */
     private static final int PURGED_PRIORITY = 50;
+
+    /** A victim's priority is lower by at least this much. */
+    private static final int PRIORITY_GAP = 10;
 
     private final Findings findings;
     private final NavigableMap<Long, AppliedEntry> history;
@@ -80,15 +86,20 @@ final class EvictionChecker {
         Allocation winner = winnerId == null ? null : entry.after().allocation(winnerId);
         boolean isWhole = isGang(job, before) && before.follows(ApplyRule.EVICTIONS_FREE_AT_ONCE);
         boolean isJustified = winner != null
-                && (winner.nodeId().equals(row.nodeId())
-                        || isWhole
-                        || shareQuota(winner.slot().job(), job, before))
-                && priorityOf(winner, before) > priorityOf(row, before);
+                && (winner.nodeId().equals(row.nodeId()) || isWhole || shareAccount(winner, row, before))
+                && mayEvict(priorityOf(winner, before), row, before);
         findings.check(isJustified, "PL11", "evicted for " + Descriptions.describe(winner), row);
+        findings.metIf(
+                winner != null && !winner.nodeId().equals(row.nodeId()) && shareLimit(winner, row),
+                EngineMark.EVICTED_FOR_LIMIT);
         for (Allocation member : isWhole ? entry.after().allocationsOfJob(job) : List.<Allocation>of()) {
             findings.check(member.isTerminal(), "PL22", "stays although its gang is evicted", member);
         }
         findings.met(EngineMark.ALLOCATION_EVICTED);
+    }
+
+    static boolean mayEvict(int priority, Allocation victim, StateView view) {
+        return priorityOf(victim, view) + PRIORITY_GAP <= priority;
     }
 
     /** All versions of a simulated job have the same priority. */
@@ -102,9 +113,16 @@ final class EvictionChecker {
         return job != null && job.spec().allAtOnce() && !job.spec().type().isOnEveryNode();
     }
 
-    private static boolean shareQuota(JobKey job, JobKey other, StateView view) {
-        String quota = view.quotaOf(job.namespace());
-        return quota != null && quota.equals(view.quotaOf(other.namespace()));
+    private static boolean shareAccount(Allocation row, Allocation other, StateView view) {
+        String namespace = row.slot().job().namespace();
+        return shareLimit(row, other)
+                || new Accounts(view).shareQuota(namespace, other.slot().job().namespace());
+    }
+
+    private static boolean shareLimit(Allocation row, Allocation other) {
+        return !Collections.disjoint(
+                row.held().limits().toMap().keySet(),
+                other.held().limits().toMap().keySet());
     }
 
     /** Judges only plans whose placements are all committed. */
@@ -153,12 +171,14 @@ final class EvictionChecker {
     /** A plan on top of one view, in which allocations that are shutting down hold nothing. */
     private static final class PlanInView {
         private final StateView view;
+        private final Census census;
         private final Plan plan;
         private final List<Allocation> placed;
         private final Job job;
 
         PlanInView(StateView view, Plan plan, List<Allocation> placed) {
             this.view = view;
+            census = new Census(view);
             this.plan = plan;
             this.placed = placed;
             job = Objects.requireNonNull(view.job(plan.job())).spec();
@@ -186,7 +206,9 @@ final class EvictionChecker {
             plan.stops().forEach(stop -> gone.add(stop.id()));
             plan.evictions().forEach(eviction -> gone.add(eviction.id()));
             staying.forEach(row -> gone.remove(row.id()));
-            if (shareQuota(job.key(), owner, view) && (othersWait() || !QuotaUsage.hasRoom(view, gone, placed))) {
+            Accounts accounts = census.accounts();
+            if (staying.stream().anyMatch(member -> accounts.compete(job, member))
+                    && (mayYieldTo(other -> accounts.compete(job, other)) || !accountsAllow(gone))) {
                 return false;
             }
             // The last placement on each of its nodes may take other parts there, or else another node.
@@ -201,21 +223,48 @@ final class EvictionChecker {
                     || (lastOn.size() == 1 && canMove(lastOn.values().iterator().next(), gone));
         }
 
-        /** The queue may keep nodes and quota for waiting jobs, which the log does not show. */
-        private boolean othersWait() {
+        /** A usage that is above a lowered bound may stay as high. */
+        private boolean accountsAllow(Set<AllocationId> gone) {
+            Accounts accounts = census.accounts();
+            String namespace = job.key().namespace();
+            List<Allocation> rows = new ArrayList<>(census.all());
+            rows.removeIf(this::isComingFree);
+            Tally before = accounts.usedBy(rows, namespace);
+            rows.removeIf(row -> gone.contains(row.id()) && (row.held().limits().isEmpty() || !isOutOfReach(row)));
+            rows.addAll(placed);
+            Tally after = accounts.usedBy(rows, namespace);
+            return after.dimensions()
+                    .allMatch(name -> after.get(name) <= Math.max(accounts.bound(namespace, name), before.get(name)));
+        }
+
+        private boolean isComingFree(Allocation row) {
+            return row.isTerminal() && !isOutOfReach(row);
+        }
+
+        /** Whether nobody can count on the report of its end. */
+        private boolean isOutOfReach(Allocation row) {
+            return row.status().overdue()
+                    || Objects.requireNonNull(view.node(row.nodeId())).status() != NodeStatus.READY;
+        }
+
+        /** The queue may keep nodes and accounts for such waiting jobs, which the log does not show. */
+        private boolean mayYieldTo(Predicate<Job> competes) {
             List<Evaluation> open = new ArrayList<>();
             view.forEachOpenEvaluation(open::add);
             return open.stream()
-                    .anyMatch(row -> row.status() == Evaluation.Status.BLOCKED
-                            && !row.job().equals(job.key()));
+                    .filter(row -> row.status() == Evaluation.Status.BLOCKED
+                            && !row.job().equals(job.key())
+                            && row.priority() >= job.priority())
+                    .map(row -> view.job(row.job()))
+                    .anyMatch(other -> other == null || competes.test(other.spec()));
         }
 
         private boolean canMove(Allocation row, Set<AllocationId> gone) {
             TaskGroup group = job.group(row.slot().group()).orElseThrow();
             boolean isFree = !job.type().isOnEveryNode()
                     && !NodeUsage.wantsDistinctHosts(group)
-                    && view.quotaOf(job.key().namespace()) == null
-                    && !othersWait()
+                    && census.accounts().quotaOf(job.key().namespace()).isEmpty()
+                    && !mayYieldTo(other -> true)
                     && usageWithout(row, Objects.requireNonNull(view.node(row.nodeId())), gone) != null;
             return isFree
                     && IntStream.range(0, view.nodeCount())

@@ -1,7 +1,7 @@
 package dev.steppe.sim.engine;
 
-import dev.steppe.keyvalue.BatchRun;
 import dev.steppe.command.Command;
+import dev.steppe.keyvalue.BatchRun;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Plan;
@@ -46,7 +46,7 @@ final class FixedPointChecker {
                             !isAtRest || isIdle(each.plan()), "PL19", "an evaluation at rest plans", each.plan()));
         } else if (entry.command() instanceof Command.ConcludeEvaluations) {
             findings.metIf(isAtRest, EngineMark.EVALUATED_AT_REST);
-        } else if (!(entry.command() instanceof Command.EvaluateJob)) {
+        } else if (!(entry.command() instanceof Command.EvaluateJob) && !QueueHistory.storesPastUse(entry)) {
             isAtRest = false; // A deadline has passed, or garbage was collected.
         }
     }

@@ -37,10 +37,10 @@ import org.jspecify.annotations.Nullable;
  * {@code QueueCheckerTest} show that the mistake next to each is still found. A job may wait beside capacity:
  *
  * <ul>
- *   <li>for its quota, but only if the allocation would exceed a limit.
+ *   <li>for its quota or a limit of the region, but only if the allocation would exceed it.
  *   <li>for a volume, but only while it is missing or not ready, or has one writer and another job claims it.
- *   <li>for a reservation, but only on the nodes that a job of at least its priority holds, and as far as PL20 allows;
- *       the mixed workload turns reservations off before its last check.
+ *   <li>for a reservation, but only as far as PL20 allows; the mixed workload turns reservations off before its last
+ *       check.
  *   <li>as an {@code all_at_once} job, but only until its missing allocations fit together, in the order of its groups,
  *       and no update or migration is under way; or while it stays down.
  *   <li>for a reschedule delay or {@code stop_on_client_after}, but only with the allocations concerned, until their
@@ -75,6 +75,24 @@ final class JobDemand {
     static @Nullable JobVersion versionOf(Allocation row, StateView view) {
         return view.jobVersion(
                 row.slot().job(), row.origin().jobCreateIndex(), row.origin().jobVersion());
+    }
+
+    /** The {@code max_run_duration} of the allocation's own version; 0 if it has none. */
+    static long timeLimitMs(Allocation row, StateView view) {
+        JobVersion version = versionOf(row, view);
+        return version == null
+                ? 0
+                : version.spec()
+                        .group(row.slot().group())
+                        .orElseThrow()
+                        .policies()
+                        .maxRunDurationMs();
+    }
+
+    /** When its time limit ends at the earliest; 0 if it has none. */
+    static long endMs(Allocation row, StateView view) {
+        long limitMs = timeLimitMs(row, view);
+        return limitMs == 0 ? 0 : row.history().createTimeMs() + limitMs;
     }
 
     /** Whether the latest deployment of the version is under way or has failed, and so holds allocations back. */
@@ -243,10 +261,10 @@ final class JobDemand {
             return null;
         }
         for (TaskGroup group : job.spec().groups()) {
-            if (isPlacing(job, group, nowMs)
-                    && QuotaUsage.hasRoom(outlook, job.key().namespace(), List.of(group))) {
+            if (isPlacing(job, group, nowMs) && outlook.admits(job.spec(), List.of(group))) {
+                int openCount = 0;
                 for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
-                    if (fittingCount(job, group, ordinal, outlook) > 0) {
+                    if (fittingCount(job, group, ordinal, outlook) > 0 && ++openCount > outlook.closedCount()) {
                         return view.nodeAt(ordinal).node().id();
                     }
                 }
@@ -255,18 +273,15 @@ final class JobDemand {
         return null;
     }
 
-    /** Whether the present quota admits what is due. */
-    boolean hasQuota(long nowMs) {
+    /** The groups of the allocations that are due and must start together, or else one of each group. */
+    List<TaskGroup> due(long nowMs) {
         JobVersion current = Objects.requireNonNull(job);
-        List<List<TaskGroup>> missing = current.spec().groups().stream()
+        return current.spec().groups().stream()
                 .filter(group -> isPlacing(current, group, nowMs))
                 .map(group ->
                         Collections.nCopies(Math.max(1, current.spec().allAtOnce() ? missingCount(group) : 1), group))
+                .flatMap(List::stream)
                 .toList();
-        return QuotaUsage.hasRoom(
-                Outlook.present(view),
-                current.key().namespace(),
-                missing.stream().flatMap(List::stream).toList());
     }
 
     private long fittingCount(JobVersion current, TaskGroup group, int ordinal, Outlook outlook) {
@@ -289,14 +304,14 @@ final class JobDemand {
             long room = IntStream.range(0, view.nodeCount())
                     .mapToLong(ordinal -> fittingCount(current, group, ordinal, outlook))
                     .sorted()
-                    .limit(Math.max(0, view.nodeCount() - missing.size()))
+                    .limit(Math.max(0, view.nodeCount() - missing.size() - outlook.closedCount()))
                     .sum();
             if (room < missingCount) {
                 return false;
             }
             missing.addAll(Collections.nCopies(missingCount, group));
         }
-        return isSettled && QuotaUsage.hasRoom(outlook, current.key().namespace(), missing);
+        return isSettled && outlook.admits(current.spec(), missing);
     }
 
     /**
@@ -316,9 +331,9 @@ final class JobDemand {
         for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
             long[] before = room.clone();
             for (int here = (int) Math.min(firstCount, fittingCount(job, first, ordinal, outlook)); here >= 0; here--) {
-                List<Outlook.Hold> placed = List.of(new Outlook.Hold(job.spec(), first, here, outlook));
+                List<Outlook.Hold> placed = List.of(new Outlook.Hold(job.spec(), first, here, here, outlook));
                 Outlook.Load load = new Outlook.Load(outlook.nodes().stay(), placed);
-                long left = fittingCount(job, second, ordinal, new Outlook(view, load, load, Set.of()));
+                long left = fittingCount(job, second, ordinal, new Outlook(outlook.census(), load, load, 0));
                 for (int sum = here; sum <= firstCount; sum++) {
                     room[sum] = Math.max(room[sum], before[sum - here] + Math.min(left, secondCount));
                 }
@@ -326,8 +341,7 @@ final class JobDemand {
         }
         List<TaskGroup> missing = new ArrayList<>(Collections.nCopies(firstCount, first));
         missing.addAll(Collections.nCopies(secondCount, second));
-        return room[firstCount] >= secondCount
-                && QuotaUsage.hasRoom(outlook, job.key().namespace(), missing);
+        return room[firstCount] >= secondCount && outlook.admits(job.spec(), missing);
     }
 
     /** Whether a planner would place an allocation of the group's current version, if it found a node. */

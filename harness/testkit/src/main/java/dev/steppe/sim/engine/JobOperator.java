@@ -20,7 +20,6 @@ import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.rebalance.Rebalancer;
-import dev.steppe.workload.Workload;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -120,11 +119,13 @@ final class JobOperator {
         });
     }
 
-    /** Stops the batch jobs that are about as large as the fleet, and lifts the limits of the quotas. */
+    /** Stops the batch jobs that are about as large as the fleet, and lifts the limits and the quotas. */
     void shortenBacklog() {
-        long licences = RegionLimits.amountOf(world.view(), Workload.LICENCES);
-        if (licences > 0 && licences < NamedAmounts.MAX) {
-            propose(RegionLimits.put(Workload.LICENCES, NamedAmounts.MAX));
+        for (String limit : RegionLimits.TABLE.keys(world.view())) {
+            long amount = RegionLimits.amountOf(world.view(), limit);
+            if (amount > 0 && amount < NamedAmounts.MAX) {
+                propose(RegionLimits.put(limit, NamedAmounts.MAX));
+            }
         }
         for (String quota : Quota.TABLE.keys(world.view())) {
             if (!Quota.limitOf(world.view(), quota).equals(QuotaLimit.NONE)) {

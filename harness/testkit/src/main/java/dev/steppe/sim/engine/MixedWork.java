@@ -18,6 +18,7 @@ import dev.steppe.model.job.need.TaskNeeds;
 import dev.steppe.model.job.need.VolumeAsk;
 import dev.steppe.model.job.policy.GroupPolicies;
 import dev.steppe.model.job.policy.Update;
+import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.volume.Volume;
 import dev.steppe.workload.Workload;
@@ -46,6 +47,7 @@ final class MixedWork {
     private static final List<Feature> SEPARATING =
             List.of(Feature.POOLS, Feature.PRIORITIES, Feature.OWN_META, Feature.CONSTRAINTS);
 
+    private static final Equipment.Cores CORES = new Equipment.Cores(List.of(0, 1, 2, 3), 100);
     private static final int COUNT_MAX = 30;
     private static final int TIME_DIVISOR = 500;
     private static final long RUN_MAX_MS = 15_000;
@@ -73,13 +75,17 @@ final class MixedWork {
         return workload.settings(nodeCount);
     }
 
-    /** Room for about four allocations, or for two with GPUs. */
+    /** Room for about four allocations, or for two with GPUs. Every third node has cores to reserve. */
     Node node(int ordinal) {
         Node node = workload.node(ordinal);
         Resources full = node.capacity();
         int divisor = node.equipment().devices().isEmpty() ? 16 : 4;
         Node small = node.toBuilder()
                 .capacity(new Resources(full.cpuMhz() / divisor, full.memoryMb() / divisor, full.diskMb() / divisor))
+                .equipment(
+                        ordinal % 3 == 1
+                                ? node.equipment().toBuilder().cores(CORES).build()
+                                : node.equipment())
                 .build();
         return isSteered ? new Probes(small).whole(small) : small;
     }
@@ -120,8 +126,12 @@ final class MixedWork {
                 .key(key)
                 .priority(random.hits(500) ? 50 : random.hits(500) ? 45 : 55)
                 .nodePool(node.nodePool())
-                .constraints(List.of(new Constraint("${attr.unique.hostname}", Constraint.Operator.EQUAL, node.id())))
+                .constraints(List.of(only(node)))
                 .build();
+    }
+
+    static Constraint only(Node node) {
+        return new Constraint("${attr.unique.hostname}", Constraint.Operator.EQUAL, node.id());
     }
 
     /** The next version, which may not work. */

@@ -19,12 +19,14 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Held;
 import dev.steppe.model.volume.Volume;
 import dev.steppe.state.StateView;
-import dev.steppe.workload.Workload;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -40,10 +42,10 @@ final class NodeUsage {
     private final Set<Integer> ports = new HashSet<>(); // look-up only, as are the next two
     private final Set<Integer> cores = new HashSet<>();
     private final Map<String, Integer> deviceThousandths = new HashMap<>();
+    private final SortedMap<String, Long> namedAmounts = new TreeMap<>();
     private long cpuMhz;
     private long memoryMb;
     private long diskMb;
-    private long bandwidth;
     // Parts that are held without being chosen.
     private long heldPortCount;
     private long heldCoreCount;
@@ -55,20 +57,17 @@ final class NodeUsage {
 
     /** How many more allocations of the group the node could take, without preemption. */
     static long fittingCount(Outlook outlook, int ordinal, Job job, TaskGroup group) {
-        StateView view = outlook.view();
+        Census census = outlook.census();
+        StateView view = census.view();
         NodeRow row = view.nodeAt(ordinal);
-        if (!acceptsWork(row)
-                || outlook.closedNodeIds().contains(row.node().id())
-                || !admits(row.node(), job, group)
-                || !reachesVolumes(view, row.node(), job, group)) {
+        if (!acceptsWork(row) || !admits(row.node(), job, group) || !reachesVolumes(view, row.node(), job, group)) {
             return 0;
         }
         NodeUsage usage = new NodeUsage(row.node());
         Predicate<Allocation> stay = outlook.nodes().stay();
-        List<Allocation> live =
-                view.liveAllocationsOn(ordinal).stream().filter(stay).toList();
+        List<Allocation> live = census.liveOn(ordinal).stream().filter(stay).toList();
         live.forEach(usage::addAmounts);
-        Stream.concat(live.stream(), view.shuttingDownOn(ordinal).stream().filter(stay))
+        Stream.concat(live.stream(), census.shuttingDownOn(ordinal).stream().filter(stay))
                 .forEach(allocation -> {
                     usage.addPorts(allocation.held());
                     usage.addCoresAndDevices(allocation.held());
@@ -78,6 +77,10 @@ final class NodeUsage {
             return ofGroup(live, job.key(), group.name()).isEmpty() ? Math.min(1, usage.fittingCount(group)) : 0;
         }
         return usage.fittingCount(group);
+    }
+
+    static boolean fitsAnyGroup(Outlook outlook, int ordinal, Job job) {
+        return job.groups().stream().anyMatch(group -> fittingCount(outlook, ordinal, job, group) > 0);
     }
 
     /** Whether its CSI volumes are ready, and not written by another job alone. */
@@ -164,10 +167,10 @@ final class NodeUsage {
         return hasPorts
                 && held.devices().stream().allMatch(device -> healthy.containsAll(device.instances()))
                 && row.resources().equals(amounts(group, node))
-                && held.amounts().equals(group.amounts())
-                && held.limits().equals(group.limits())
+                && held.amounts().equals(task(group).amounts())
+                && held.limits().equals(task(group).limits())
                 && held.cores().size() == task(group).needs().coreCount()
-                && QuotaUsage.thousandths(held) == gpuThousandths(group);
+                && gpuThousandths(held) == gpuThousandths(group);
     }
 
     /** The main task. Any other is a sidecar that needs only CPU and memory. */
@@ -181,16 +184,28 @@ final class NodeUsage {
                 .sum();
     }
 
-    static int thousandthsOfEach(Held.Device device) {
+    static int gpuThousandths(Node node) {
+        return WHOLE_DEVICE * new NodeUsage(node).deviceIds().size();
+    }
+
+    static long gpuThousandths(Held held) {
+        long sum = 0;
+        for (Held.Device device : held.devices()) {
+            sum += (long) device.instances().size() * thousandthsOfEach(device);
+        }
+        return sum;
+    }
+
+    private static int thousandthsOfEach(Held.Device device) {
         return device.thousandths() == 0 ? WHOLE_DEVICE : device.thousandths();
     }
 
     /** Without reserved cores. */
-    static int cpuMhz(TaskGroup group) {
+    private static int cpuMhz(TaskGroup group) {
         return group.tasks().stream().mapToInt(Task::cpuMhz).sum();
     }
 
-    static int memoryMb(TaskGroup group) {
+    private static int memoryMb(TaskGroup group) {
         return group.tasks().stream().mapToInt(Task::memoryMb).sum();
     }
 
@@ -210,7 +225,9 @@ final class NodeUsage {
     }
 
     private void addAmounts(Resources amounts, NamedAmounts named) {
-        bandwidth += named.get(Workload.BANDWIDTH);
+        for (int i = 0; i < named.size(); i++) {
+            namedAmounts.merge(named.nameAt(i), named.amountAt(i), Long::sum);
+        }
         cpuMhz += amounts.cpuMhz();
         memoryMb += amounts.memoryMb();
         diskMb += amounts.diskMb();
@@ -219,7 +236,7 @@ final class NodeUsage {
     /** Sets aside the most that so many allocations may take: each share of a device may get a device of its own. */
     private void hold(TaskGroup group, long count) {
         for (long i = 0; i < count; i++) {
-            addAmounts(amounts(group, node), group.amounts());
+            addAmounts(amounts(group, node), task(group).amounts());
             heldCoreCount += task(group).needs().coreCount();
             heldDeviceCount += (gpuThousandths(group) + WHOLE_DEVICE - 1) / WHOLE_DEVICE;
             for (NetworkAsk.Port port : group.needs().network().ports()) {
@@ -278,17 +295,32 @@ final class NodeUsage {
         return free.get(0) + missing.cpuMhz() < 0
                 || free.get(1) + missing.memoryMb() < 0
                 || free.get(2) + missing.diskMb() < 0
-                || free.get(3) < 0;
+                || free.stream().skip(3).anyMatch(amount -> amount < 0);
     }
 
-    /** CPU, memory and disk. */
+    /** CPU, memory and disk, and then each named amount that is in use. */
     List<Long> free() {
         Resources capacity = node.capacity();
-        return List.of(
-                capacity.cpuMhz() - cpuMhz,
-                capacity.memoryMb() - memoryMb,
-                capacity.diskMb() - diskMb,
-                node.amounts().get(Workload.BANDWIDTH) - bandwidth);
+        List<Long> free = new ArrayList<>(
+                List.of(capacity.cpuMhz() - cpuMhz, capacity.memoryMb() - memoryMb, capacity.diskMb() - diskMb));
+        namedAmounts.keySet().forEach(name -> free.add(freeOf(name)));
+        return free;
+    }
+
+    private long freeOf(String amountName) {
+        return node.amounts().get(amountName) - namedAmounts.getOrDefault(amountName, 0L);
+    }
+
+    boolean lacksNamedAmountFor(TaskGroup group) {
+        return fittingCount(task(group).amounts()) == 0;
+    }
+
+    private long fittingCount(NamedAmounts requested) {
+        long count = Long.MAX_VALUE;
+        for (int i = 0; i < requested.size(); i++) {
+            count = Math.min(count, times(freeOf(requested.nameAt(i)), requested.amountAt(i)));
+        }
+        return count;
     }
 
     long fittingCount(TaskGroup group) {
@@ -308,7 +340,7 @@ final class NodeUsage {
                 times(free.get(0), amounts.cpuMhz()),
                 times(free.get(1), amounts.memoryMb()),
                 times(free.get(2), amounts.diskMb()),
-                times(free.get(3), group.amounts().get(Workload.BANDWIDTH)),
+                fittingCount(task(group).amounts()),
                 times(
                         freePortCount,
                         requested.stream().filter(port -> !port.isStatic()).count()),

@@ -3,36 +3,43 @@ package dev.steppe.sim.engine;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Allocation;
-import dev.steppe.state.StateView;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Predicate;
 
 /**
  * The capacity of a view as a checker supposes it: some allocations have ended, and some amounts are held.
  *
- * @param closedNodeIds look-up only
+ * @param accounts the load of quotas and limits
+ * @param closedCount so many nodes are lost to reservations, and nobody knows which
  */
-record Outlook(StateView view, Load nodes, Load quotas, Set<String> closedNodeIds) {
+record Outlook(Census census, Load nodes, Load accounts, int closedCount) {
     /** What takes capacity: the allocations that {@code stay}, and the {@code holds}. */
     record Load(Predicate<Allocation> stay, List<Hold> holds) {
         static final Load PRESENT = new Load(row -> true, List.of());
     }
 
-    /** Up to {@code count} allocations of a waiting job, wherever they fit in its {@code future}. */
-    record Hold(Job job, TaskGroup group, int count, Outlook future) {
+    /**
+     * Up to {@code count} allocations of a waiting job. Up to {@code onNodesCount} of them also hold a node, wherever
+     * they fit in the job's {@code future}.
+     */
+    record Hold(Job job, TaskGroup group, int count, int onNodesCount, Outlook future) {
         long countOn(int ordinal) {
-            return Math.min(count, NodeUsage.fittingCount(future, ordinal, job, group));
+            return onNodesCount == 0 ? 0 : Math.min(onNodesCount, NodeUsage.fittingCount(future, ordinal, job, group));
         }
     }
 
-    static Outlook present(StateView view) {
-        return new Outlook(view, Load.PRESENT, Load.PRESENT, Set.of());
+    static Outlook present(Census census) {
+        return new Outlook(census, Load.PRESENT, Load.PRESENT, 0);
     }
 
     /** Once all but these allocations have ended. */
-    static Outlook with(StateView view, Predicate<Allocation> stay) {
+    static Outlook with(Census census, Predicate<Allocation> stay) {
         Load load = new Load(stay, List.of());
-        return new Outlook(view, load, load, Set.of());
+        return new Outlook(census, load, load, 0);
+    }
+
+    /** Whether the quota and the limits allow the job one more allocation for each item of the list. */
+    boolean admits(Job job, List<TaskGroup> allocations) {
+        return census.accounts().hasRoom(this, job.key().namespace(), allocations);
     }
 }

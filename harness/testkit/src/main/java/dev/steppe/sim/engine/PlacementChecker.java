@@ -14,6 +14,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.Restriction.Claim;
 import dev.steppe.model.volume.Volume;
 import dev.steppe.state.StateView;
 import java.util.HashSet;
@@ -44,8 +45,8 @@ import java.util.function.LongSupplier;
  *   <li>PL9: A job has at most one active deployment, whose counts are correct.
  *   <li>PL10: An update or drain takes no more allocations out of service than {@code max_parallel} allows. New
  *       allocations that are not healthy count, as do crashed allocations of a system job.
- *   <li>PL11: Only less important allocations are evicted: on the node of a placement, under its quota, or with their
- *       gang.
+ *   <li>PL11: Only less important allocations are evicted: on the node of a placement, under its quota, as holders of
+ *       its limits, or with their gang.
  *   <li>PL12: An allocation has at most one live replacement, and no name runs twice, except for canaries.
  *   <li>PL13: No evaluation remains blocked while a node has capacity for an allocation that is due, apart from the
  *       exemptions in {@link JobDemand}.
@@ -56,24 +57,27 @@ import java.util.function.LongSupplier;
  *   <li>PL18: A periodic job launches only at its times, not while it is stopped, and with {@code prohibit_overlap} not
  *       while a child runs. A sysbatch allocation that has succeeded does not run again in the same version.
  *   <li>PL19: At rest, an evaluation of any job changes nothing. After an upgrade it may, so those runs are not judged.
- *   <li>PL20: No capacity idles that a waiting job could use without delaying a job ahead of it. Whatever the leader
- *       reports, a job ahead counts only if it may reserve and would fit once everything has ended that can, and only
- *       with the amounts that it could place on the node, or needs of the quota.
+ *   <li>PL20: No capacity idles that a waiting job could use without delaying a job ahead of it. The leader is not
+ *       asked what it has reserved. A job ahead counts only if it may reserve, would fit once everything has ended that
+ *       can, and cannot be backfilled for certain. It counts with what it needs of quotas and limits, and with the
+ *       amounts that it could place on a node. It holds no more nodes than its accounts admit allocations.
  *   <li>PL21: With reservations, waiting is bounded. If a job is first in order, may reserve and waits only for batch
- *       allocations, later jobs do not take what it needs, on all its nodes or in its quota, three times in a row and
- *       for longer than the job takes to plan its reservation again.
+ *       allocations, later jobs do not take what it needs, on all its nodes, in its quota or in a limit, three times in
+ *       a row and for longer than a plan is under way. Nor do they delay its start by raising their time limits.
  *   <li>PL22: No eviction is needless, and no gang is evicted in part. In the view that the planner has read, and
- *       counting what is shutting down as free, the placements would not fit on their nodes and in their quota beside
- *       any one victim or victim gang. If no other job waits, the last placement on the victim's node would fit on no
- *       other node either. Plans that mount volumes are not judged.
+ *       counting what is shutting down as free, the placements would not fit on their nodes, in their quota and in
+ *       their limits beside any one victim or victim gang. If no job of at least their priority waits, the last
+ *       placement on the victim's node would fit on no other node either. Plans that mount volumes are not judged.
  *   <li>PL23: The sweep finds nothing to repair.
- *   <li>PL24: No entry takes a limit of the region beyond its amount. At rest, no stopped allocation holds any.
+ *   <li>PL24: No entry takes a limit of the region beyond its amount. Only successors and jobs that may preempt count
+ *       on what is shutting down, and they start when it has ended. At rest, no stopped allocation holds any.
  *   <li>PL25: A job that is held, or awaits others, gets no allocation. A dependency is met only by a job that has
  *       ended as required, and at rest none is left undecided that could be decided.
  *   <li>PL26: Each planned move is valid after those before it. It begins only if its group can spare the allocation,
  *       and at rest the first waiting move is one whose group cannot.
  *   <li>PL27: Whatever the budget, only a job whose single version has succeeded is collected before its retention is
  *       over, unless an operator asks for it.
+ *   <li>PL28: The past use of a namespace is stored only after a change, and not again and again.
  * </ul>
  */
 final class PlacementChecker {
@@ -82,10 +86,12 @@ final class PlacementChecker {
 
     private final Findings findings;
     private final LongSupplier wallClock;
+    private final AccountChecker accounts;
 
     PlacementChecker(Findings findings, LongSupplier wallClock) {
         this.findings = findings;
         this.wallClock = wallClock;
+        accounts = new AccountChecker(findings);
     }
 
     void check(AppliedEntry entry) {
@@ -99,6 +105,10 @@ final class PlacementChecker {
                 checkPlaced(entry, row);
             } else {
                 checkChanged(old, row);
+                findings.metIf(
+                        old.origin().jobVersion() != row.origin().jobVersion()
+                                && JobDemand.timeLimitMs(old, entry.before()) < JobDemand.timeLimitMs(row, view),
+                        EngineMark.TIME_LIMIT_RAISED);
             }
             jobs.add(row.slot().job());
             NodeRow node = view.node(row.nodeId());
@@ -112,6 +122,10 @@ final class PlacementChecker {
             findings.metIf(
                     row.failures().stream().anyMatch(failure -> failure.quotaShortage() != null),
                     EngineMark.QUOTA_REACHED);
+            findings.metIf(
+                    row.failures().stream()
+                            .anyMatch(failure -> failure.restrictions().contains(Claim.TIME_LIMIT)),
+                    EngineMark.TIME_LIMIT_KEPT);
             jobs.add(row.job());
         }
         for (int ordinal : nodes) {
@@ -122,7 +136,7 @@ final class PlacementChecker {
             }
         }
         jobs.forEach(key -> checkJob(entry, key));
-        QuotaUsage.check(entry, findings);
+        accounts.check(entry);
         WorkChecker.check(entry, findings);
         if (entry.command() instanceof Command.LaunchPeriodic launch) {
             checkLaunch(entry, launch);

@@ -35,6 +35,7 @@ final class ReferenceReplica {
     private final PlacementChecker placement;
     private final EvictionChecker evictions;
     private final DeploymentChecker deployments;
+    private final QueueHistory queueHistory;
     private final OvertakingChecker overtaking;
     private final RetentionChecker retention;
     private final TreeMap<Long, AppliedEntry> history = new TreeMap<>();
@@ -49,13 +50,18 @@ final class ReferenceReplica {
         placement = new PlacementChecker(findings, world::wallClockMs);
         evictions = new EvictionChecker(findings, history);
         deployments = new DeploymentChecker(findings);
-        overtaking = new OvertakingChecker(findings);
+        queueHistory = new QueueHistory(findings);
+        overtaking = new OvertakingChecker(findings, queueHistory);
         retention = new RetentionChecker(
                 findings, world.setup().scheduling().retention().jobMs());
     }
 
     StateView view() {
         return view;
+    }
+
+    QueueHistory queueHistory() {
+        return queueHistory;
     }
 
     /** Passes each further entry and its bytes to {@code newListener} too. */
@@ -91,6 +97,7 @@ final class ReferenceReplica {
         placement.check(entry);
         evictions.check(entry);
         deployments.check(entry);
+        queueHistory.follow(entry);
         overtaking.check(entry);
         retention.check(entry);
         world.leadership().check(entry);

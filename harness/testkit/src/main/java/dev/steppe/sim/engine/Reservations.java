@@ -1,62 +1,81 @@
 package dev.steppe.sim.engine;
 
+import dev.steppe.keyvalue.JobGate;
 import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
-import dev.steppe.model.node.Node;
-import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.sim.engine.Outlook.Hold;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
-import java.util.BitSet;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.IntPredicate;
+import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
- * What the waiting jobs of one view may reserve, and against whom, without the queue's code. The queue chooses among
- * nodes and measures shares in its own way, so each answer is a bound: what is possible, or what is certain.
+ * What the waiting jobs of one view may reserve of nodes, quotas and limits, and against whom
+ * ({@code engine/docs/jobs/queue.md#reservations}), without the queue's code. The queue chooses among nodes in its own
+ * way, so each answer is a bound: what is possible, or what is certain.
  */
 final class Reservations {
-    private final StateView view;
-    private final ReservationConfig config;
-    private final boolean hasWeights;
+    /** Work that would end less than this before an expected start need not backfill: its plan takes time. */
+    private static final long BACKFILL_MARGIN_MS = 1_000;
 
-    /** By the id of the blocked evaluation, and whether it has waited for {@code After}. Look-up only. */
+    private static final long SERVICE_WAIT_MIN_MS = 10_000;
+    private static final long SERVICE_WAIT_MAX_MS = 3_600_000;
+
+    private final Census census;
+    private final StateView view;
+    private final QueueHistory history;
+    private final ReservationConfig config;
+    private final JobOrder order;
+
+    /** By the id of the blocked evaluation, and whether it may wait for services. Look-up only. */
     private final Map<List<Object>, List<Hold>> known = new HashMap<>();
 
-    /** By job and version. Look-up only. */
-    private final Map<List<Object>, BitSet> admitted = new HashMap<>();
-
-    Reservations(StateView view) {
-        this.view = view;
+    Reservations(Census census, QueueHistory history) {
+        this.census = census;
+        this.history = history;
+        view = census.view();
         config = configOf(view);
-        hasWeights = !QueueSettings.WEIGHTS.keys(view).isEmpty();
+        order = new JobOrder(census, history);
     }
 
     static ReservationConfig configOf(StateView view) {
         return QueueSettings.OF_REGION.valueOr(view, "", ReservationConfig.OFF);
     }
 
-    /** The most that other jobs may hold against this one at log time {@code nowMs}. */
-    List<Hold> possibleAgainst(JobVersion job, long nowMs) {
-        return possible(job, nowMs, holder -> holdsAtOnce(holder, job));
+    Census census() {
+        return census;
     }
 
-    /**
-     * The same with what older jobs of its rank hold against others: they are served first, so it cannot reserve that.
-     */
-    List<Hold> possibleAhead(JobVersion job, long nowMs) {
+    JobOrder order() {
+        return order;
+    }
+
+    /** The most that other jobs may hold against this one at log time {@code nowMs}. */
+    List<Hold> against(JobVersion job, long nowMs) {
+        List<Hold> holds = possible(job, nowMs, holder -> holdsAtOnce(holder, job));
+        List<Long> limitsMs = job.spec().groups().stream()
+                .map(group -> group.policies().maxRunDurationMs())
+                .toList();
+        if (!limitsMs.contains(0L)) {
+            holds.removeIf(hold -> startsAfter(hold, nowMs + Collections.max(limitsMs) + BACKFILL_MARGIN_MS));
+        }
+        return holds;
+    }
+
+    /** What the jobs that may be served before this one may hold against any job, so that it cannot reserve that. */
+    List<Hold> ahead(JobVersion job, long nowMs) {
         return possible(job, nowMs, holder -> config.byPriority());
     }
 
@@ -67,11 +86,12 @@ final class Reservations {
             if (row.status() == Evaluation.Status.BLOCKED
                     && holder != null
                     && !row.job().equals(job.key())
-                    && !isCertainlyBefore(job, holder, Long.MAX_VALUE)
-                    && (isTimed(row, nowMs) || holdsUntimed.test(holder))) {
-                boolean isTimed = isTimed(row, nowMs);
-                holds.addAll(
-                        known.computeIfAbsent(List.of(row.id(), isTimed), unused -> holdsOf(row, holder, isTimed)));
+                    && !JobGate.of(view, row.job()).isClosed()
+                    && (isTimed(row, nowMs) || holdsUntimed.test(holder))
+                    && !order.passes(job, holder, nowMs)) {
+                boolean awaitsServices = mayAwaitServices(row, nowMs);
+                holds.addAll(known.computeIfAbsent(
+                        List.of(row.id(), awaitsServices), unused -> holdsOf(row, holder, awaitsServices)));
             }
         });
         return holds;
@@ -82,67 +102,28 @@ final class Reservations {
      * the entry {@code sinceIndex}.
      */
     boolean isCertain(Evaluation blocked, JobVersion holder, JobVersion job, long atMs, long sinceIndex) {
-        return (isTimed(blocked, atMs) || holdsAtOnce(holder, job)) && isCertainlyBefore(holder, job, sinceIndex);
+        return (isTimed(blocked, atMs) || holdsAtOnce(holder, job)) && order.wasBefore(holder, job, atMs, sinceIndex);
     }
 
     private boolean isTimed(Evaluation blocked, long nowMs) {
-        return config.afterMs() != ReservationConfig.NEVER
-                && nowMs >= blocked.blockage().since().logTimeMs() + config.afterMs();
+        return config.afterMs() != ReservationConfig.NEVER && JobOrder.waitedMs(blocked, nowMs) >= config.afterMs();
+    }
+
+    /** For ten times {@code After}, from the end of {@code After} or from the last stop of a service. */
+    private boolean mayAwaitServices(Evaluation blocked, long nowMs) {
+        long dueMs = blocked.blockage().since().logTimeMs() + config.afterMs();
+        long waitMaxMs = Math.min(SERVICE_WAIT_MAX_MS, Math.max(SERVICE_WAIT_MIN_MS, 10 * config.afterMs()));
+        return isTimed(blocked, nowMs) && nowMs <= Math.max(dueMs, history.serviceStopMs()) + waitMaxMs;
     }
 
     private boolean holdsAtOnce(JobVersion holder, JobVersion job) {
-        return config.byPriority() && (holder.spec().priority() > job.spec().priority() || goByShare(holder, job));
-    }
-
-    private boolean goByShare(JobVersion left, JobVersion right) {
-        return hasWeights
-                && left.spec().priority() == right.spec().priority()
-                && !left.key().namespace().equals(right.key().namespace());
-    }
-
-    /** The share of {@code second} counts only what was placed up to {@code lastIndex}. */
-    private boolean isCertainlyBefore(JobVersion first, JobVersion second, long lastIndex) {
-        if (goByShare(first, second)) {
-            // Only nodes that are up count for a share; at an earlier entry, any node may have been up.
-            IntPredicate isUp = ordinal -> view.nodeAt(ordinal).status() == NodeStatus.READY;
-            QuotaUsage most = usage(first, lastIndex == Long.MAX_VALUE ? isUp : ordinal -> true, Long.MAX_VALUE);
-            BitSet ofFirst = nodesOf(first);
-            BitSet ofSecond = nodesOf(second);
-            QuotaUsage least = usage(second, isUp.and(ofFirst::get).and(ofSecond::get), lastIndex);
-            return most.times(weight(second)).isBelow(least.times(weight(first)));
-        }
-        return first.spec().priority() == second.spec().priority()
-                ? first.indexes().jobModifyIndex() < second.indexes().createIndex()
-                : first.spec().priority() > second.spec().priority();
-    }
-
-    /** Of the job's namespace. */
-    private QuotaUsage usage(JobVersion job, IntPredicate nodes, long lastIndex) {
-        String namespace = job.key().namespace();
-        return QuotaUsage.sum(
-                view, nodes, row -> row.job().namespace().equals(namespace) && row.createIndex() <= lastIndex);
-    }
-
-    private BitSet nodesOf(JobVersion job) {
-        return admitted.computeIfAbsent(
-                List.of(job.key(), job.indexes().createIndex(), job.version()),
-                unused -> IntStream.range(0, view.nodeCount())
-                        .filter(ordinal -> admits(view.nodeAt(ordinal).node(), job))
-                        .collect(BitSet::new, BitSet::set, BitSet::or));
-    }
-
-    private static boolean admits(Node node, JobVersion job) {
-        return job.spec().groups().stream()
-                .allMatch(group -> NodeUsage.admits(node, job.spec(), group) && NodeUsage.hasDevices(node, group));
-    }
-
-    private int weight(JobVersion job) {
-        return QueueSettings.WEIGHTS.valueOr(view, job.key().namespace(), 1);
+        return config.byPriority()
+                && (holder.spec().priority() > job.spec().priority() || order.goByShare(holder, job));
     }
 
     /** Empty if the job would not fit even once everything has ended that can. */
-    private List<Hold> holdsOf(Evaluation blocked, JobVersion holder, boolean isTimed) {
-        Outlook future = Outlook.with(view, row -> !mayEnd(row, holder, isTimed));
+    private List<Hold> holdsOf(Evaluation blocked, JobVersion holder, boolean awaitsServices) {
+        Outlook future = Outlook.with(census, row -> !mayEnd(row, holder, awaitsServices));
         JobDemand demand = new JobDemand(view, holder.key());
         boolean isAllAtOnce = holder.spec().allAtOnce();
         List<Hold> holds = new ArrayList<>();
@@ -156,9 +137,9 @@ final class Reservations {
                         .sum();
                 int missingCount = demand.missingCount(group);
                 int count = isAllAtOnce ? group.count() : Math.max(unplacedCount, missingCount);
-                Hold hold = new Hold(version.spec(), group, count, future);
-                if (fits(hold, isAllAtOnce ? missingCount : 1)) {
-                    holds.add(hold);
+                if (fits(new Hold(version.spec(), group, count, count, future), isAllAtOnce ? missingCount : 1)) {
+                    int onNodesCount = (int) Math.min(count, admittedCount(holder, group));
+                    holds.add(new Hold(version.spec(), group, count, onNodesCount, future));
                 } else if (isAllAtOnce
                         && version.equals(holder)
                         && demand.live().isEmpty()
@@ -170,25 +151,60 @@ final class Reservations {
         return holds;
     }
 
-    private boolean fits(Hold hold, int count) {
-        List<TaskGroup> allocations =
-                Stream.generate(hold::group).limit(Math.max(0, count)).toList();
-        return IntStream.range(0, view.nodeCount()).mapToLong(hold::countOn).sum() >= count
-                && QuotaUsage.hasRoom(hold.future(), hold.job().key().namespace(), allocations);
+    /**
+     * A job holds no node while an account will have room later than the nodes. It has room in time only through
+     * allocations that the job evicts or replaces, or that have time limits.
+     */
+    private long admittedCount(JobVersion holder, TaskGroup group) {
+        Outlook inTime = Outlook.with(
+                census, row -> !givesWay(row, holder) && (row.isTerminal() || JobDemand.endMs(row, view) == 0));
+        return census.accounts().roomCount(inTime, holder.key().namespace(), List.of(group));
     }
 
-    /** Batch work ends, and whatever the holder evicts or replaces. Only a timed reservation waits for services. */
-    private boolean mayEnd(Allocation row, JobVersion holder, boolean isTimed) {
-        JobVersion version = JobDemand.versionOf(row, view);
-        if (version == null || row.isTerminal() || version.spec().type().runsToCompletion()) {
-            return true;
+    private boolean fits(Hold hold, int count) {
+        return IntStream.range(0, view.nodeCount()).mapToLong(hold::countOn).sum() >= count
+                && hold.future().admits(hold.job(), Collections.nCopies(Math.max(0, count), hold.group()));
+    }
+
+    /** Whether everything in the way of the hold has a time limit, and not enough of it ends by {@code timeMs}. */
+    private boolean startsAfter(Hold hold, long timeMs) {
+        Predicate<Allocation> stay = hold.future().nodes().stay();
+        boolean isKnown = census.all().stream()
+                .filter(row -> !stay.test(row) && !row.isTerminal() && JobDemand.endMs(row, view) == 0)
+                .noneMatch(row -> census.accounts().compete(hold.job(), row) || mayHoldNodeOf(hold, row));
+        if (!isKnown) {
+            return false;
         }
+        Outlook then = Outlook.with(census, stay.or(row -> !row.isTerminal() && JobDemand.endMs(row, view) > timeMs));
+        int count = hold.job().allAtOnce() ? new JobDemand(view, hold.job().key()).missingCount(hold.group()) : 1;
+        return !fits(new Hold(hold.job(), hold.group(), count, count, then), count);
+    }
+
+    private boolean mayHoldNodeOf(Hold hold, Allocation row) {
+        int ordinal = Objects.requireNonNull(view.node(row.nodeId())).ordinal();
+        return NodeUsage.fitsAnyGroup(hold.future(), ordinal, hold.job());
+    }
+
+    /** Batch work ends, and whatever the holder evicts or replaces. */
+    private boolean mayEnd(Allocation row, JobVersion holder, boolean awaitsServices) {
+        JobVersion version = JobDemand.versionOf(row, view);
+        return version == null
+                || row.isTerminal()
+                || version.spec().type().runsToCompletion()
+                || givesWay(row, holder)
+                || (awaitsServices
+                        && version.spec().type() == JobType.SERVICE
+                        && !row.slot().job().equals(holder.key()));
+    }
+
+    /** Whether the holder may replace the allocation, or evict it and so need not await its end. */
+    private boolean givesWay(Allocation row, JobVersion holder) {
+        JobVersion version = JobDemand.versionOf(row, view);
         Job job = holder.spec();
         if (row.slot().job().equals(job.key())) {
-            return !version.equals(holder) || row.history().transition().migrate();
+            return !holder.equals(version) || row.history().transition().migrate();
         }
-        boolean isEvictable = view.config().preemption().isAllowedFor(job.type())
-                && version.spec().priority() < job.priority();
-        return isEvictable || (isTimed && version.spec().type() == JobType.SERVICE);
+        return view.config().preemption().isAllowedFor(job.type())
+                && (row.isTerminal() || EvictionChecker.mayEvict(job.priority(), row, view));
     }
 }

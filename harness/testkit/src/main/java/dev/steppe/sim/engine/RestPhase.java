@@ -16,7 +16,6 @@ import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.MoveStatus;
-import dev.steppe.model.placement.QueueStatus;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
@@ -25,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -65,7 +65,7 @@ final class RestPhase {
         this.world = world;
         this.fleet = fleet;
         this.operator = operator;
-        queue = new QueueChecker(world.findings());
+        queue = new QueueChecker(world.findings(), world.reference().queueHistory());
     }
 
     void run() {
@@ -134,20 +134,9 @@ final class RestPhase {
     private void checkQueue() {
         EngineServer leader = world.leader();
         if (leader != null) {
-            queue.check(world.view(), leader.nowMs(), queueOf(leader));
+            queue.check(world.view(), leader.nowMs());
         }
         world.after(world.setup().scheduling().heartbeatMs(), this::checkQueue);
-    }
-
-    /** Reads the leader's queue at most once. */
-    private static Supplier<QueueStatus> queueOf(EngineServer leader) {
-        List<QueueStatus> read = new ArrayList<>();
-        return () -> {
-            if (read.isEmpty()) {
-                read.add(leader.queue());
-            }
-            return read.get(0);
-        };
     }
 
     private static List<Evaluation> openEvaluations(StateView view) {
@@ -206,7 +195,6 @@ final class RestPhase {
         }
         List<JobVersion> jobs = new ArrayList<>();
         view.forEachJob(jobs::add);
-        Supplier<QueueStatus> status = queueOf(leader);
         for (JobVersion job : jobs) {
             JobDemand demand = new JobDemand(view, job.key());
             Deployment deployment = view.activeDeployment(job);
@@ -225,7 +213,7 @@ final class RestPhase {
             if (demand.blocked().size() > 1) {
                 return new Unrest("PL14", "several are blocked: " + Descriptions.describe(demand.blocked()));
             }
-            QueueChecker.Unused unused = queue.unused(view, job.key(), leader.nowMs(), status);
+            QueueChecker.Unused unused = queue.unused(view, job.key(), leader.nowMs());
             if (unused != null) {
                 return new Unrest(unused.rule(), unused.nodeId() + " has capacity for " + job.key());
             }
@@ -266,9 +254,11 @@ final class RestPhase {
                 break; // Later moves may await this one.
             }
         }
-        return WorkChecker.licences(view, Allocation::isTerminal) == 0
-                ? null
-                : new Unrest("PL24", "stopped allocations keep their licences");
+        boolean areLimitsFree = IntStream.range(0, view.nodeCount())
+                .mapToObj(view::shuttingDownOn)
+                .flatMap(List::stream)
+                .allMatch(row -> row.held().limits().isEmpty());
+        return areLimitsFree ? null : new Unrest("PL24", "stopped allocations keep their parts of limits");
     }
 
     private @Nullable Unrest unrestOfClients(StateView view) {

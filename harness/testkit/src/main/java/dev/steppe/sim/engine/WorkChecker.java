@@ -4,7 +4,6 @@ import dev.steppe.command.Command;
 import dev.steppe.keyvalue.DependencyRows;
 import dev.steppe.keyvalue.DependencyRows.Role;
 import dev.steppe.keyvalue.JobGate;
-import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.keyvalue.RunOutcomes;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Dependency;
@@ -17,27 +16,21 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Move;
 import dev.steppe.model.placement.Progress;
 import dev.steppe.state.StateView;
-import dev.steppe.workload.Workload;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
-/** Checks limits of the region (PL24), holds and dependencies (PL25), and moves (PL26). */
+/** Checks holds and dependencies (PL25), and moves (PL26). */
 final class WorkChecker {
     private WorkChecker() {}
 
     static void check(AppliedEntry entry, Findings findings) {
         StateView before = entry.before();
-        boolean concernsLicences = false;
         for (Allocation row : entry.after().journal().allocationRows()) {
             Allocation old = before.allocation(row.id());
-            concernsLicences |= !row.held().limits().isEmpty();
             if (old == null) {
                 findings.check(
                         !JobGate.of(before, row.slot().job()).isClosed(), "PL25", "placed for a job that waits", row);
@@ -46,9 +39,6 @@ final class WorkChecker {
                     && !old.history().transition().migrate()) {
                 checkBegun(entry.after(), row, findings);
             }
-        }
-        if (concernsLicences) {
-            checkLicences(entry, findings);
         }
         boolean hasOutcomes = before.follows(ApplyRule.RUNS_HAVE_OUTCOMES);
         for (String key : entry.after().journal().keys()) {
@@ -96,43 +86,6 @@ final class WorkChecker {
             JobVersion waiter = view.job(link.other());
             findings.check(waiter != null && waiter.stopped(), "PL25", link.other() + " outlasts the end of", ended);
         }
-    }
-
-    /** The licences of the allocations whose end is not reported. */
-    static long licences(StateView view, Predicate<Allocation> isCounted) {
-        return IntStream.range(0, view.nodeCount())
-                .boxed()
-                .flatMap(node ->
-                        Stream.concat(view.liveAllocationsOn(node).stream(), view.shuttingDownOn(node).stream()))
-                .filter(isCounted)
-                .mapToLong(row -> row.held().limits().get(Workload.LICENCES))
-                .sum();
-    }
-
-    /** Whether the limit has room for one allocation of each of these groups. */
-    static boolean hasLicences(StateView view, List<TaskGroup> allocations) {
-        long need = allocations.stream()
-                .mapToLong(group -> group.limits().get(Workload.LICENCES))
-                .sum();
-        return need == 0 || licences(view, row -> true) + need <= RegionLimits.amountOf(view, Workload.LICENCES);
-    }
-
-    /** A successor inherits licences, and starts only when its predecessor has ended. */
-    private static void checkLicences(AppliedEntry entry, Findings findings) {
-        StateView view = entry.after();
-        long all = licences(view, row -> true);
-        findings.check(
-                all == view.limitUsage().get(Workload.LICENCES), "H5", "the state counts other licences than", all);
-        Predicate<Allocation> isOwner =
-                row -> !row.isTerminal() || row.history().next() == null;
-        long owned = licences(view, isOwner);
-        long limit = RegionLimits.amountOf(view, Workload.LICENCES);
-        findings.check(
-                owned <= Math.max(limit, licences(entry.before(), isOwner)),
-                "PL24",
-                "the limit of " + limit + " is passed by",
-                owned);
-        findings.metIf(owned == limit, EngineMark.LIMIT_REACHED);
     }
 
     private static void checkSettled(AppliedEntry entry, JobKey key, Findings findings) {

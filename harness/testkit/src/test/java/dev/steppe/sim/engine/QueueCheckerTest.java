@@ -9,6 +9,8 @@ import dev.steppe.check.InvariantViolated;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
 import dev.steppe.keyvalue.QueueSettings;
+import dev.steppe.keyvalue.RegionLimits;
+import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -20,13 +22,12 @@ import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Blockage;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Plan;
-import dev.steppe.model.placement.QueueStatus;
-import dev.steppe.model.placement.QueueStatus.Reserved;
-import dev.steppe.model.placement.QueueStatus.WaitingJob;
 import dev.steppe.model.placement.Waiting;
 import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
 import dev.steppe.server.SteppedRegion;
+import dev.steppe.workload.Workload;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -35,49 +36,120 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The states that no mutant reaches. The regions have no planners, so the tests write the conclusions. */
 class QueueCheckerTest {
+    private static final Waiting FOR_CAPACITY = new Waiting(Blockage.NONE, "", Evaluation.Trigger.QUEUED_ALLOCS);
+
     private final Findings findings = new Findings();
-    private final QueueChecker checker = new QueueChecker(findings);
+    private final QueueChecker checker = new QueueChecker(findings, new QueueHistory(findings));
 
     @AutoClose
     private final SteppedRegion region = SteppedRegion.builder().planners(0).open();
 
     QueueCheckerTest() throws OperatingFault {
-        region.write(new Command.RegisterNodes(List.of(Node.of("a", "dc1", new Resources(1_000, 1_000, 1_000)))));
+        node("a");
     }
 
     @Test
     void excusesLostRacesForAMinute() {
         block(job("web", 100), Waiting.FOR_CALM);
-        checker.check(region.view(), 0, region.server()::queue);
-        checker.check(region.view(), 61_000, region.server()::queue);
+        checker.check(region.view(), 0);
+        checker.check(region.view(), 61_000);
         assertFalse(findings.hasViolation());
-        checker.check(region.view(), 64_000, region.server()::queue);
+        checker.check(region.view(), 64_000);
         assertEquals(
                 "PL13",
                 assertThrows(InvariantViolated.class, findings::throwViolation).invariant());
     }
 
     @ParameterizedTest
-    @CsvSource({"900, ''", "901, PL20"})
+    @CsvSource({"900, ''", "901, PL13"})
     void excusesAReservationOnlyIfItsJobFitsBesideSystemJobs(int cpuMhz, String rule) {
+        reserveAtOnce();
+        place(job("logs", 100).withType(JobType.SYSTEM));
+        block(job("large", cpuMhz), FOR_CAPACITY);
+        block(job("small", 100), FOR_CAPACITY);
+        assertEquals(rule, violatedRule("small"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, PL20", "2, ''"})
+    void excusesNoMoreNodesThanTheJobAheadHasAllocations(int count, String rule) {
+        reserveAtOnce();
+        node("b");
+        place(batch("work", 2, Scarcity.CPU, 600));
+        block(batch("large", count, Scarcity.CPU, 1_000), FOR_CAPACITY);
+        block(job("small", 100), FOR_CAPACITY);
+        assertEquals(rule, violatedRule("small"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "BANDWIDTH, BANDWIDTH, ''",
+        "BANDWIDTH, SEATS, PL20",
+        "SEATS, SEATS, ''",
+        // A job that lacks a limit holds no node yet.
+        "SEATS, BANDWIDTH, PL13"
+    })
+    void excusesOnlyWhatTheJobAheadNeeds(Scarcity ofLarge, Scarcity ofSmall, String rule) {
+        reserveAtOnce();
+        place(batch("work", 1, ofLarge, 2));
+        block(batch("large", 1, ofLarge, 4), FOR_CAPACITY);
+        block(batch("small", 1, ofSmall, 1), FOR_CAPACITY);
+        assertEquals(rule, violatedRule("small"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SEATS, 50, PL13", "SEATS, 60, ''", "BANDWIDTH, 50, PL13", "BANDWIDTH, 60, ''"})
+    void excusesNoJobThatEndsBeforeTheJobAheadCanStart(Scarcity scarcity, int seconds, String rule) {
+        reserveAtOnce();
+        place(timed(batch("work", 1, scarcity, 2), 60));
+        block(batch("large", 1, scarcity, 4), FOR_CAPACITY);
+        block(timed(batch("small", 1, scarcity, 1), seconds), FOR_CAPACITY);
+        assertEquals(rule, violatedRule("small"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, ''", "60, PL13"})
+    void excusesNoSmallJobWhileSmallJobsGoFirst(int seconds, String rule) {
+        reserveAtOnce();
+        QueuePolicy policy =
+                QueuePolicy.builder().smallFirst(Duration.ofSeconds(seconds)).build();
+        region.write(new Command.WriteKeyValues(List.of(QueueSettings.POLICY.put("", policy, Command.ANY_INDEX))));
+        place(batch("work", 1, Scarcity.SEATS, 2));
+        block(batch("large", 2, Scarcity.SEATS, 4), FOR_CAPACITY);
+        block(batch("small", 1, Scarcity.SEATS, 1), FOR_CAPACITY);
+        assertEquals(rule, violatedRule("small"));
+    }
+
+    private String violatedRule(String jobId) {
+        QueueChecker.Unused unused = checker.unused(region.view(), JobKey.of(jobId), region.nowMs());
+        return unused == null ? "" : unused.rule();
+    }
+
+    private void node(String id) {
+        Node node = Node.of(id, "dc1", new Resources(1_000, 1_000, 1_000)).withAmount(Workload.BANDWIDTH, 4);
+        region.write(new Command.RegisterNodes(List.of(node)));
+    }
+
+    private void reserveAtOnce() {
+        region.write(RegionLimits.put(Scarcity.LIMIT, 4));
         region.write(new Command.WriteKeyValues(
                 List.of(QueueSettings.OF_REGION.put("", new ReservationConfig(0, false), Command.ANY_INDEX))));
-        Job logs = job("logs", 100).withType(JobType.SYSTEM);
+    }
+
+    private void place(Job job) {
         Plan plan = new Planner(PlannerConfig.DEFAULT)
-                .attempt(submit(logs), region.view())
+                .attempt(submit(job), region.view())
                 .plan();
         region.commit(List.of(plan));
-        Waiting forCapacity = new Waiting(Blockage.NONE, "", Evaluation.Trigger.QUEUED_ALLOCS);
-        block(job("large", cpuMhz), forCapacity);
-        block(job("small", 100), forCapacity);
+    }
 
-        List<WaitingJob> holders = region.server().queue().jobs().stream()
-                .map(job -> new WaitingJob(
-                        job.job(), job.priority(), job.place(), 0, 1, List.of(), new Reserved(List.of("a"), 0)))
-                .toList();
-        QueueChecker.Unused unused = checker.unused(
-                region.view(), JobKey.of("small"), region.nowMs(), () -> new QueueStatus(0, holders, List.of()));
-        assertEquals(rule, unused == null ? "" : unused.rule());
+    private static Job batch(String id, int count, Scarcity scarcity, int amount) {
+        TaskGroup group = job(id, 100).groups().get(0).withCount(count);
+        return Job.batch(id, scarcity.requestedBy(group, amount));
+    }
+
+    private static Job timed(Job job, int seconds) {
+        return job.withGroups(List.of(job.groups().get(0).withMaxRunDuration(Duration.ofSeconds(seconds))));
     }
 
     private static Job job(String id, int cpuMhz) {

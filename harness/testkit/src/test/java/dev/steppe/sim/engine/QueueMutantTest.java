@@ -8,6 +8,8 @@ import dev.steppe.fault.SeededRandom;
 import dev.steppe.keyvalue.Namespace;
 import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.keyvalue.Quota;
+import dev.steppe.keyvalue.RegionLimits;
+import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -32,9 +34,12 @@ import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.volume.Volume;
 import dev.steppe.sim.Mutants;
 import dev.steppe.sim.SeedOutcome.Failure;
+import dev.steppe.workload.Workload;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -52,7 +57,15 @@ class QueueMutantTest {
         "QM8, PL13, delay",
         "EM27, PL13, loss",
         "QM9, PL20, gpus",
-        "QM10, PL21, by-priority by-age by-share by-quota"
+        "QM10, PL21, by-priority by-age by-share by-quota",
+        "QM10, PL21, whole:node:DISK whole:node:CORES whole:node:BANDWIDTH whole:quota:GPUS whole:quota:BANDWIDTH",
+        "QM11, PL21, whole:limit:SEATS",
+        "QM12, PL13, freed:node:BANDWIDTH",
+        "QM13, PL13, freed:limit:SEATS",
+        "QM14, PL13, backfill:limit:SEATS backfill:quota:CORES",
+        "QM15, PL20, spare:limit:SEATS",
+        "QM16, PL28, past-use",
+        "QM17, PL21, raise:limit:SEATS raise:node:BANDWIDTH"
     })
     @Tag("extended")
     void findsTheMistakeBesideEachExemption(String mutant, String rule, String scenes) throws Exception {
@@ -105,7 +118,18 @@ class QueueMutantTest {
                 }
                 case "gpus" -> waitForGpus();
                 case "by-priority", "by-age", "by-share", "by-quota" -> waitBesideSmallJobs(name);
-                default -> waitBehindAnotherJob(name);
+                case "past-use" -> {
+                    weigh(2_000);
+                    submit(service("web", 1, 100));
+                }
+                default -> {
+                    String[] words = name.split(":");
+                    if (words.length == 1) {
+                        waitBehindAnotherJob(name);
+                    } else {
+                        contend(words[0], words[1], Scarcity.valueOf(words[2]));
+                    }
+                }
             }
             world.run(5_000);
             world.view().forEachJob(job -> world.propose(new Command.StopJob(job.key())));
@@ -199,6 +223,74 @@ class QueueMutantTest {
             world.run(8_000);
         }
 
+        /** Jobs need quarters of what the node, a quota or a limit has of one resource. */
+        private void contend(String plot, String owner, Scarcity scarcity) {
+            reserve(ReservationConfig.BY_PRIORITY);
+            int whole = owner.equals("limit")
+                    ? 4
+                    : scarcity.on(world.view().nodeAt(0).node());
+            if (owner.equals("limit")) {
+                world.propose(RegionLimits.put(Scarcity.LIMIT, whole));
+            } else if (owner.equals("quota")) {
+                assign(scarcity.quotaOf(whole));
+            }
+            if (!owner.equals("node")) {
+                node("b", NODE_MHZ);
+            }
+            BiFunction<Job, Integer, Job> needing =
+                    (job, quarters) -> changed(job, group -> scarcity.requestedBy(group, whole * quarters / 4));
+            Job large = needing.apply(job("large", JobType.BATCH, 1, 100, 500).withPriority(70), 4);
+            switch (plot) {
+                case "whole" -> {
+                    for (int i = 0; i < 2; i++) {
+                        submit(needing.apply(job("first-" + i, JobType.BATCH, 1, 100, 2_000 + 500 * i), 2));
+                    }
+                    submit(large);
+                    submit(needing.apply(job("small", JobType.BATCH, 30, 100, 2_000), 2));
+                    world.run(8_000);
+                }
+                case "freed" -> {
+                    submit(needing.apply(job("first", JobType.BATCH, 1, 100, 1_000), 4));
+                    if (!owner.equals("node")) {
+                        node("c", 2 * NODE_MHZ);
+                    }
+                    // For an account, it needs another node than the one that comes free.
+                    submit(needing.apply(service("web", 1, owner.equals("node") ? 100 : 2 * NODE_MHZ), 4));
+                    world.run(1_000);
+                }
+                case "backfill" -> {
+                    submit(needing.apply(timed(job("first", JobType.BATCH, 1, 100, LONG_MS), LONG_MS), 2));
+                    submit(large);
+                    submit(needing.apply(timed(job("short", JobType.BATCH, 1, 100, 1_000), 2_000), 1));
+                }
+                case "raise" -> {
+                    Job first = needing.apply(job("first", JobType.BATCH, 1, 100, LONG_MS), 2);
+                    submit(timed(first, LONG_MS));
+                    submit(large);
+                    submit(service("web", 1, 100));
+                    submit(timed(first, 2 * LONG_MS));
+                }
+                default -> { // The job ahead waits for a node, and needs only a quarter.
+                    submit(job("first", JobType.BATCH, 2, 3 * NODE_MHZ / 4, LONG_MS));
+                    submit(needing.apply(
+                            job("large", JobType.BATCH, 1, NODE_MHZ, 500).withPriority(70), 1));
+                    submit(needing.apply(service("web", 1, 100), 3));
+                }
+            }
+        }
+
+        private static Job timed(Job job, long limitMs) {
+            return changed(job, group -> group.withMaxRunDuration(Duration.ofMillis(limitMs)));
+        }
+
+        private void weigh(long halfLifeMs) {
+            QueuePolicy policy = QueuePolicy.builder()
+                    .shareHalfLife(Duration.ofMillis(halfLifeMs))
+                    .build();
+            write(QueueSettings.POLICY.put("", policy, Command.ANY_INDEX));
+            write(QueueSettings.WEIGHTS.put(Namespace.DEFAULT, 2, Command.ANY_INDEX));
+        }
+
         private void shareVolume() {
             Volume.Mode mode = new Volume.Mode("multi-node-multi-writer", "file-system");
             world.propose(new Command.PutVolume(new Volume(
@@ -251,13 +343,15 @@ class QueueMutantTest {
         private void node(String id, int cpuMhz) {
             Equipment equipment = Equipment.PLAIN.toBuilder()
                     .plugins(new TreeMap<>(Map.of("csi", new Equipment.Plugin(true, 0, new TreeMap<>()))))
+                    .cores(new Equipment.Cores(List.of(0, 1, 2, 3), 100))
                     .devices(List.of(new DeviceGroup(
                             "acme", "gpu", "g1", List.of(new DeviceGroup.Instance("gpu-0", true)), new TreeMap<>())))
                     .build();
             run.fleet()
                     .add(Node.of(id, "dc1", new Resources(cpuMhz, cpuMhz, cpuMhz)).toBuilder()
                             .equipment(equipment)
-                            .build());
+                            .build()
+                            .withAmount(Workload.BANDWIDTH, 1_000));
             world.run(100);
         }
 
@@ -274,7 +368,11 @@ class QueueMutantTest {
         }
 
         private void limit(int cpuMhz) {
-            write(Quota.TABLE.put("all", Quota.of(QuotaLimit.of(cpuMhz, QuotaLimit.UNLIMITED)), Command.ANY_INDEX));
+            assign(Scarcity.CPU.quotaOf(cpuMhz));
+        }
+
+        private void assign(QuotaLimit limit) {
+            write(Quota.TABLE.put("all", Quota.of(limit), Command.ANY_INDEX));
             write(Quota.ASSIGNMENTS.put(Namespace.DEFAULT, "all", Command.ANY_INDEX));
         }
 
