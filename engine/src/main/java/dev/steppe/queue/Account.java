@@ -177,7 +177,12 @@ final class Account {
                     reserved.get(Long.numberOfTrailingZeros(bits)).claim.amounts());
         }
         QuotaBudget budget = budgetBeside(taken);
-        budget.release(takeOver(budget, priority));
+        if (priority != 0) {
+            QuotaBudget behind = budgetBeside(used).behind(taken.minus(used), false);
+            takeOver(behind, priority);
+            Usage evictable = takeOver(budget, priority);
+            budget.release(behind.mayEvictFor(Usage.NONE) ? evictable : Usage.NONE);
+        }
         if (headrooms.size() == Long.SIZE) {
             headrooms.clear();
         }

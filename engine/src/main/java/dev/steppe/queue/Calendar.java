@@ -1,5 +1,8 @@
 package dev.steppe.queue;
 
+import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.job.JobKey;
+import java.util.BitSet;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.planner.NodeAmounts;
 import dev.steppe.rank.preempt.EvictionIndex;
@@ -29,6 +32,7 @@ final class Calendar {
     private final EvictionIndex evictions;
     private final Map<AccountId, AccountOutlook> accounts = new HashMap<>(); // look-up only
     private @Nullable NodeEntry[] nodes = new NodeEntry[0];
+    private final Map<JobKey, BitSet> nodesOfJobs = new HashMap<>(); // look-up only
     private StateView view;
     private int endingCount;
     private long readCount;
@@ -74,6 +78,10 @@ final class Calendar {
         NodeEntry entry = ordinal >= 0 && ordinal < nodes.length ? nodes[ordinal] : null;
         List<Ending> endings = entry == null ? null : entry.endings;
         AllocationId id = now.id();
+        BitSet ofJob = (nodesOfJobs.isEmpty() || ordinal < 0) ? null : nodesOfJobs.get(now.job());
+        if (ofJob != null && !now.isTerminal()) {
+            ofJob.set(ordinal);
+        }
         if (entry != null) {
             onNode(ordinal);
         }
@@ -94,6 +102,26 @@ final class Calendar {
                 }
             }
         }
+    }
+
+    /** False only if the job has no live allocation on the node. Follows the job until it is {@link #forget forgotten}. */
+    boolean mayRunOn(JobKey job, int ordinal) {
+        BitSet ordinals = nodesOfJobs.get(job);
+        if (ordinals == null) {
+            ordinals = new BitSet();
+            for (AllocationCursor row = view.cursorOfJob(job); row.nextLive(row.position() + 1); ) {
+                NodeRow node = view.node(row.nodeId());
+                if (node != null) {
+                    ordinals.set(node.ordinal());
+                }
+            }
+            nodesOfJobs.put(job, ordinals);
+        }
+        return ordinals.get(ordinal);
+    }
+
+    void forget(JobKey job) {
+        nodesOfJobs.remove(job);
     }
 
     /** What no live allocation of the node has. */

@@ -282,6 +282,7 @@ final class CapacityMatcher {
         withdraw(waiter);
         reservations.remove(waiter);
         toWake.remove(waiter);
+        parts.calendar().forget(waiter.job);
     }
 
     /** Settles reservations and offers; jobs down to {@code lowestArrival} in priority are being planned. */

@@ -19,13 +19,26 @@ final class Competitors {
     final Key key;
     /** Those that have planned, in the order of their last choice. */
     List<Candidate> holders = new ArrayList<>();
-    /** The best position of a candidate that has called for another choice; null while none is due. */
+    /** The first candidate that has called for another choice; null while none is due. */
     @Nullable
-    QueuePosition unsettledBy;
+    Cause unsettledBy;
     /** Unique; orders those that are unsettled by equal positions. */
     final long number;
 
     private final Map<List<Object>, Line> lines = new LinkedHashMap<>();
+
+    /** The place of a candidate in {@link Waiter#ORDER}, which outlasts the candidate. */
+    record Cause(QueuePosition position, long evalId) implements Comparable<Cause> {
+        static Cause of(Candidate candidate) {
+            return new Cause(candidate.waiter.position, candidate.waiter.evalId);
+        }
+
+        @Override
+        public int compareTo(Cause other) {
+            int order = position.compareTo(other.position);
+            return order == 0 ? Long.compare(evalId, other.evalId) : order;
+        }
+    }
 
     /** An update has its own allocations to count on, so it competes alone. */
     record Key(

@@ -156,6 +156,6 @@ final class HolderChoice {
 
     /** See {@link PlanningBudget}. */
     long units() {
-        return 10 + 2L * stepCount;
+        return 30 + 2L * stepCount;
     }
 }

@@ -26,7 +26,15 @@ record Horizon(Waiter waiter, Reach reach, boolean gainsShare, Set<String> rival
 
     NodeOutlook outlook(int ordinal) {
         NodeOutlook common = calendar.outlook(ordinal);
-        return reach == Reach.BATCH && !gainsShare && !waiter.replaces() ? common : common.with(this::endMs);
+        boolean mayEndServices = reach != Reach.BATCH || waiter.replaces();
+        if (mayEndServices && calendar.mayRunOn(waiter.job, ordinal)) {
+            return common.with(this::endMs);
+        }
+        if (reach == Reach.BATCH && !gainsShare) {
+            return common;
+        }
+        int priority = reach == Reach.BATCH ? 0 : waiter.demands.get(0).lane.reclaim().priority();
+        return common.variant(reach.ordinal(), priority, gainsShare ? waiter.job.namespace() : "", this::endMs);
     }
 
     /** When {@code need} is free on the node at the latest. */

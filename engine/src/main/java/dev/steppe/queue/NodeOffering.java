@@ -1,5 +1,6 @@
 package dev.steppe.queue;
 
+import dev.steppe.model.job.JobKey;
 import java.util.Objects;
 import dev.steppe.feasible.GroupFeasibility;
 import dev.steppe.planner.NodeAmounts;
@@ -76,7 +77,8 @@ final class NodeOffering implements Supply {
     }
 
     /** What is free or can be reclaimed, and is not granted. */
-    NodeRoom room(ReclaimRule reclaim) {
+    NodeRoom room(ReclaimRule rule) {
+        ReclaimRule reclaim = (rule.replaced() == null || replacesHere(rule)) ? rule : new ReclaimRule(rule.priority(), null);
         for (int i = 0; i < rooms.size(); i++) {
             ReclaimRule known = rooms.get(i).reclaim();
             if (known.priority() == reclaim.priority() && Objects.equals(known.replaced(), reclaim.replaced())) {
@@ -89,6 +91,11 @@ final class NodeOffering implements Supply {
         return room;
     }
 
+    private boolean replacesHere(ReclaimRule rule) {
+        JobKey replaced = rule.replaced();
+        return replaced != null && parts.calendar().mayRunOn(replaced, ordinal);
+    }
+
     @Override
     public boolean mayTake(ReclaimRule reclaim, @Nullable String namespace, QueuePosition position, Size least) {
         return room(reclaim).left().covers(least.amounts())
@@ -98,7 +105,7 @@ final class NodeOffering implements Supply {
     /** The most that the reservations leave to a demand from {@code position} on. */
     private NodeAmounts spareAtMost(
             ReclaimRule reclaim, @Nullable String namespace, QueuePosition position, Size least) {
-        long bits = reservations.isEmpty() || least.runMs() == 0 || reclaim.replaced() != null
+        long bits = reservations.isEmpty() || least.runMs() == 0 || replacesHere(reclaim)
                 ? 0
                 : Promise.surelyBinding(reservations, namespace, position, Ending.after(nowMs, least.runMs()));
         if (bits == 0) {
@@ -145,10 +152,13 @@ final class NodeOffering implements Supply {
                     ? Suitability.MAYBE
                     : feasibility.nextClass(nodeClass()) == nodeClass() ? Suitability.NOT_NOW : Suitability.NEVER;
         }
-        if (lastSuitability != Suitability.MAYBE || needs.parts().isEverywhere()) {
+        // Dynamic ports seldom run out, and cost most to check.
+        if (lastSuitability != Suitability.MAYBE
+                || (!needs.parts().requestsParts() && needs.amounts().staticPorts().isEmpty())) {
             return lastSuitability;
         }
-        return room(lane.reclaim()).hasParts(needs)
+        return mayTake(lane.reclaim(), lane.partition(), first, least)
+                        && room(lane.reclaim()).hasParts(needs)
                         && spareAtMost(lane.reclaim(), lane.partition(), first, least)
                                 .coversPartsOf(needs.amounts())
                 ? Suitability.MAYBE
@@ -166,9 +176,11 @@ final class NodeOffering implements Supply {
         if (needs == null) {
             return true;
         }
-        return room(demand.lane.reclaim()).fits(needs)
+        NodeRoom room = room(demand.lane.reclaim());
+        return room.covers(needs)
                 && spare(demand).covers(needs.amounts().on(ordinal, view))
                 && parts.accounts().admit(demand, view.nodeAt(ordinal).node(), nowMs)
+                && room.hasParts(needs)
                 && (!needs.isOnePerNode() || takesSibling(demand, needs))
                 && (!demand.isAllAtOnce() || fleet.admits(waiter, ordinal, nowMs));
     }

@@ -9,9 +9,17 @@ import java.util.function.ToLongFunction;
 
 /** What comes free on one node, and when. Valid for one view. */
 final class NodeOutlook {
+    private static final int VARIANTS_MAX = 16;
+    /** With fewer allocations, a variant costs less than its look-up. */
+    private static final int VARIANT_ENDINGS_MIN = 8;
+
     private final List<Ending> endings;
     /** At i, what is free when i allocations have ended; filled as far as needed. */
     private final List<NodeAmounts> rooms = new ArrayList<>(2);
+
+    private List<Variant> variants = List.of();
+
+    private record Variant(int reach, int priority, String namespace, NodeOutlook outlook) {}
 
     /** {@code endings}: by time. */
     NodeOutlook(NodeAmounts free, List<Ending> endings) {
@@ -43,6 +51,22 @@ final class NodeOutlook {
         }
         changed.sort(Ending.BY_TIME);
         return new NodeOutlook(free(), changed);
+    }
+
+    /** Like {@link #with}, for times that depend only on the other arguments. The first few variants are kept. */
+    NodeOutlook variant(int reach, int priority, String namespace, ToLongFunction<Ending> endMs) {
+        for (int i = 0; i < variants.size(); i++) {
+            Variant known = variants.get(i);
+            if (known.reach == reach && known.priority == priority && known.namespace.equals(namespace)) {
+                return known.outlook;
+            }
+        }
+        NodeOutlook outlook = with(endMs);
+        if (endings.size() >= VARIANT_ENDINGS_MIN && variants.size() < VARIANTS_MAX) {
+            variants = variants.isEmpty() ? new ArrayList<>() : variants;
+            variants.add(new Variant(reach, priority, namespace, outlook));
+        }
+        return outlook;
     }
 
     private NodeAmounts roomAfter(int endedCount) {

@@ -40,11 +40,11 @@ final class NodeRoom {
         return left;
     }
 
-    boolean fits(Demand.Needs needs) {
+    /** Amounts alone. */
+    boolean covers(Demand.Needs needs) {
         // Below level 4, an allocation takes more named amounts than its largest phase needs.
         return left.covers(needs.amounts().on(ordinal, view))
-                && left.named().covers(needs.parts().amounts())
-                && hasParts(needs);
+                && left.named().covers(needs.parts().amounts());
     }
 
     /** Whether the node has the ports, cores and devices of one more allocation, and may have one more at all. */

@@ -5,12 +5,12 @@ package dev.steppe.queue;
  * deterministic; a unit is about 0.1 µs. Owned by {@link ReservationTracker}.
  *
  * <p>All planning may take a tenth of the time, and a part of what the leader spends on rows anyway. When that is used
- * up, the jobs further back reserve later; offers and submissions go on. Planning that only improves a valid
+ * up, fewer jobs reserve, since each holder also costs with each change of its nodes; offers and submissions go on. Planning that only improves a valid
  * reservation has a much smaller allowance of its own, most of which the ends of allocations earn.
  */
 final class PlanningBudget {
     private static final long UNITS_PER_MS = 1_000;
-    private static final long UNITS_PER_ROW = 100;
+    private static final long UNITS_PER_ROW = 20;
     /** A tenth of a second, which is enough for the first reservations of a large fleet. */
     private static final long CREDIT_MAX = 1_000_000;
     /** After 2 ms, the leader turns to its other duties. */
@@ -22,6 +22,14 @@ final class PlanningBudget {
     private static final long OPTIONAL_UNITS_PER_END = 100;
     private static final long OPTIONAL_MAX = 20_000;
 
+    /** The bounds of {@link #holdersMax}, which changes by a quarter in each period. */
+    private static final int HOLDERS_MIN = 4;
+
+    private static final int HOLDERS_MAX = 256;
+    private static final long HOLDERS_PERIOD_MS = 100;
+
+    private int holdersMax = HOLDERS_MAX;
+    private long adjustedMs;
     private long credit = CREDIT_MAX;
     private long optionalCredit = OPTIONAL_MAX;
     private long cycleLeft;
@@ -51,6 +59,24 @@ final class PlanningBudget {
         optionalCredit = Math.min(OPTIONAL_MAX, optionalCredit + passedMs * OPTIONAL_UNITS_PER_MS);
         cycleLeft = isFirstCycle ? FIRST_CYCLE_UNITS : CYCLE_UNITS;
         isFirstCycle = false;
+    }
+
+    /**
+     * How many jobs may reserve from now on. That falls only while changes keep using up the credit, so a queue at rest
+     * never gives up reservations that it would make again.
+     */
+    int holdersMax(int holderCount, boolean hasChanged) {
+        if (lastMs - adjustedMs >= HOLDERS_PERIOD_MS) {
+            if (hasChanged && credit < CREDIT_MAX / 4) {
+                holdersMax = Math.max(HOLDERS_MIN, Math.min(holdersMax, holderCount) * 3 / 4);
+                adjustedMs = lastMs;
+            } else if (credit > CREDIT_MAX / 2 && holdersMax < HOLDERS_MAX) {
+                long periodCount = (lastMs - adjustedMs) / HOLDERS_PERIOD_MS;
+                holdersMax = (int) Math.min(HOLDERS_MAX, holdersMax + periodCount * (holdersMax / 4));
+                adjustedMs = lastMs;
+            }
+        }
+        return holdersMax;
     }
 
     /** All reservations may be missing in the next cycle. */

@@ -1,5 +1,6 @@
 package dev.steppe.queue;
 
+import dev.steppe.queue.Competitors.Cause;
 import static dev.steppe.model.config.ReservationConfig.OFF;
 
 import dev.steppe.keyvalue.QueueSettings;
@@ -71,7 +72,7 @@ final class ReservationTracker {
             new TreeSet<>(Comparator.comparing((Competitors group) -> Objects.requireNonNull(group.unsettledBy))
                     .thenComparingLong(group -> group.number));
     /** Of all competitors, including those that the holders ahead have left nothing. */
-    private final Set<Candidate> holders = new LinkedHashSet<>();
+    private final TreeSet<Candidate> holders = new TreeSet<>(Candidate.ORDER);
     /** Holders whose plans no longer hold. */
     private final TreeSet<Candidate> displaced = new TreeSet<>(Candidate.ORDER);
     /** Holders that may find earlier nodes. */
@@ -88,6 +89,7 @@ final class ReservationTracker {
     private final BitSet sooner = new BitSet();
 
     private int lowestPriority = Integer.MAX_VALUE;
+    private int holdersMax;
     private long lastNumber;
     private long serviceStopMs;
     private long serviceWaitEndMs = Long.MAX_VALUE;
@@ -238,10 +240,12 @@ final class ReservationTracker {
     void settle(long newNowMs) {
         nowMs = newNowMs;
         budget.beginCycle(nowMs);
+        holdersMax = budget.holdersMax(holders.size(), !outdated.isEmpty());
+        dropSurplusHolders();
         followTime();
         if (rivals.hasChanges()) {
             holders.forEach(this::followShares);
-            budget.spend(holders.size());
+            budget.spend(5L * holders.size());
             rivals.clearChanges();
         }
         if (haveTurnsChanged && budget.allowsMore()) {
@@ -310,7 +314,7 @@ final class ReservationTracker {
                 Candidate holder = Objects.requireNonNull(
                         candidates.get(reservation.precedence().job()));
                 boolean hasSlipped = holder.hold.claim(ordinal, horizonOf(holder, false));
-                budget.spend(Hold.UNITS_PER_CLAIM);
+                budget.spend(Hold.UNITS_PER_CLAIM + parts.view().liveCountOn(ordinal) / 2);
                 if (holder.hold.isSpent()) {
                     displace(holder);
                 } else if (hasSlipped || (holder.gainsShare && !holder.hold.canFit(ordinal, horizonOf(holder, true)))) {
@@ -322,7 +326,7 @@ final class ReservationTracker {
         for (Account account = accounts.takeReservable(); account != null; account = accounts.takeReservable()) {
             for (Account.Reserved reserved : List.copyOf(account.reserved())) {
                 Candidate holder = Objects.requireNonNull(candidates.get(reserved.waiter().job));
-                budget.spend(Hold.UNITS_PER_CLAIM);
+                budget.spend(5L * Hold.UNITS_PER_CLAIM + account.reserved().size());
                 if (!holder.needsPlan && !holder.hold.followAccounts(horizonOf(holder, false))) {
                     displace(holder);
                 }
@@ -355,7 +359,7 @@ final class ReservationTracker {
             }
             Horizon horizon = horizonOf(holder, holder.gainsShare);
             for (int ordinal = sooner.nextSetBit(0); ordinal >= 0; ordinal = sooner.nextSetBit(ordinal + 1)) {
-                budget.spend(1);
+                budget.spend(1 + parts.view().liveCountOn(ordinal) / 8);
                 if (holder.hold.mayGainFrom(ordinal, horizon)) {
                     movable.add(holder);
                     break;
@@ -370,7 +374,7 @@ final class ReservationTracker {
         Candidate holder = displaced.isEmpty() ? null : displaced.first();
         if (holder == null
                 || (!unsettled.isEmpty()
-                        && Objects.requireNonNull(unsettled.first().unsettledBy).isBefore(holder.waiter.position))) {
+                        && Objects.requireNonNull(unsettled.first().unsettledBy).compareTo(Cause.of(holder)) < 0)) {
             return false;
         }
         if (holder.line.accounts.stream().anyMatch(account -> account.isAwaitedBefore(holder.hold.precedence()))) {
@@ -394,14 +398,14 @@ final class ReservationTracker {
 
     /** Chooses the holders of the first unsettled competitors; false if there are none. */
     private boolean chooseNext() {
-        Competitors group = unsettled.pollFirst();
-        if (group == null) {
+        if (unsettled.isEmpty() || !hasRoomFor(Objects.requireNonNull(unsettled.first().unsettledBy))) {
             return false;
         }
+        Competitors group = Objects.requireNonNull(unsettled.pollFirst());
         group.unsettledBy = null;
         HolderChoice choice = new HolderChoice(group, rivals, lowestPriority);
         Candidate next = choice.next();
-        for (; next != null && (!next.needsPlan || budget.allowsMore()); next = choice.next()) {
+        for (; next != null && mayGoOnWith(next); next = choice.next()) {
             if (next.needsPlan) {
                 plan(next);
                 correctClaims();
@@ -428,7 +432,12 @@ final class ReservationTracker {
         if (next != null) {
             unsettle(next);
         }
+        dropSurplusHolders();
         return true;
+    }
+
+    private boolean mayGoOnWith(Candidate next) {
+        return !next.needsPlan || (budget.allowsMore() && hasRoomFor(Cause.of(next)));
     }
 
     /** Lets the first movable holder plan again; false if there is none, or no credit for it. */
@@ -476,33 +485,43 @@ final class ReservationTracker {
         displaced.add(holder);
     }
 
-    private void unsettle(Candidate cause) {
-        unsettle(cause.competitors, cause.waiter.position);
+    private void unsettle(Candidate candidate) {
+        Competitors group = candidate.competitors;
+        Cause before = group.unsettledBy;
+        Cause cause = Cause.of(candidate);
+        if (before == null || cause.compareTo(before) < 0) {
+            if (before != null) {
+                unsettled.remove(group);
+            }
+            group.unsettledBy = cause;
+            unsettled.add(group);
+        }
     }
 
     private void unsettle(Competitors group) {
         if (!group.holders.isEmpty()) {
             unsettle(group.holders.get(0));
-            return;
-        }
-        QueuePosition first = null;
-        for (Competitors.Line line : group.lines()) {
-            QueuePosition position = line.all.isEmpty() ? null : line.all.first().waiter.position;
-            first = first == null || (position != null && position.isBefore(first)) ? position : first;
-        }
-        if (first != null) {
-            unsettle(group, first);
+        } else if (group.unsettledBy == null) {
+            for (Competitors.Line line : group.lines()) {
+                if (!line.all.isEmpty()) {
+                    unsettle(line.all.first());
+                }
+            }
         }
     }
 
-    private void unsettle(Competitors group, QueuePosition position) {
-        QueuePosition before = group.unsettledBy;
-        if (before == null || position.isBefore(before)) {
-            if (before != null) {
-                unsettled.remove(group);
-            }
-            group.unsettledBy = position;
-            unsettled.add(group);
+    /** Whether there is room for a further holder at this place, if need be in place of the last one. */
+    private boolean hasRoomFor(Cause cause) {
+        return holders.size() < holdersMax || cause.compareTo(Cause.of(holders.last())) <= 0;
+    }
+
+    /** The last holders wait for room again. */
+    private void dropSurplusHolders() {
+        while (holders.size() > holdersMax) {
+            Candidate last = holders.last();
+            last.competitors.holders.remove(last);
+            release(last);
+            unsettle(last);
         }
     }
 

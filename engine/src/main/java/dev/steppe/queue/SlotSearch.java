@@ -162,7 +162,7 @@ final class SlotSearch {
     }
 
     private @Nullable Offer offerOf(int ordinal, int number, int lack) {
-        units++;
+        units += 1 + parts.view().liveCountOn(ordinal) / 8;
         NodeAmounts need = needs.amounts()
                 .on(ordinal, parts.view())
                 .times(number)

@@ -1,5 +1,6 @@
 package dev.steppe.queue;
 
+import dev.steppe.model.condition.Constraint;
 import static dev.steppe.queue.QueueWorld.batch;
 import static dev.steppe.queue.QueueWorld.gang;
 import static dev.steppe.queue.QueueWorld.in;
@@ -174,6 +175,27 @@ final class CalendarTest {
         world.finish("other");
         assertEquals(Set.of("second"), world.running());
         assertEquals(0, world.repairCount());
+    }
+
+    @Test
+    void ofManyKindsOfJobsOnlyTheFirst256ReserveAndTheNextFollows() {
+        world.reserve(new ReservationConfig(0, true));
+        world.register(1, 300);
+        world.run(batch("first", 1, 300));
+        for (int i = 0; i < 258; i++) {
+            Constraint own = new Constraint("${meta.rack}", Constraint.Operator.NOT_EQUAL, "r" + i);
+            world.submit(batch("w" + i, 1, 1).withConstraints(List.of(own)));
+        }
+        world.settle();
+        world.pass(30_000);
+        world.settle();
+        assertTrue(world.reservations().get("n0").endsWith(" w255"));
+
+        world.apply(new Command.StopJob(JobKey.of("w0")));
+        world.pass(30_000);
+        world.settle();
+
+        assertTrue(world.reservations().get("n0").endsWith(" w256"));
     }
 
     @Test

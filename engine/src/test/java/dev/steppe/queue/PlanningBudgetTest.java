@@ -39,6 +39,20 @@ final class PlanningBudgetTest {
     }
 
     @Test
+    void letsFewerJobsReserveWhileChangesUseUpTheCreditAndAllAgainAtRest() {
+        int holderCount = 256;
+        for (long nowMs = 0; nowMs < 3_000; nowMs++) {
+            cycle(nowMs);
+            holderCount = budget.holdersMax(holderCount, true);
+        }
+        assertEquals(4, holderCount);
+
+        budget.beginCycle(60_000);
+
+        assertEquals(256, budget.holdersMax(holderCount, false));
+    }
+
+    @Test
     void keepsItsLastOptionalCreditForTheFirstHolder() {
         budget.countAsOptional(30_000);
 
