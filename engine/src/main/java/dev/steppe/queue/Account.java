@@ -1,5 +1,6 @@
 package dev.steppe.queue;
 
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.model.quota.QuotaBudget;
@@ -13,7 +14,9 @@ import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -35,6 +38,9 @@ final class Account {
     private final NavigableMap<Waiter, QuotaClaim> grants = new TreeMap<>(Waiter.ORDER.reversed());
     /** By the reservations that hold and by the priority that may evict; valid until a claim or the usage changes. */
     private final List<Headroom> headrooms = new ArrayList<>();
+
+    /** The answers of {@link #reservedBefore}, which each change of the usage asks again; look-up only. */
+    private final Map<JobKey, Ahead> aheads = new HashMap<>();
 
     private QuotaLimit limit;
     private Usage used;
@@ -73,6 +79,8 @@ final class Account {
                     && earlier.claim.amounts().beyond(claim.amounts()).equals(Usage.NONE);
         }
     }
+
+    private record Ahead(Precedence of, Usage sum) {}
 
     private record Headroom(long reservationBits, boolean hasGrants, int priority, QuotaBudget budget) {}
 
@@ -319,6 +327,13 @@ final class Account {
         if (Objects.equals(before, next)) {
             return;
         }
+        boolean isSamePlace = before != null
+                && next != null
+                && before.need.equals(next.need)
+                && before.precedence().equals(next.precedence());
+        if (!isSamePlace) {
+            aheads.values().removeIf(ahead -> isAheadOf(before, ahead.of) || isAheadOf(next, ahead.of));
+        }
         reserved.removeIf(each -> each.waiter.equals(waiter));
         if (next != null) {
             reserved.add(next);
@@ -344,6 +359,10 @@ final class Account {
         return null;
     }
 
+    private static boolean isAheadOf(@Nullable Reserved reservation, Precedence other) {
+        return reservation != null && reservation.precedence().isAheadOf(other);
+    }
+
     /** A reservation has to be written again. */
     void onHolderChanged() {
         owner.onReservable(this);
@@ -356,10 +375,18 @@ final class Account {
 
     /** All that the holders ahead of {@code precedence} need. */
     Usage reservedBefore(Precedence precedence) {
+        Ahead known = aheads.get(precedence.job());
+        if (known != null && known.of.equals(precedence)) {
+            return known.sum;
+        }
         Usage sum = Usage.NONE;
         for (Reserved other : reserved) {
             sum = other.precedence().isAheadOf(precedence) ? sum.plus(other.need) : sum;
         }
+        if (aheads.size() > 2 * reserved.size()) {
+            aheads.clear(); // Most are of jobs that have not got to reserve.
+        }
+        aheads.put(precedence.job(), new Ahead(precedence, sum));
         return sum;
     }
 

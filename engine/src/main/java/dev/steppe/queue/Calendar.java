@@ -1,8 +1,7 @@
 package dev.steppe.queue;
 
-import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.job.JobKey;
-import java.util.BitSet;
+import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.planner.NodeAmounts;
 import dev.steppe.rank.preempt.EvictionIndex;
@@ -11,6 +10,7 @@ import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -104,7 +104,9 @@ final class Calendar {
         }
     }
 
-    /** False only if the job has no live allocation on the node. Follows the job until it is {@link #forget forgotten}. */
+    /**
+     * False only if the job has no live allocation on the node. Follows the job until it is {@link #forget forgotten}.
+     */
     boolean mayRunOn(JobKey job, int ordinal) {
         BitSet ordinals = nodesOfJobs.get(job);
         if (ordinals == null) {

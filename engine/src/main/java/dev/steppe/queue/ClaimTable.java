@@ -1,6 +1,5 @@
 package dev.steppe.queue;
 
-import dev.steppe.planner.QueuePosition;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.planner.Claims;
 import dev.steppe.planner.NodeAmounts;
@@ -8,6 +7,7 @@ import dev.steppe.planner.NodeClaim;
 import dev.steppe.planner.NodeClaim.Reservation;
 import dev.steppe.planner.Precedence;
 import dev.steppe.planner.Promise;
+import dev.steppe.planner.QueuePosition;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -252,7 +252,9 @@ final class ClaimTable {
             return;
         }
         // With a turn, a new reservation frees its job from those that come after it.
-        boolean mayAdmitMore = next == null || (before != null && !isAsStrict(next, before)) || ((before == null || !before.precedence().equals(next.precedence())) && isBeforeAnother(next, after));
+        boolean mayAdmitMore = next == null
+                || (before != null && !isAsStrict(next, before))
+                || ((before == null || !before.precedence().equals(next.precedence())) && isBeforeAnother(next, after));
         if (next != null) {
             after.add(next);
             after.sort(RESERVATION_ORDER);

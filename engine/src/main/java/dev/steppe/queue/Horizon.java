@@ -33,7 +33,8 @@ record Horizon(Waiter waiter, Reach reach, boolean gainsShare, Set<String> rival
         if (reach == Reach.BATCH && !gainsShare) {
             return common;
         }
-        int priority = reach == Reach.BATCH ? 0 : waiter.demands.get(0).lane.reclaim().priority();
+        int priority =
+                reach == Reach.BATCH ? 0 : waiter.demands.get(0).lane.reclaim().priority();
         return common.variant(reach.ordinal(), priority, gainsShare ? waiter.job.namespace() : "", this::endMs);
     }
 

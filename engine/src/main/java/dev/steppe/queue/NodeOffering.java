@@ -1,8 +1,7 @@
 package dev.steppe.queue;
 
-import dev.steppe.model.job.JobKey;
-import java.util.Objects;
 import dev.steppe.feasible.GroupFeasibility;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.planner.NodeAmounts;
 import dev.steppe.planner.NodeClaim;
 import dev.steppe.planner.Precedence;
@@ -13,6 +12,7 @@ import dev.steppe.state.StateView;
 import dev.steppe.state.table.NodeColumns;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -78,7 +78,8 @@ final class NodeOffering implements Supply {
 
     /** What is free or can be reclaimed, and is not granted. */
     NodeRoom room(ReclaimRule rule) {
-        ReclaimRule reclaim = (rule.replaced() == null || replacesHere(rule)) ? rule : new ReclaimRule(rule.priority(), null);
+        ReclaimRule reclaim =
+                (rule.replaced() == null || replacesHere(rule)) ? rule : new ReclaimRule(rule.priority(), null);
         for (int i = 0; i < rooms.size(); i++) {
             ReclaimRule known = rooms.get(i).reclaim();
             if (known.priority() == reclaim.priority() && Objects.equals(known.replaced(), reclaim.replaced())) {
@@ -154,7 +155,8 @@ final class NodeOffering implements Supply {
         }
         // Dynamic ports seldom run out, and cost most to check.
         if (lastSuitability != Suitability.MAYBE
-                || (!needs.parts().requestsParts() && needs.amounts().staticPorts().isEmpty())) {
+                || (!needs.parts().requestsParts()
+                        && needs.amounts().staticPorts().isEmpty())) {
             return lastSuitability;
         }
         return mayTake(lane.reclaim(), lane.partition(), first, least)
@@ -180,8 +182,8 @@ final class NodeOffering implements Supply {
         return room.covers(needs)
                 && spare(demand).covers(needs.amounts().on(ordinal, view))
                 && parts.accounts().admit(demand, view.nodeAt(ordinal).node(), nowMs)
-                && room.hasParts(needs)
                 && (!needs.isOnePerNode() || takesSibling(demand, needs))
+                && room.hasParts(needs)
                 && (!demand.isAllAtOnce() || fleet.admits(waiter, ordinal, nowMs));
     }
 

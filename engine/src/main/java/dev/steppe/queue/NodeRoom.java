@@ -79,8 +79,12 @@ final class NodeRoom {
     }
 
     private boolean mayBeHeld(int port) {
-        return !taken.isEmpty()
-                || view.shuttingDownCursorOn(ordinal).count() > 0
+        for (AllocationCursor row = view.shuttingDownCursorOn(ordinal); row.next(); ) {
+            if (row.holdsPort(port)) {
+                return true;
+            }
+        }
+        return taken.stream().anyMatch(held -> held.hasPort(port))
                 || view.liveCursorOn(ordinal).hasLive(live -> live.holdsPort(port));
     }
 

@@ -5,8 +5,9 @@ package dev.steppe.queue;
  * deterministic; a unit is about 0.1 µs. Owned by {@link ReservationTracker}.
  *
  * <p>All planning may take a tenth of the time, and a part of what the leader spends on rows anyway. When that is used
- * up, fewer jobs reserve, since each holder also costs with each change of its nodes; offers and submissions go on. Planning that only improves a valid
- * reservation has a much smaller allowance of its own, most of which the ends of allocations earn.
+ * up, fewer jobs reserve, since each holder also costs with each change of its nodes; offers and submissions go on.
+ * Planning that only improves a valid reservation has a much smaller allowance of its own, most of which the ends of
+ * allocations earn.
  */
 final class PlanningBudget {
     private static final long UNITS_PER_MS = 1_000;

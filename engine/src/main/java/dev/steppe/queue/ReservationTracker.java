@@ -1,6 +1,5 @@
 package dev.steppe.queue;
 
-import dev.steppe.queue.Competitors.Cause;
 import static dev.steppe.model.config.ReservationConfig.OFF;
 
 import dev.steppe.keyvalue.QueueSettings;
@@ -13,7 +12,7 @@ import dev.steppe.planner.NodeAmounts;
 import dev.steppe.planner.NodeClaim;
 import dev.steppe.planner.PlannerConfig;
 import dev.steppe.planner.Precedence;
-import dev.steppe.planner.QueuePosition;
+import dev.steppe.queue.Competitors.Cause;
 import dev.steppe.queue.Horizon.Reach;
 import dev.steppe.queue.PlanningBudget.Option;
 import dev.steppe.state.AllocationCursor;
@@ -268,7 +267,8 @@ final class ReservationTracker {
 
     /** Whether the last {@link #settle} has ended only because its duty cycle has. */
     boolean hasBacklog() {
-        return budget.isCycleOver() && (!displaced.isEmpty() || !unsettled.isEmpty() || haveTurnsChanged || !movable.isEmpty());
+        return budget.isCycleOver()
+                && (!displaced.isEmpty() || !unsettled.isEmpty() || haveTurnsChanged || !movable.isEmpty());
     }
 
     long spentUnits() {

@@ -1,7 +1,8 @@
 package dev.steppe.queue;
 
-import java.util.Set;
 import java.util.LinkedHashSet;
+import java.util.Set;
+
 /** Candidates for which nothing can come free, in the order in which they try again. */
 final class Retries {
     private final Set<Candidate> candidates = new LinkedHashSet<>();

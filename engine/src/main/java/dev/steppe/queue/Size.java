@@ -32,7 +32,11 @@ record Size(NodeAmounts amounts, NamedAmounts limits, long runMs, int count) {
 
     /** The smaller value in each dimension. */
     Size min(Size other) {
-        return new Size(amounts.min(other.amounts), limits.min(other.limits), Math.min(runMs, other.runMs), Math.min(count, other.count));
+        return new Size(
+                amounts.min(other.amounts),
+                limits.min(other.limits),
+                Math.min(runMs, other.runMs),
+                Math.min(count, other.count));
     }
 
     /** The position on a Z-order curve over logarithmic scales: similar sizes share their leading bits. */
@@ -42,7 +46,11 @@ record Size(NodeAmounts amounts, NamedAmounts limits, long runMs, int count) {
             parts += limits.amountAt(i);
         }
         long[] scales = {
-            scale(parts + (count - 1) * GANG_PARTS), scale(amounts.cpuMhz()), scale(amounts.memoryMb()), scale(amounts.diskMb()), scale(runMs)
+            scale(parts + (count - 1) * GANG_PARTS),
+            scale(amounts.cpuMhz()),
+            scale(amounts.memoryMb()),
+            scale(amounts.diskMb()),
+            scale(runMs)
         };
         long code = 0;
         for (int bit = SCALE_BITS - 1; bit >= 0; bit--) {

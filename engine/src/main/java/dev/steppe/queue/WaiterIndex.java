@@ -1,16 +1,16 @@
 package dev.steppe.queue;
 
-import java.util.Set;
-import java.util.LinkedHashSet;
-import java.util.LinkedHashMap;
 import dev.steppe.planner.QueuePosition;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -166,7 +166,8 @@ final class WaiterIndex {
 
         @Override
         public boolean wants(QueuePosition position, Size least) {
-            return !hasFound && account.mayAdmit(lane.partition(), lane.reclaim().priority(), position, least, nowMs);
+            return !hasFound
+                    && account.mayAdmit(lane.partition(), lane.reclaim().priority(), position, least, nowMs);
         }
 
         @Override

@@ -1,6 +1,5 @@
 package dev.steppe.queue;
 
-import dev.steppe.model.condition.Constraint;
 import static dev.steppe.queue.QueueWorld.batch;
 import static dev.steppe.queue.QueueWorld.gang;
 import static dev.steppe.queue.QueueWorld.in;
@@ -11,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.command.Command;
 import dev.steppe.keyvalue.QueueSettings;
+import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
