@@ -400,6 +400,11 @@ final class Account {
         return false;
     }
 
+    /** Whether any holder waits for room in it. */
+    boolean isAwaited() {
+        return reserved.stream().anyMatch(Reserved::isAwaited);
+    }
+
     boolean hasClaims() {
         return !grants.isEmpty() || !reserved.isEmpty();
     }

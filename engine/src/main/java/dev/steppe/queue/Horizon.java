@@ -35,7 +35,7 @@ record Horizon(Waiter waiter, Reach reach, boolean gainsShare, Set<String> rival
         }
         int priority =
                 reach == Reach.BATCH ? 0 : waiter.demands.get(0).lane.reclaim().priority();
-        return common.variant(reach.ordinal(), priority, gainsShare ? waiter.job.namespace() : "", this::endMs);
+        return common.variant(reach, priority, gainsShare ? waiter.job.namespace() : "", this::endMs);
     }
 
     /** When {@code need} is free on the node at the latest. */

@@ -19,7 +19,7 @@ final class NodeOutlook {
 
     private List<Variant> variants = List.of();
 
-    private record Variant(int reach, int priority, String namespace, NodeOutlook outlook) {}
+    private record Variant(Horizon.Reach reach, int priority, String namespace, NodeOutlook outlook) {}
 
     /** {@code endings}: by time. */
     NodeOutlook(NodeAmounts free, List<Ending> endings) {
@@ -54,7 +54,7 @@ final class NodeOutlook {
     }
 
     /** Like {@link #with}, for times that depend only on the other arguments. The first few variants are kept. */
-    NodeOutlook variant(int reach, int priority, String namespace, ToLongFunction<Ending> endMs) {
+    NodeOutlook variant(Horizon.Reach reach, int priority, String namespace, ToLongFunction<Ending> endMs) {
         for (int i = 0; i < variants.size(); i++) {
             Variant known = variants.get(i);
             if (known.reach == reach && known.priority == priority && known.namespace.equals(namespace)) {

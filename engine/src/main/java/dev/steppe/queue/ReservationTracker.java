@@ -4,14 +4,12 @@ import static dev.steppe.model.config.ReservationConfig.OFF;
 
 import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.rollout.Deployment;
-import dev.steppe.planner.NodeAmounts;
 import dev.steppe.planner.NodeClaim;
-import dev.steppe.planner.PlannerConfig;
-import dev.steppe.planner.Precedence;
 import dev.steppe.queue.Competitors.Cause;
 import dev.steppe.queue.Horizon.Reach;
 import dev.steppe.queue.PlanningBudget.Option;
@@ -28,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
@@ -36,7 +33,7 @@ import java.util.TreeSet;
  * {@link CapacityMatcher}.
  *
  * <p>The goal is that a large job starts no later than it was promised, at a cost that follows the changes and not the
- * queue. {@link HolderChoice} names the few holders, {@link FuturePlan} finds their slots in the {@link Calendar}, and
+ * queue. {@link HolderChoice} names the few holders, {@link HoldPlanner} finds their slots in the {@link Calendar}, and
  * each {@link Hold} keeps its claims true as allocations begin and end. A holder <em>must</em> plan again when it has
  * lost slots, or when an account has got or lost room. It <em>may</em> plan again when a node could be free sooner than
  * its own. {@link PlanningBudget} pays for both, the first job first. Nothing is planned while nothing changes.
@@ -44,16 +41,8 @@ import java.util.TreeSet;
  * <p>For example, a gang of six holds six nodes that are free by 10:00. Another node comes free at 8:00, so the gang
  * plans again. If only one of its nodes was busy after 9:00, it now holds the free node and starts at 9:00. If it must
  * wait until 10:00 anyway, it keeps the busy nodes and leaves the free one to any job.
- *
- * <p>A waiter counts on the end of other jobs' services last: from when it has waited for {@code After}, for ten times
- * as long but at most an hour, and again whenever a service is stopped. System jobs count only as victims. Cores and
- * devices are counted without regard to their model.
  */
 final class ReservationTracker {
-    /** Services are waited for only this many times as long as {@code After}, unless one is stopped meanwhile. */
-    static final int SERVICE_WAIT_FACTOR = 10;
-    /** Nothing says that a service will ever stop, and the held capacity is idle meanwhile. */
-    static final long SERVICE_WAIT_MAX_MS = 3_600_000;
     /** Shares of different nodes can order holders in a circle, in which they would displace each other for ever. */
     private static final int DISPLACEMENTS_MAX = 3;
     /** So many unplaceable jobs try again in one choice of holders. */
@@ -62,6 +51,7 @@ final class ReservationTracker {
     private final QueueSettings settings;
     private final QueueParts parts;
     private final Rivals rivals;
+    private final HoldPlanner planner;
     private final PlanningBudget budget = new PlanningBudget();
     private final Map<Competitors.Key, Competitors> groups = new LinkedHashMap<>();
     private final Map<JobKey, Candidate> candidates = new HashMap<>(); // look-up only, never iterated
@@ -90,7 +80,6 @@ final class ReservationTracker {
     private int lowestPriority = Integer.MAX_VALUE;
     private int holdersMax;
     private long lastNumber;
-    private long serviceStopMs;
     private long serviceWaitEndMs = Long.MAX_VALUE;
     private long nowMs;
     private boolean haveTurnsChanged;
@@ -100,6 +89,7 @@ final class ReservationTracker {
         this.settings = settings;
         this.parts = parts;
         rivals = new Rivals(parts);
+        planner = new HoldPlanner(parts, rivals, budget);
     }
 
     /** The waiter is new, or has new demands. It keeps its hold while it still needs that much. */
@@ -108,11 +98,8 @@ final class ReservationTracker {
         Candidate known = candidates.get(waiter.job);
         if (known == null || !known.lane.equals(first.lane) || !known.line.accounts.equals(waiter.accounts)) {
             remove(waiter);
-            add(
-                    waiter,
-                    first.needs == null
-                            ? OFF
-                            : settings.reservationIn(first.needs.job().nodePool()));
+            Job job = first.needs == null ? null : first.needs.job();
+            add(waiter, job == null ? OFF : settings.reservationIn(job.nodePool()));
         } else if (known.isHolder) {
             boolean hasProgressed = known.plannedFor != waiter.allocationCount();
             if (waiter.allocationCount() < known.hold.count()
@@ -230,7 +217,7 @@ final class ReservationTracker {
             hasGrown |= job == null || !now.isTerminal() || !job.spec().type().runsToCompletion();
             if (now.isServerTerminal()
                     && (job == null || (job.stopped() && job.spec().type() == JobType.SERVICE))) {
-                serviceStopMs = parts.view().logTimeMs();
+                planner.onServiceStop();
             }
         }
     }
@@ -239,11 +226,12 @@ final class ReservationTracker {
     void settle(long newNowMs) {
         nowMs = newNowMs;
         budget.beginCycle(nowMs);
+        planner.at(nowMs);
         holdersMax = budget.holdersMax(holders.size(), !outdated.isEmpty());
         dropSurplusHolders();
         followTime();
         if (rivals.hasChanges()) {
-            holders.forEach(this::followShares);
+            holders.forEach(planner::followShares);
             budget.spend(5L * holders.size());
             rivals.clearChanges();
         }
@@ -284,25 +272,12 @@ final class ReservationTracker {
         if (nowMs > serviceWaitEndMs) {
             serviceWaitEndMs = Long.MAX_VALUE;
             for (Candidate holder : holders) {
-                if (holder.reach == Reach.SERVICES && nowMs > serviceWaitEndMs(holder)) {
+                if (holder.reach == Reach.SERVICES && nowMs > planner.serviceWaitEndMs(holder)) {
                     replan(holder);
                 } else if (holder.reach == Reach.SERVICES) {
-                    serviceWaitEndMs = Math.min(serviceWaitEndMs, serviceWaitEndMs(holder));
+                    serviceWaitEndMs = Math.min(serviceWaitEndMs, planner.serviceWaitEndMs(holder));
                 }
             }
-        }
-    }
-
-    private void followShares(Candidate holder) {
-        Precedence before = holder.hold.precedence();
-        SortedSet<String> yieldsTo = before.yieldsTo();
-        if (yieldsTo != null && holder.holdsAnything()) {
-            holder.hold.setPrecedence(new Precedence(
-                    before.job(),
-                    before.position(),
-                    before.byAge(),
-                    rivals.yieldsAfterChanges(holder, yieldsTo),
-                    before.turn()));
         }
     }
 
@@ -313,11 +288,12 @@ final class ReservationTracker {
             for (NodeClaim.Reservation reservation : parts.claims().reservationsOn(ordinal)) {
                 Candidate holder = Objects.requireNonNull(
                         candidates.get(reservation.precedence().job()));
-                boolean hasSlipped = holder.hold.claim(ordinal, horizonOf(holder, false));
+                boolean hasSlipped = holder.hold.claim(ordinal, planner.horizonOf(holder, false));
                 budget.spend(Hold.UNITS_PER_CLAIM + parts.view().liveCountOn(ordinal) / 2);
                 if (holder.hold.isSpent()) {
                     displace(holder);
-                } else if (hasSlipped || (holder.gainsShare && !holder.hold.canFit(ordinal, horizonOf(holder, true)))) {
+                } else if (hasSlipped
+                        || (holder.gainsShare && !holder.hold.canFit(ordinal, planner.horizonOf(holder, true)))) {
                     movable.add(holder);
                 }
             }
@@ -327,9 +303,12 @@ final class ReservationTracker {
             for (Account.Reserved reserved : List.copyOf(account.reserved())) {
                 Candidate holder = Objects.requireNonNull(candidates.get(reserved.waiter().job));
                 budget.spend(5L * Hold.UNITS_PER_CLAIM + account.reserved().size());
-                if (!holder.needsPlan && !holder.hold.followAccounts(horizonOf(holder, false))) {
+                if (!holder.needsPlan && !holder.hold.followAccounts(planner.horizonOf(holder, false))) {
                     displace(holder);
                 }
+            }
+            if (behindAccounts.containsKey(account) && !account.isAwaited()) {
+                Objects.requireNonNull(behindAccounts.remove(account)).forEach(this::unsettle);
             }
         }
     }
@@ -357,7 +336,7 @@ final class ReservationTracker {
             if (holder.needsPlan || holder.hold.awaitsAccount() || movable.contains(holder)) {
                 continue;
             }
-            Horizon horizon = horizonOf(holder, holder.gainsShare);
+            Horizon horizon = planner.horizonOf(holder, holder.gainsShare);
             for (int ordinal = sooner.nextSetBit(0); ordinal >= 0; ordinal = sooner.nextSetBit(ordinal + 1)) {
                 budget.spend(1 + parts.view().liveCountOn(ordinal) / 8);
                 if (holder.hold.mayGainFrom(ordinal, horizon)) {
@@ -372,9 +351,8 @@ final class ReservationTracker {
     /** Lets the first displaced holder plan again, unless a job ahead of it may be without a plan. */
     private boolean replanNext() {
         Candidate holder = displaced.isEmpty() ? null : displaced.first();
-        if (holder == null
-                || (!unsettled.isEmpty()
-                        && Objects.requireNonNull(unsettled.first().unsettledBy).compareTo(Cause.of(holder)) < 0)) {
+        Cause other = unsettled.isEmpty() ? null : unsettled.first().unsettledBy;
+        if (holder == null || (other != null && other.compareTo(Cause.of(holder)) < 0)) {
             return false;
         }
         if (holder.line.accounts.stream().anyMatch(account -> account.isAwaitedBefore(holder.hold.precedence()))) {
@@ -541,7 +519,7 @@ final class ReservationTracker {
 
     private void empty(Candidate candidate) {
         if (candidate.holdsAnything() || candidate.hold.isSpent()) {
-            take(candidate, List.of());
+            planner.empty(candidate);
         }
     }
 
@@ -565,129 +543,25 @@ final class ReservationTracker {
         budget.spend(holders.size() / 4);
     }
 
-    private void take(Candidate candidate, List<FuturePlan.Slot> slots) {
-        boolean wasAwaiting = candidate.hold.awaitsAccount();
-        budget.spend(candidate.hold.take(slots, horizonOf(candidate, false)));
-        if (wasAwaiting && !candidate.hold.awaitsAccount()) {
-            for (Account account : candidate.line.accounts) {
-                Set<Competitors> behind = behindAccounts.remove(account);
-                if (behind != null) {
-                    behind.forEach(this::unsettle);
-                }
-            }
-        }
-    }
-
     private void plan(Candidate candidate) {
-        Waiter waiter = candidate.waiter;
-        Hold hold = candidate.hold;
         candidate.needsPlan = false;
         displaced.remove(candidate);
         movable.remove(candidate);
-        boolean goesOn = candidate.holdsAnything() && candidate.plannedFor == waiter.allocationCount();
-        if (!goesOn) {
-            hold.forgetPromises();
-        }
-        hold.setPrecedence(precedenceOf(candidate, goesOn));
-        boolean gainsShare = rivals.isBelow(candidate, NodeAmounts.NONE);
-        int count = turnCount(candidate, gainsShare);
-        // A waiter that gets nothing does not leave its nodes for a better share: it would start over again and again.
-        Set<Integer> kept = goesOn && candidate.hasOutranked ? hold.nodes() : Set.of();
-        long readBefore = parts.calendar().readCount();
-        List<FuturePlan.Slot> slots = List.of();
-        boolean isBehindOthers = false;
-        for (Reach reach : Reach.values()) {
-            if (!slots.isEmpty() || !mayCountOn(reach, candidate)) {
-                continue;
-            }
-            candidate.reach = reach;
-            if (gainsShare) {
-                FuturePlan gain = new FuturePlan(horizonOf(candidate, true), hold.precedence(), parts);
-                slots = gain.slots(count);
-                hold.setMargin(gain.margin());
-                budget.spend(gain.units());
-            }
-            candidate.gainsShare = slots.stream().anyMatch(slot -> kept.isEmpty() || kept.contains(slot.ordinal()));
-            if (!candidate.gainsShare) {
-                FuturePlan any = new FuturePlan(horizonOf(candidate, false), hold.precedence(), parts);
-                slots = any.slots(count);
-                hold.setMargin(any.margin());
-                isBehindOthers = any.isBehindOthers();
-                budget.spend(any.units());
-            }
-        }
-        candidate.plannedFor = waiter.allocationCount();
-        candidate.hasOutranked = candidate.outranks(lowestPriority);
         boolean hasHeld = candidate.holdsAnything();
-        take(candidate, slots);
-        if (hasHeld && slots.isEmpty()) {
+        boolean isPlaceable = planner.plan(candidate, lowestPriority);
+        if (hasHeld && !candidate.holdsAnything()) {
             replanEmptyHolders(candidate.competitors, candidate);
         }
-        budget.spend(Hold.UNITS_PER_CLAIM * (parts.calendar().readCount() - readBefore));
-        if (slots.isEmpty() && !isBehindOthers) {
+        if (!isPlaceable) {
             release(candidate);
             candidate.line.remove(candidate);
-            (parts.reader().isPlain(waiter) ? tooLarge : ruledOut).add(candidate);
+            (parts.reader().isPlain(candidate.waiter) ? tooLarge : ruledOut).add(candidate);
             return;
         }
         candidate.isHolder = true;
         holders.add(candidate);
         if (candidate.reach == Reach.SERVICES) {
-            serviceWaitEndMs = Math.min(serviceWaitEndMs, serviceWaitEndMs(candidate));
+            serviceWaitEndMs = Math.min(serviceWaitEndMs, planner.serviceWaitEndMs(candidate));
         }
-    }
-
-    /** A holder keeps its turn while it {@code goesOn} waiting for the same allocations. */
-    private Precedence precedenceOf(Candidate candidate, boolean goesOn) {
-        Waiter waiter = candidate.waiter;
-        Precedence before = candidate.hold.precedence();
-        long turn = goesOn ? before.turn() : rivals.hasShares() ? ++lastNumber : Precedence.NO_TURN;
-        // A holder of accounts alone has followed only the rivals for these.
-        SortedSet<String> yieldsTo =
-                goesOn && !candidate.hold.awaitsAccount() ? before.yieldsTo() : rivals.yieldsOf(candidate);
-        return new Precedence(waiter.job, waiter.position, candidate.isDue, yieldsTo, turn);
-    }
-
-    private boolean mayCountOn(Reach reach, Candidate candidate) {
-        return reach == Reach.SERVICES
-                ? candidate.isDue && nowMs <= serviceWaitEndMs(candidate)
-                : reach == Reach.BATCH || candidate.lane.reclaim().priority() != 0;
-    }
-
-    /** For a candidate that is due. */
-    private long serviceWaitEndMs(Candidate candidate) {
-        long afterMs = Math.max(1_000, candidate.dueMs - candidate.waiter.sinceMs);
-        return Math.max(candidate.dueMs, serviceStopMs) + Math.min(SERVICE_WAIT_MAX_MS, SERVICE_WAIT_FACTOR * afterMs);
-    }
-
-    private Horizon horizonOf(Candidate candidate, boolean gainsShare) {
-        return new Horizon(candidate.waiter, candidate.reach, gainsShare, rivals.namespaces(), parts.calendar(), nowMs);
-    }
-
-    /** For how many allocations it reserves: with shares, those that it gets before it is another's turn. */
-    private int turnCount(Candidate candidate, boolean isBelowShare) {
-        Demand first = candidate.waiter.demands.get(0);
-        int wantedCount = candidate.waiter.allocationCount();
-        if (first.isAllAtOnce()) {
-            return wantedCount;
-        }
-        int countMax = Math.min(wantedCount, PlannerConfig.DEFAULT.rowsMax());
-        if (!isBelowShare) {
-            // It is another's turn, but it still holds against lower priorities.
-            return rivals.namespaces().size() > 1 && candidate.waiter.position.priority() <= lowestPriority
-                    ? 1
-                    : countMax;
-        }
-        int low = 1;
-        int high = countMax;
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            if (rivals.isBelow(candidate, first.shareAmounts().times(middle))) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
-        }
-        return low;
     }
 }

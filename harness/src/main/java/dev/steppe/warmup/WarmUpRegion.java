@@ -110,7 +110,8 @@ final class WarmUpRegion implements AutoCloseable {
                 STATE_MAX_BYTES,
                 EngineConfig.builder().inMemory().build().environment(),
                 null,
-                UnaryOperator.identity());
+                UnaryOperator.identity(),
+                null);
         server = RegionServer.open(
                 new ServerConfig(raft, NO_DIRECTORY, ServerConfig.Lanes.NONE, work, new TreeMap<>(), "multiregion"),
                 tuning,
