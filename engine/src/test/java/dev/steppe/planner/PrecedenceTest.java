@@ -61,6 +61,20 @@ final class PrecedenceTest {
     }
 
     @Test
+    void ofTwoReservationsThatHoldAgainstEachOtherTheEarlierTurnWins() {
+        JobKey rival = new JobKey("rival", "job");
+        Precedence earlier = new Precedence(OWN, POSITION, true, new TreeSet<>(), 1);
+        Precedence later = new Precedence(rival, POSITION, true, new TreeSet<>(), 2);
+        List<QuotaClaim> both =
+                List.of(new QuotaClaim("q", earlier, Usage.NONE), new QuotaClaim("q", later, Usage.NONE));
+
+        assertTrue(earlier.isAheadOf(later));
+        assertFalse(later.isAheadOf(earlier));
+        assertFalse(Promise.binding(both, OWN, POSITION).test(later));
+        assertTrue(Promise.binding(both, rival, POSITION).test(earlier));
+    }
+
+    @Test
     void aJobIsNotAheadOfItself() {
         assertFalse(FIRST.binds(OWN, QueuePosition.LAST));
         assertFalse(FIRST.isAheadOf(OWN, QueuePosition.LAST));

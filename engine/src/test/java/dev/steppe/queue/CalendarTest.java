@@ -163,6 +163,26 @@ final class CalendarTest {
     }
 
     @Test
+    void aGangThatHasFailedBeforeIsWokenWhenAReservationFreesItsLastNode() {
+        world.reserve(ReservationConfig.BY_PRIORITY);
+        world.register(node("wide", 2), node("late", 1), node("unfit", 1));
+        world.run(on("wide", batch("first", 1, 1)), on("late", batch("second", 1, 1)));
+        Constraint fit = new Constraint("${node.unique.id}", Constraint.Operator.NOT_EQUAL, "unfit");
+        world.run(gang(batch("gang", 2, 1)).withConstraints(List.of(fit)));
+        world.run(on("unfit", batch("third", 1, 1)), batch("urgent", 1, 2).withPriority(90));
+        world.finish("second");
+
+        world.apply(new Command.StopJob(JobKey.of("urgent")));
+        world.settle();
+
+        assertEquals(2, world.live("gang").size());
+    }
+
+    private static Job on(String nodeId, Job job) {
+        return job.withConstraints(List.of(new Constraint("${node.unique.id}", Constraint.Operator.EQUAL, nodeId)));
+    }
+
+    @Test
     void aReleasedJobCompetesForWhatItsDependencyHasFreed() {
         world.reserve(new ReservationConfig(0, true));
         world.register(2, 1);

@@ -61,7 +61,7 @@ public final class BenchCommand implements Callable<Integer> {
     @Mixin
     private SeedOption seed = new SeedOption(3L);
 
-    @Option(names = "--quick", description = "Smaller sizes and one run: about five minutes on two cores.")
+    @Option(names = "--quick", description = "Smaller sizes and one run: about ten minutes on two cores.")
     private boolean isQuick;
 
     @Option(

@@ -33,7 +33,7 @@ record QueueSetting(String name, ReservationConfig reservation, QueuePolicy poli
             named("no reservations", "reserve-after=never,reserve-by-priority=false"),
             OF_NEW_REGION,
             named("reserve at once", "reserve-after=0"),
-            named("small first", "reserve-after=0,small-first=24h"));
+            named("small first", "reserve-after=24h,small-first=24h"));
 
     /** Converts {@code default}, or a list of {@code NAME=VALUE} that changes the settings of a new region. */
     static final class Converter implements ITypeConverter<QueueSetting> {

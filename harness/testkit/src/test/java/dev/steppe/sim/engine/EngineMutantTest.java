@@ -85,6 +85,12 @@ class EngineMutantTest {
         assertEquals("", violatedRule("budget"));
     }
 
+    @Test
+    @Tag("campaign")
+    void acceptsThatANewNodeLacksASysbatchJobThatWasEditedAfterItsEnd() {
+        assertEquals("", violatedRule("edited sysbatch"));
+    }
+
     /** Scenes, since every change of the generator gives a seed another history. */
     static String violatedRule(String scene) {
         EngineRun run = CalmRuns.of(3);
@@ -104,6 +110,16 @@ class EngineMutantTest {
         if (scene.equals("batch")) {
             run.jobs().submit(plain(JobType.BATCH, 1, 100));
             world.run(1_000);
+            return;
+        }
+        if (scene.equals("edited sysbatch")) {
+            Job job = plain(JobType.SYSBATCH, 1, 100);
+            run.jobs().submit(job);
+            world.run(15_000);
+            run.jobs().submit(job.withPriority(job.priority() + 1));
+            world.run(3_000);
+            run.fleet().add(CalmRuns.node("new"));
+            world.run(3_000);
             return;
         }
         if (scene.equals("budget")) {
