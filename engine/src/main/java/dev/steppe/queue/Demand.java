@@ -30,6 +30,8 @@ final class Demand {
     final int count;
     /** How many of its allocations have no grant. The index has the demand while this is not 0. */
     int ungrantedCount;
+    /** The last {@link NodeSet.Members#number} of which no node has taken it. */
+    long refusedByNumber = -1;
 
     /**
      * What each allocation needs.

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * than an unreserved one. Used for one search.
  */
 final class NodeSet implements Supply {
-    private final IntPredicate isMember;
+    private final Members members;
     private final IntFunction<NodeOffering> offeringOf;
     private final QueueParts parts;
     private final long nowMs;
@@ -27,9 +27,16 @@ final class NodeSet implements Supply {
     private int nextOrdinal;
     private int takerOrdinal = -1;
 
-    NodeSet(IntPredicate isMember, IntFunction<NodeOffering> offeringOf, QueueParts parts, long nowMs) {
+    /**
+     * The nodes of a set.
+     *
+     * @param number a demand that fits on no node of a set fits on none of a later set with the same number, or a lower
+     */
+    record Members(IntPredicate ordinals, long number) {}
+
+    NodeSet(Members members, IntFunction<NodeOffering> offeringOf, QueueParts parts, long nowMs) {
         this.nowMs = nowMs;
-        this.isMember = isMember;
+        this.members = members;
         this.offeringOf = offeringOf;
         this.parts = parts;
     }
@@ -58,7 +65,7 @@ final class NodeSet implements Supply {
     private boolean findNext() {
         for (int count = parts.view().nodeCount(); nextOrdinal < count; ) {
             int ordinal = nextOrdinal++;
-            if (isMember.test(ordinal) && parts.calendar().hasRoom(ordinal, rule.priority(), least)) {
+            if (members.ordinals.test(ordinal) && parts.calendar().hasRoom(ordinal, rule.priority(), least)) {
                 NodeOffering node = offeringOf.apply(ordinal);
                 found.add(node);
                 if (!isOutdone(node)) {
@@ -108,7 +115,7 @@ final class NodeSet implements Supply {
         Waiter waiter = demand.waiter;
         Size size = demand.shape.need();
         Demand.Needs needs = demand.needs;
-        if (!parts.accounts().admit(demand, null, nowMs)) {
+        if (demand.refusedByNumber >= members.number || !parts.accounts().admit(demand, null, nowMs)) {
             return false;
         }
         GroupFeasibility feasibility = needs == null ? null : parts.reader().feasibility(needs, parts.view());
@@ -121,6 +128,7 @@ final class NodeSet implements Supply {
                 return true;
             }
         }
+        demand.refusedByNumber = members.number;
         return false;
     }
 

@@ -157,7 +157,8 @@ final class Offers {
         for (Account account : demand.lane.accounts()) {
             boolean isUnserved = unserved.contains(account);
             if (isUnserved || claims.hasOffers()) {
-                NodeSet nodes = nodeSet(other -> other != ordinal && (isUnserved || claims.isOffered(other)));
+                NodeSet nodes =
+                        nodeSet(other -> other != ordinal && (isUnserved || claims.isOffered(other)), isUnserved);
                 if (index.firstOf(account, demand, nodes, nowMs) != null) {
                     return nodes.takerOrdinal();
                 }
@@ -170,7 +171,7 @@ final class Offers {
 
     private void serve(Account account) {
         BitSet served = new BitSet();
-        NodeSet nodes = nodeSet(ordinal -> !served.get(ordinal));
+        NodeSet nodes = nodeSet(ordinal -> !served.get(ordinal), true);
         for (Demand first = index.firstOf(account, null, nodes, nowMs);
                 first != null;
                 first = index.firstOf(account, null, nodes, nowMs)) {
@@ -218,8 +219,10 @@ final class Offers {
         return new NodeOffering(ordinal, parts, fleet, nowMs);
     }
 
-    private NodeSet nodeSet(IntPredicate isMember) {
-        return new NodeSet(isMember, this::offeringOf, parts, nowMs);
+    /** Room only shrinks in a round, and so do the offered nodes. The whole fleet includes them. */
+    private NodeSet nodeSet(IntPredicate isMember, boolean isWholeFleet) {
+        NodeSet.Members members = new NodeSet.Members(isMember, 2 * round + (isWholeFleet ? 1 : 0));
+        return new NodeSet(members, this::offeringOf, parts, nowMs);
     }
 
     private void grant(NodeOffering offering, Demand demand) {
