@@ -355,9 +355,11 @@ final class ReservationTracker {
         if (holder == null || (other != null && other.compareTo(Cause.of(holder)) < 0)) {
             return false;
         }
-        if (holder.line.accounts.stream().anyMatch(account -> account.isAwaitedBefore(holder.hold.precedence()))) {
+        if (holder.hold.awaitsAccount()
+                || holder.line.accounts.stream()
+                        .anyMatch(account -> account.isAwaitedBefore(holder.hold.precedence()))) {
             displaced.remove(holder);
-            unsettle(holder); // The next choice drops it.
+            unsettle(holder); // The next choice decides whether it may hold nodes.
         } else {
             planAgain(holder);
         }

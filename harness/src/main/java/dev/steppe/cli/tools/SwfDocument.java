@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  *       {@code meanWideWaitS} (null without wide jobs) and {@code usedPct} (null if all jobs come at once).
  *   <li>A run's {@code percentiles} have the {@code waitS} at each {@code pct}. Its {@code widths} have {@code jobs},
  *       {@code meanWaitS} and {@code maxWaitS} for each number of {@code nodes}, rounded up to a power of two or to the
- *       fleet. With {@code --users}, its {@code users} have the same for each {@code user}, and
- *       {@code weights} lists those that were given.
+ *       fleet. With {@code --users}, its {@code users} have the same for each {@code user}, and {@code weights} lists
+ *       those that were given.
  *   <li>The {@code scheduler} of the last run is {@code easy}. The others are {@code steppe}, and also have
  *       {@code reserveAfterMs} (null = never), {@code reserveByPriority}, {@code smallFirstMs},
  *       {@code shareHalfLifeMs}, the {@code command} that sets these, {@code cpuUsPerJob} and {@code entriesPerJob}.
