@@ -100,6 +100,9 @@ final class Accounts {
 
     /** How many times they allow that. */
     long roomCount(Outlook outlook, String namespace, List<TaskGroup> allocations) {
+        if (quotaOf(namespace).isEmpty() && allocations.stream().allMatch(Accounts::needsNoLimit)) {
+            return UNBOUNDED;
+        }
         Tally need = needOf(allocations);
         List<String> bounded = need.dimensions()
                 .filter(dimension -> bound(namespace, dimension) != UNBOUNDED)
@@ -117,6 +120,10 @@ final class Accounts {
                 .mapToLong(name -> Math.max(0, bound(namespace, name) - used.get(name)) / need.get(name))
                 .min()
                 .orElseThrow();
+    }
+
+    private static boolean needsNoLimit(TaskGroup group) {
+        return group.tasks().stream().allMatch(task -> task.limits().isEmpty());
     }
 
     /** Whether the allocation takes from an account that the job needs. */

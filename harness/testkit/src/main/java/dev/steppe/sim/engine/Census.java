@@ -49,15 +49,21 @@ final class Census {
     /** Of all nodes, whatever their status, and of all limits. Read-only. */
     Tally capacity() {
         if (capacity == null) {
-            capacity = new Tally();
+            capacity = limitsIn(view);
             for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
                 capacity.add(view.nodeAt(ordinal).node());
             }
-            for (String name : RegionLimits.TABLE.keys(view)) {
-                capacity.add(Tally.limit(name), RegionLimits.TABLE.valueOr(view, name, 0L));
-            }
         }
         return capacity;
+    }
+
+    /** The amounts of the region's limits, in a new tally. */
+    static Tally limitsIn(StateView view) {
+        Tally limits = new Tally();
+        for (String name : RegionLimits.TABLE.keys(view)) {
+            limits.add(Tally.limit(name), RegionLimits.TABLE.valueOr(view, name, 0L));
+        }
+        return limits;
     }
 
     private Rows rows() {

@@ -83,6 +83,10 @@ enum EngineMark {
     /** While small jobs went first, a younger and smaller job ran, and a job waited for batch work. */
     SMALL_WENT_FIRST,
     PAST_USE_STORED,
+    /** A gang that requires a topology chose a value. */
+    GANG_CONFINED,
+    /** Members were added to the live members of such a gang. */
+    GANG_JOINED,
     DEPENDENCY_MET,
     MOVE_BEGUN;
 
@@ -106,6 +110,8 @@ enum EngineMark {
             TIME_LIMIT_KEPT,
             SMALL_WENT_FIRST,
             PAST_USE_STORED,
+            GANG_CONFINED,
+            GANG_JOINED,
             DEPENDENCY_MET,
             MOVE_BEGUN);
 }

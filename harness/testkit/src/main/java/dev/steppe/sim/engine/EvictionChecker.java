@@ -6,6 +6,8 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.Topology;
+import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
@@ -195,6 +197,9 @@ final class EvictionChecker {
             if (!isJudged) {
                 return false;
             }
+            if (hasFreeDomain()) {
+                return true;
+            }
             Allocation victim = Objects.requireNonNull(view.allocation(victimId));
             JobKey owner = victim.slot().job();
             List<Allocation> staying = isGang(owner, view)
@@ -221,6 +226,16 @@ final class EvictionChecker {
                     .allMatch(row -> fits(row, Objects.requireNonNull(view.node(row.nodeId())), gone));
             return fitsInPlace
                     || (lastOn.size() == 1 && canMove(lastOn.values().iterator().next(), gone));
+        }
+
+        /** Whether the plan only adds the missing members of a gang with a topology, which fit without any victim. */
+        private boolean hasFreeDomain() {
+            if (Topology.of(job).isNone() || !plan.stops().isEmpty() || mayYieldTo(other -> true)) {
+                return false;
+            }
+            JobDemand demand = new JobDemand(view, job.key());
+            return demand.due(view.logTimeMs()).size() == placed.size()
+                    && demand.unusedNode(Outlook.present(census), view.logTimeMs()) != null;
         }
 
         /** A usage that is above a lowered bound may stay as high. */
@@ -271,7 +286,13 @@ final class EvictionChecker {
                             .mapToObj(view::nodeAt)
                             .anyMatch(node -> NodeUsage.acceptsWork(node)
                                     && NodeUsage.admits(node.node(), job, group)
+                                    && isInDomainOf(row, node.node())
                                     && fits(row, node, gone));
+        }
+
+        private boolean isInDomainOf(Allocation row, Node node) {
+            return !GangDomains.isRequired(job)
+                    || GangDomains.valueOn(node, job).equals(GangDomains.valueOf(row, job, view));
         }
 
         private boolean fits(Allocation row, NodeRow node, Set<AllocationId> gone) {

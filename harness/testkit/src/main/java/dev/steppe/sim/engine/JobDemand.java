@@ -20,12 +20,14 @@ import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +44,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>for a reservation, but only as far as PL20 allows; the mixed workload turns reservations off before its last
  *       check.
  *   <li>as an {@code all_at_once} job, but only until its missing allocations fit together, in the order of its groups,
- *       and no update or migration is under way; or while it stays down.
+ *       and no update or migration is under way; or while it stays down. With a required topology they must fit on one
+ *       value, which is that of most live members if there are any. A preference excuses nothing.
  *   <li>for a reschedule delay or {@code stop_on_client_after}, but only with the allocations concerned, until their
  *       time.
  *   <li>for a deployment, but only while it has its canaries and awaits promotion; or while it is paused or has failed,
@@ -257,14 +260,44 @@ final class JobDemand {
                 || JobGate.of(view, job.key()).isClosed()) {
             return null;
         }
-        if (job.spec().allAtOnce() && (awaitsMember(job) || staysDown(job) || !fitsAtOnce(job, outlook))) {
+        if (job.spec().allAtOnce() && (awaitsMember(job) || staysDown(job))) {
             return null;
         }
-        for (TaskGroup group : job.spec().groups()) {
-            if (isPlacing(job, group, nowMs) && outlook.admits(job.spec(), List.of(group))) {
+        if (!GangDomains.isRequired(job.spec())) {
+            return unusedNode(job, outlook, nowMs);
+        }
+        String nodeId = null;
+        boolean hasHome = !GangDomains.homesOf(live, job.spec(), view).isEmpty();
+        for (BitSet domain : domains()) {
+            nodeId = unusedNode(job, outlook.within(domain), nowMs);
+            // Of several homes, the manual does not say which it takes.
+            if (hasHome ? nodeId == null : nodeId != null) {
+                break;
+            }
+        }
+        return nodeId;
+    }
+
+    /** Where the missing members of a gang that requires a topology may go. */
+    List<BitSet> domains() {
+        JobVersion current = Objects.requireNonNull(job);
+        SortedMap<String, BitSet> domains = GangDomains.of(current.spec(), view);
+        List<String> homes = GangDomains.homesOf(live, current.spec(), view);
+        if (!homes.isEmpty() && isSettled(current)) {
+            domains.keySet().retainAll(homes);
+        }
+        return List.copyOf(domains.values());
+    }
+
+    private @Nullable String unusedNode(JobVersion current, Outlook outlook, long nowMs) {
+        if (current.spec().allAtOnce() && !fitsAtOnce(current, outlook)) {
+            return null;
+        }
+        for (TaskGroup group : current.spec().groups()) {
+            if (isPlacing(current, group, nowMs) && outlook.admits(current.spec(), List.of(group))) {
                 int openCount = 0;
                 for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
-                    if (fittingCount(job, group, ordinal, outlook) > 0 && ++openCount > outlook.closedCount()) {
+                    if (fittingCount(current, group, ordinal, outlook) > 0 && ++openCount > outlook.closedCount()) {
                         return view.nodeAt(ordinal).node().id();
                     }
                 }
@@ -294,10 +327,9 @@ final class JobDemand {
      * backtracking, so each earlier allocation may spoil the best node of a later group.
      */
     private boolean fitsAtOnce(JobVersion current, Outlook outlook) {
-        boolean isSettled = live.stream()
-                .allMatch(row -> current.equals(versionOf(row, view))
-                        && row.status().client() != ClientStatus.UNKNOWN
-                        && !row.history().transition().migrate());
+        if (!isSettled(current)) {
+            return false;
+        }
         List<TaskGroup> missing = new ArrayList<>();
         for (TaskGroup group : current.spec().groups()) {
             int missingCount = Math.max(0, missingCount(group));
@@ -311,7 +343,14 @@ final class JobDemand {
             }
             missing.addAll(Collections.nCopies(missingCount, group));
         }
-        return isSettled && outlook.admits(current.spec(), missing);
+        return outlook.admits(current.spec(), missing);
+    }
+
+    private boolean isSettled(JobVersion current) {
+        return live.stream()
+                .allMatch(row -> current.equals(versionOf(row, view))
+                        && row.status().client() != ClientStatus.UNKNOWN
+                        && !row.history().transition().migrate());
     }
 
     /**
@@ -322,18 +361,28 @@ final class JobDemand {
         if (job == null || !job.spec().isGang() || job.spec().groups().size() != 2) {
             return false;
         }
-        TaskGroup first = job.spec().groups().get(0);
-        TaskGroup second = job.spec().groups().get(1);
+        JobVersion gang = job;
+        return GangDomains.isRequired(gang.spec())
+                ? domains().stream().anyMatch(domain -> hasArrangement(gang, outlook.within(domain)))
+                : hasArrangement(gang, outlook);
+    }
+
+    private boolean hasArrangement(JobVersion gang, Outlook outlook) {
+        TaskGroup first = gang.spec().groups().get(0);
+        TaskGroup second = gang.spec().groups().get(1);
         int firstCount = Math.max(0, missingCount(first));
         int secondCount = Math.max(0, missingCount(second));
         long[] room = new long[firstCount + 1]; // for the second group, by the allocations of the first so far
         Arrays.fill(room, 1, room.length, Long.MIN_VALUE);
         for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
             long[] before = room.clone();
-            for (int here = (int) Math.min(firstCount, fittingCount(job, first, ordinal, outlook)); here >= 0; here--) {
-                List<Outlook.Hold> placed = List.of(new Outlook.Hold(job.spec(), first, here, here, outlook));
+            for (int here = (int) Math.min(firstCount, fittingCount(gang, first, ordinal, outlook));
+                    here >= 0;
+                    here--) {
+                List<Outlook.Hold> placed = List.of(new Outlook.Hold(gang.spec(), first, here, here, outlook));
                 Outlook.Load load = new Outlook.Load(outlook.nodes().stay(), placed);
-                long left = fittingCount(job, second, ordinal, new Outlook(outlook.census(), load, load, 0));
+                long left = fittingCount(
+                        gang, second, ordinal, new Outlook(outlook.census(), load, load, 0, outlook.isOpen()));
                 for (int sum = here; sum <= firstCount; sum++) {
                     room[sum] = Math.max(room[sum], before[sum - here] + Math.min(left, secondCount));
                 }
@@ -341,7 +390,7 @@ final class JobDemand {
         }
         List<TaskGroup> missing = new ArrayList<>(Collections.nCopies(firstCount, first));
         missing.addAll(Collections.nCopies(secondCount, second));
-        return room[firstCount] >= secondCount && outlook.admits(job.spec(), missing);
+        return room[firstCount] >= secondCount && outlook.admits(gang.spec(), missing);
     }
 
     /** Whether a planner would place an allocation of the group's current version, if it found a node. */

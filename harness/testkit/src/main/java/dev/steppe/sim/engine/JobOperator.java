@@ -92,6 +92,12 @@ final class JobOperator {
     }
 
     void rebalance(RebalanceGoal goal) {
+        Job job = goal.job().orElse(null);
+        if (job != null
+                && GangDomains.isRequired(job)
+                && new JobDemand(world.view(), job.key()).live().isEmpty()) {
+            return; // The rebalancer makes room only beside live members.
+        }
         List<Move> moves = REBALANCER.plan(world.view(), goal, MOVES_MAX).moves();
         WorkChecker.checkPlan(world.view(), moves, world.findings());
         if (!moves.isEmpty()) {

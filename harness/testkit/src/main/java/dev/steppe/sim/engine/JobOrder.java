@@ -15,6 +15,8 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -25,6 +27,9 @@ import java.util.stream.Stream;
  * smaller only if it is smaller in every dimension, and for many pairs neither job is certainly first.
  */
 final class JobOrder {
+    /** After this time, plans and reservations take account of an entry. */
+    private static final long IN_FLIGHT_MS = 1_000;
+
     private final Census census;
     private final StateView view;
     private final QueueHistory history;
@@ -133,20 +138,44 @@ final class JobOrder {
     }
 
     /**
-     * The gap in each dimension must outweigh the most that past use can add to the share of {@code first}, even if the
-     * whole region is the measure.
+     * A lead of {@code first} in past use counts in each dimension with the least capacity that may be the measure, and
+     * a lag with the most.
      */
     private boolean hasSmallerShare(JobVersion first, Tally most, JobVersion second, long lastIndex, long atMs) {
-        BitSet ofFirst = nodesOf(first);
-        BitSet ofSecond = nodesOf(second);
-        Tally least = usage(second, node -> isUp(node) && ofFirst.get(node) && ofSecond.get(node), lastIndex);
-        double pastUse = policy.shareHalfLifeMs() == 0
-                ? 0
-                : history.pastUseMax(first.key().namespace(), Math.max(atMs, view.logTimeMs()));
-        Tally whole = census.capacity();
+        BitSet common = (BitSet) nodesOf(first).clone();
+        common.and(nodesOf(second));
+        nodesOf(first).stream().filter(ordinal -> !isUp(ordinal)).forEach(common::clear);
+        Tally least = usage(second, common::get, lastIndex);
         double ratio = (double) weight(first) / weight(second);
+        double lead = policy.shareHalfLifeMs() == 0 ? 0 : pastLead(first, second, common.isEmpty() ? 0 : ratio, atMs);
+        Tally measure = lead > 0 ? Census.limitsIn(view) : census.capacity();
+        if (lead > 0) {
+            common.stream()
+                    .forEach(ordinal -> measure.addHealthy(view.nodeAt(ordinal).node()));
+        }
         return Stream.concat(Stream.of(Tally.MEMORY), most.dimensions())
-                .allMatch(name -> most.get(name) + pastUse * whole.get(name) < ratio * least.get(name));
+                .allMatch(name -> most.get(name) < ratio * least.get(name) + lead * measure.get(name));
+    }
+
+    /**
+     * The least by which the past use of {@code second}, times {@code ratio}, exceeds that of {@code first}. The leader
+     * compares two namespaces when the use of one changes, so this holds for the whole time since then.
+     */
+    private double pastLead(JobVersion first, JobVersion second, double ratio, long atMs) {
+        Set<String> pools = new TreeSet<>();
+        for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
+            Node node = view.nodeAt(ordinal).node();
+            if (NodeUsage.admits(node, first.spec()) || NodeUsage.admits(node, second.spec())) {
+                pools.add(node.nodePool());
+            }
+        }
+        PastUseBounds past = history.pastUse();
+        String ofFirst = first.key().namespace();
+        String ofSecond = second.key().namespace();
+        long knownMs = atMs - IN_FLIGHT_MS;
+        long fromMs = Math.max(past.lastChangeMs(ofFirst, knownMs), past.lastChangeMs(ofSecond, knownMs));
+        return ratio * past.rangeOf(ofSecond, pools, fromMs, atMs).low()
+                - past.rangeOf(ofFirst, pools, fromMs, atMs).high();
     }
 
     private boolean isUp(int ordinal) {

@@ -11,6 +11,7 @@ import dev.steppe.model.job.MemberLoss;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.Topology;
 import dev.steppe.model.job.need.DeviceAsk;
 import dev.steppe.model.job.need.GroupNeeds;
 import dev.steppe.model.job.need.TaskLife;
@@ -48,6 +49,8 @@ final class MixedWork {
             List.of(Feature.POOLS, Feature.PRIORITIES, Feature.OWN_META, Feature.CONSTRAINTS);
 
     private static final Equipment.Cores CORES = new Equipment.Cores(List.of(0, 1, 2, 3), 100);
+    private static final String ROW = "row";
+    private static final int NODES_PER_ROW = 6;
     private static final int COUNT_MAX = 30;
     private static final int TIME_DIVISOR = 500;
     private static final long RUN_MAX_MS = 15_000;
@@ -80,7 +83,12 @@ final class MixedWork {
         Node node = workload.node(ordinal);
         Resources full = node.capacity();
         int divisor = node.equipment().devices().isEmpty() ? 16 : 4;
+        SortedMap<String, String> meta = new TreeMap<>(node.meta());
+        if (ordinal % 5 != 3) {
+            meta.put(ROW, "w" + ordinal / NODES_PER_ROW);
+        }
         Node small = node.toBuilder()
+                .meta(meta)
                 .capacity(new Resources(full.cpuMhz() / divisor, full.memoryMb() / divisor, full.diskMb() / divisor))
                 .equipment(
                         ordinal % 3 == 1
@@ -95,6 +103,9 @@ final class MixedWork {
         Job job = workload.job(ordinal, kind);
         if (job.isGang() && random.hits(400)) {
             job = job.toBuilder().onMemberLoss(MemberLoss.RESTART).build();
+        }
+        if (job.isGang() && random.hits(500)) {
+            job = job.toBuilder().topology(topology(random)).build();
         }
         long runMs = job.type().runsToCompletion() ? 200 + Math.min(RUN_MAX_MS, Workload.runMs(job) / TIME_DIVISOR) : 0;
         boolean promotesItself = random.hits(500);
@@ -114,6 +125,12 @@ final class MixedWork {
                         null,
                         "",
                         false));
+    }
+
+    /** Racks are small and change, a datacenter has about half of the nodes, and some nodes are in no row. */
+    static Topology topology(SeededRandom random) {
+        String attribute = random.of(List.of(RandomJobs.RACK, RandomJobs.DATACENTER, "${meta." + ROW + "}"));
+        return random.hits(700) ? Topology.require(attribute) : Topology.prefer(attribute);
     }
 
     /** A batch job that can run only on this node, with allocations of a second or two. */

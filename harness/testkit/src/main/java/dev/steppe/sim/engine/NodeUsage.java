@@ -7,6 +7,7 @@ import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.need.DeviceAsk;
 import dev.steppe.model.job.need.NetworkAsk;
 import dev.steppe.model.job.need.VolumeAsk;
 import dev.steppe.model.node.DeviceGroup;
@@ -28,8 +29,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.stream.LongStream;
-import java.util.stream.Stream;
 
 /**
  * What is taken of a node, and what fits there, computed plainly and without the planner's code. It knows the requests
@@ -60,23 +59,36 @@ final class NodeUsage {
         Census census = outlook.census();
         StateView view = census.view();
         NodeRow row = view.nodeAt(ordinal);
-        if (!acceptsWork(row) || !admits(row.node(), job, group) || !reachesVolumes(view, row.node(), job, group)) {
+        if (!outlook.isOpen().test(ordinal)
+                || !acceptsWork(row)
+                || !admits(row.node(), job, group)
+                || !reachesVolumes(view, row.node(), job, group)) {
             return 0;
         }
         NodeUsage usage = new NodeUsage(row.node());
         Predicate<Allocation> stay = outlook.nodes().stay();
-        List<Allocation> live = census.liveOn(ordinal).stream().filter(stay).toList();
-        live.forEach(usage::addAmounts);
-        Stream.concat(live.stream(), census.shuttingDownOn(ordinal).stream().filter(stay))
-                .forEach(allocation -> {
-                    usage.addPorts(allocation.held());
-                    usage.addCoresAndDevices(allocation.held());
-                });
-        outlook.nodes().holds().forEach(hold -> usage.hold(hold.group(), hold.countOn(ordinal)));
-        if (wantsDistinctHosts(group) || job.type().isOnEveryNode()) {
-            return ofGroup(live, job.key(), group.name()).isEmpty() ? Math.min(1, usage.fittingCount(group)) : 0;
+        boolean isOnePerNode = wantsDistinctHosts(group) || job.type().isOnEveryNode();
+        for (Allocation live : census.liveOn(ordinal)) {
+            if (stay.test(live)) {
+                if (isOnePerNode && isOfGroup(live, job.key(), group.name())) {
+                    return 0;
+                }
+                usage.addAmounts(live);
+                usage.addParts(live.held());
+            }
         }
-        return usage.fittingCount(group);
+        for (Allocation ending : census.shuttingDownOn(ordinal)) {
+            if (stay.test(ending)) {
+                usage.addParts(ending.held());
+            }
+        }
+        // Holds only take more, and are costly to count.
+        long count = usage.fittingCount(group);
+        if (count > 0 && !outlook.nodes().holds().isEmpty()) {
+            outlook.nodes().holds().forEach(hold -> usage.hold(hold.group(), hold.countOn(ordinal)));
+            count = usage.fittingCount(group);
+        }
+        return isOnePerNode ? Math.min(1, count) : count;
     }
 
     static boolean fitsAnyGroup(Outlook outlook, int ordinal, Job job) {
@@ -110,15 +122,29 @@ final class NodeUsage {
 
     /** Whether the datacenters, the pool, the constraints and the kinds of volumes allow the node. */
     static boolean admits(Node node, Job job, TaskGroup group) {
-        return (job.datacenters().contains(node.datacenter())
-                        || job.datacenters().contains("*"))
-                && (job.nodePool().equals(node.nodePool()) || job.nodePool().equals(Job.ALL_POOL))
-                && Stream.concat(job.constraints().stream(), group.constraints().stream())
-                        .allMatch(constraint -> meets(node, constraint))
+        return admits(node, job)
+                && meetsAll(node, group.constraints())
                 && group.needs().volumes().stream()
                         .allMatch(request -> request.kind() == VolumeAsk.Kind.HOST
                                 ? node.equipment().volumes().containsKey(request.source())
                                 : !node.equipment().plugins().isEmpty());
+    }
+
+    /** The same for what all groups of the job have in common. */
+    static boolean admits(Node node, Job job) {
+        return (job.datacenters().contains(node.datacenter())
+                        || job.datacenters().contains("*"))
+                && (job.nodePool().equals(node.nodePool()) || job.nodePool().equals(Job.ALL_POOL))
+                && meetsAll(node, job.constraints());
+    }
+
+    private static boolean meetsAll(Node node, List<Constraint> constraints) {
+        for (Constraint constraint : constraints) {
+            if (!meets(node, constraint)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Whether the node has the devices that the group requests, taken or not. */
@@ -130,9 +156,7 @@ final class NodeUsage {
         if (constraint.equals(RandomJobs.DISTINCT_HOSTS)) {
             return true;
         }
-        String target = constraint.left();
-        String key = target.substring(target.indexOf('.') + 1, target.length() - 1);
-        String value = (target.startsWith("${meta.") ? node.meta() : node.attributes()).getOrDefault(key, "");
+        String value = valueOn(node, constraint.left());
         return switch (constraint.operator()) {
             case EQUAL -> value.equals(constraint.right());
             case NOT_EQUAL -> !value.equals(constraint.right());
@@ -142,15 +166,25 @@ final class NodeUsage {
         };
     }
 
+    /** Of a target such as <code>${meta.rack}</code>; empty if the node lacks it. */
+    static String valueOn(Node node, String target) {
+        if (target.equals(RandomJobs.DATACENTER)) {
+            return node.datacenter();
+        }
+        String key = target.substring(target.indexOf('.') + 1, target.length() - 1);
+        return (target.startsWith("${meta.") ? node.meta() : node.attributes()).getOrDefault(key, "");
+    }
+
     static boolean wantsDistinctHosts(TaskGroup group) {
         return group.constraints().contains(RandomJobs.DISTINCT_HOSTS);
     }
 
     static List<Allocation> ofGroup(List<Allocation> rows, JobKey job, String group) {
-        return rows.stream()
-                .filter(row ->
-                        row.slot().job().equals(job) && row.slot().group().equals(group))
-                .toList();
+        return rows.stream().filter(row -> isOfGroup(row, job, group)).toList();
+    }
+
+    private static boolean isOfGroup(Allocation row, JobKey job, String group) {
+        return row.slot().job().equals(job) && row.slot().group().equals(group);
     }
 
     /** Whether an allocation has the amounts, ports, cores and devices that its group requests. */
@@ -179,13 +213,23 @@ final class NodeUsage {
     }
 
     static int gpuThousandths(TaskGroup group) {
-        return task(group).needs().devices().stream()
-                .mapToInt(request -> WHOLE_DEVICE * request.count() + request.thousandths())
-                .sum();
+        int sum = 0;
+        for (DeviceAsk request : task(group).needs().devices()) {
+            sum += WHOLE_DEVICE * request.count() + request.thousandths();
+        }
+        return sum;
     }
 
     static int gpuThousandths(Node node) {
-        return WHOLE_DEVICE * new NodeUsage(node).deviceIds().size();
+        return node.equipment().devices().isEmpty()
+                ? 0
+                : WHOLE_DEVICE * new NodeUsage(node).deviceIds().size();
+    }
+
+    static int healthyGpuThousandths(Node node) {
+        return node.equipment().devices().isEmpty()
+                ? 0
+                : WHOLE_DEVICE * new NodeUsage(node).healthyDeviceIds().size();
     }
 
     static long gpuThousandths(Held held) {
@@ -200,19 +244,14 @@ final class NodeUsage {
         return device.thousandths() == 0 ? WHOLE_DEVICE : device.thousandths();
     }
 
-    /** Without reserved cores. */
-    private static int cpuMhz(TaskGroup group) {
-        return group.tasks().stream().mapToInt(Task::cpuMhz).sum();
-    }
-
-    private static int memoryMb(TaskGroup group) {
-        return group.tasks().stream().mapToInt(Task::memoryMb).sum();
-    }
-
     private static Resources amounts(TaskGroup group, Node node) {
-        int coresMhz =
-                task(group).needs().coreCount() * node.equipment().cores().coreMhz();
-        return new Resources(cpuMhz(group) + coresMhz, memoryMb(group), group.diskMb());
+        int cpuMhz = task(group).needs().coreCount() * node.equipment().cores().coreMhz();
+        int memoryMb = 0;
+        for (Task task : group.tasks()) {
+            cpuMhz += task.cpuMhz();
+            memoryMb += task.memoryMb();
+        }
+        return new Resources(cpuMhz, memoryMb, group.diskMb());
     }
 
     private static boolean isDynamic(Node node, int port) {
@@ -246,6 +285,13 @@ final class NodeUsage {
                     heldPortCount++;
                 }
             }
+        }
+    }
+
+    private void addParts(Held held) {
+        if (!held.isNone()) {
+            addPorts(held);
+            addCoresAndDevices(held);
         }
     }
 
@@ -325,33 +371,40 @@ final class NodeUsage {
 
     long fittingCount(TaskGroup group) {
         Resources amounts = amounts(group, node);
-        List<Long> free = free();
-        Equipment equipment = node.equipment();
-        List<NetworkAsk.Port> requested = group.needs().network().ports();
-        long freePortCount = equipment.ports().dynamicMax()
-                - equipment.ports().dynamicMin()
-                + 1L
-                - heldPortCount
-                - ports.stream().filter(port -> isDynamic(node, port)).count();
-        LongStream byStaticPorts = requested.stream()
-                .filter(NetworkAsk.Port::isStatic)
-                .mapToLong(port -> ports.contains(port.staticPort()) ? 0 : 1);
-        LongStream byAmounts = LongStream.of(
-                times(free.get(0), amounts.cpuMhz()),
-                times(free.get(1), amounts.memoryMb()),
-                times(free.get(2), amounts.diskMb()),
-                fittingCount(task(group).amounts()),
-                times(
-                        freePortCount,
-                        requested.stream().filter(port -> !port.isStatic()).count()),
-                times(
-                        equipment.cores().ids().size() - cores.size() - heldCoreCount,
-                        task(group).needs().coreCount()),
-                fittingDeviceCount(gpuThousandths(group)));
-        return LongStream.concat(byStaticPorts, byAmounts).min().orElseThrow();
+        Resources capacity = node.capacity();
+        long freeCoreCount = node.equipment().cores().ids().size() - cores.size() - heldCoreCount;
+        long count = times(capacity.cpuMhz() - cpuMhz, amounts.cpuMhz());
+        count = Math.min(count, times(capacity.memoryMb() - memoryMb, amounts.memoryMb()));
+        count = Math.min(count, times(capacity.diskMb() - diskMb, amounts.diskMb()));
+        count = Math.min(count, times(freeCoreCount, task(group).needs().coreCount()));
+        count = Math.min(count, fittingCount(task(group).amounts()));
+        count = Math.min(count, fittingPortCount(group.needs().network().ports()));
+        return count == 0 ? 0 : Math.min(count, fittingDeviceCount(gpuThousandths(group)));
+    }
+
+    private long fittingPortCount(List<NetworkAsk.Port> requested) {
+        long count = Long.MAX_VALUE;
+        int dynamicCount = 0;
+        for (NetworkAsk.Port port : requested) {
+            if (port.isStatic()) {
+                count = Math.min(count, ports.contains(port.staticPort()) ? 0 : 1);
+            } else {
+                dynamicCount++;
+            }
+        }
+        if (dynamicCount == 0) {
+            return count;
+        }
+        Equipment.Ports range = node.equipment().ports();
+        long takenCount = heldPortCount
+                + ports.stream().filter(port -> isDynamic(node, port)).count();
+        return Math.min(count, times(range.dynamicMax() - range.dynamicMin() + 1L - takenCount, dynamicCount));
     }
 
     private long fittingDeviceCount(int thousandths) {
+        if (thousandths == 0) {
+            return Long.MAX_VALUE;
+        }
         long wholeCount = healthyDeviceIds().stream()
                         .filter(id -> !deviceThousandths.containsKey(id))
                         .count()

@@ -3,7 +3,9 @@ package dev.steppe.sim.engine;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Allocation;
+import java.util.BitSet;
 import java.util.List;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 
 /**
@@ -11,8 +13,13 @@ import java.util.function.Predicate;
  *
  * @param accounts the load of quotas and limits
  * @param closedCount so many nodes are lost to reservations, and nobody knows which
+ * @param isOpen by ordinal; nothing fits on the other nodes
  */
-record Outlook(Census census, Load nodes, Load accounts, int closedCount) {
+record Outlook(Census census, Load nodes, Load accounts, int closedCount, IntPredicate isOpen) {
+    Outlook(Census census, Load nodes, Load accounts, int closedCount) {
+        this(census, nodes, accounts, closedCount, ordinal -> true);
+    }
+
     /** What takes capacity: the allocations that {@code stay}, and the {@code holds}. */
     record Load(Predicate<Allocation> stay, List<Hold> holds) {
         static final Load PRESENT = new Load(row -> true, List.of());
@@ -26,6 +33,10 @@ record Outlook(Census census, Load nodes, Load accounts, int closedCount) {
         long countOn(int ordinal) {
             return onNodesCount == 0 ? 0 : Math.min(onNodesCount, NodeUsage.fittingCount(future, ordinal, job, group));
         }
+
+        Hold within(BitSet domain) {
+            return new Hold(job, group, count, onNodesCount, future.within(domain));
+        }
     }
 
     static Outlook present(Census census) {
@@ -36,6 +47,11 @@ record Outlook(Census census, Load nodes, Load accounts, int closedCount) {
     static Outlook with(Census census, Predicate<Allocation> stay) {
         Load load = new Load(stay, List.of());
         return new Outlook(census, load, load, 0);
+    }
+
+    /** The same for a gang that is kept on these nodes. */
+    Outlook within(BitSet domain) {
+        return new Outlook(census, nodes, accounts, closedCount, isOpen.and(domain::get));
     }
 
     /** Whether the quota and the limits allow the job one more allocation for each item of the list. */

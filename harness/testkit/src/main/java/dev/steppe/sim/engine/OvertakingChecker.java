@@ -7,8 +7,10 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.Topology;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.sim.engine.Outlook.Hold;
 import dev.steppe.sim.engine.Outlook.Load;
 import dev.steppe.state.StateView;
 import java.util.List;
@@ -140,9 +142,10 @@ final class OvertakingChecker {
                 if (fitsBeside(stay) || demand.hasArrangement(outlookBeside(stay))) {
                     return round;
                 }
-                boolean isOvertaken =
-                        fitsBeside(row -> row.createIndex() > round.index() ? !overtakes(row, round) : !isBatch(row));
-                count = isOvertaken && isFirst() ? round.overtakenCount() + 1 : 0;
+                Predicate<Allocation> stayRightly =
+                        row -> row.createIndex() > round.index() ? !overtakes(row, round) : !isBatch(row);
+                boolean isOvertaken = fitsBeside(stayRightly) && (isFirst() || fitsBesideJobsAhead(stayRightly));
+                count = isOvertaken ? round.overtakenCount() + 1 : 0;
                 sinceMs = count > 1 ? round.overtakenSinceMs() : sinceMs;
                 boolean isBounded = count <= OVERTAKEN_MAX || lastOvertakenMs(round) <= sinceMs + IN_FLIGHT_MS;
                 findings.check(isBounded, "PL21", "later jobs overtake again and again", blocked);
@@ -183,6 +186,9 @@ final class OvertakingChecker {
 
         /** Whether time limits give the job a start, which it misses if the allocation ends at {@code endMs}. */
         boolean isDelayedBy(Allocation raised, long endMs) {
+            if (!Topology.of(job.spec()).isNone() && !GangDomains.isRequired(job.spec())) {
+                return false; // It reserves one domain, and has no claim to an earlier start on several.
+            }
             return census.all().stream()
                     .mapToLong(row -> JobDemand.endMs(row, view))
                     .filter(startMs -> startMs > view.logTimeMs())
@@ -266,6 +272,18 @@ final class OvertakingChecker {
                             || IntStream.range(0, view.nodeCount())
                                     .anyMatch(ordinal -> hold.countOn(ordinal) > 0
                                             && NodeUsage.fitsAnyGroup(future, ordinal, job.spec())));
+        }
+
+        /** Whether it is among the first few jobs, and has its accounts and its nodes whatever the others hold. */
+        private boolean fitsBesideJobsAhead(Predicate<Allocation> stay) {
+            List<Hold> ahead = reservations.ahead(job, view.logTimeMs());
+            if (ahead.stream().map(hold -> hold.job().key()).distinct().count() >= Reservations.HOLDERS
+                    || ahead.stream().anyMatch(hold -> census.accounts().compete(job.spec(), hold.job()))) {
+                return false;
+            }
+            Outlook alone = outlookBeside(stay);
+            Outlook shared = new Outlook(census, new Load(alone.nodes().stay(), ahead), alone.accounts(), 0);
+            return demand.unusedNode(shared, view.logTimeMs()) != null;
         }
 
         /** Of the allocations that were placed up to the entry {@code lastIndex}. */

@@ -60,14 +60,18 @@ import java.util.function.LongSupplier;
  *   <li>PL20: No capacity idles that a waiting job could use without delaying a job ahead of it. The leader is not
  *       asked what it has reserved. A job ahead counts only if it may reserve, would fit once everything has ended that
  *       can, and cannot be backfilled for certain. It counts with what it needs of quotas and limits, and with the
- *       amounts that it could place on a node. It holds no more nodes than its accounts admit allocations.
+ *       amounts that it could place on a node. It holds no more nodes than its accounts admit allocations, and only
+ *       those of one value if it requires a topology. Of jobs with the same requirements, only so many hold nodes as
+ *       the manual says.
  *   <li>PL21: With reservations, waiting is bounded. If a job is first in order, may reserve and waits only for batch
  *       allocations, later jobs do not take what it needs, on all its nodes, in its quota or in a limit, three times in
- *       a row and for longer than a plan is under way. Nor do they delay its start by raising their time limits.
+ *       a row and for longer than a plan is under way. Nor do they delay its start by raising their time limits. The
+ *       second to fourth job is not overtaken either, if it fits beside all that the jobs ahead may hold.
  *   <li>PL22: No eviction is needless, and no gang is evicted in part. In the view that the planner has read, and
  *       counting what is shutting down as free, the placements would not fit on their nodes, in their quota and in
  *       their limits beside any one victim or victim gang. If no job of at least their priority waits, the last
- *       placement on the victim's node would fit on no other node either. Plans that mount volumes are not judged.
+ *       placement on the victim's node would fit on no other node either, of the same value if one is required; nor
+ *       would a gang with a topology fit without any victim. Plans that mount volumes are not judged.
  *   <li>PL23: The sweep finds nothing to repair.
  *   <li>PL24: No entry takes a limit of the region beyond its amount. Only successors and jobs that may preempt count
  *       on what is shutting down, and they start when it has ended. At rest, no stopped allocation holds any.
@@ -77,7 +81,10 @@ import java.util.function.LongSupplier;
  *       and at rest the first waiting move is one whose group cannot.
  *   <li>PL27: Whatever the budget, only a job whose single version has succeeded is collected before its retention is
  *       over, unless an operator asks for it.
- *   <li>PL28: The past use of a namespace is stored only after a change, and not again and again.
+ *   <li>PL28: The past use of a namespace is stored only after a change, and not again and again. The stored value
+ *       follows from the allocations in the log.
+ *   <li>PL29: A gang that requires a topology is placed on one value, which is that of a member that stays. The live
+ *       members of its current version have one value, unless the node of a member has changed during that version.
  * </ul>
  */
 final class PlacementChecker {
@@ -87,11 +94,13 @@ final class PlacementChecker {
     private final Findings findings;
     private final LongSupplier wallClock;
     private final AccountChecker accounts;
+    private final TopologyChecker topology;
 
     PlacementChecker(Findings findings, LongSupplier wallClock) {
         this.findings = findings;
         this.wallClock = wallClock;
         accounts = new AccountChecker(findings);
+        topology = new TopologyChecker(findings);
     }
 
     void check(AppliedEntry entry) {
@@ -137,6 +146,7 @@ final class PlacementChecker {
         }
         jobs.forEach(key -> checkJob(entry, key));
         accounts.check(entry);
+        topology.check(entry);
         WorkChecker.check(entry, findings);
         if (entry.command() instanceof Command.LaunchPeriodic launch) {
             checkLaunch(entry, launch);

@@ -7,10 +7,10 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.sim.engine.Outlook.Hold;
 import dev.steppe.sim.engine.Outlook.Load;
 import dev.steppe.state.StateView;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -76,32 +76,35 @@ final class QueueChecker {
         int[] usable = IntStream.range(0, view.nodeCount())
                 .filter(ordinal -> NodeUsage.fitsAnyGroup(Outlook.present(census), ordinal, job.spec()))
                 .toArray();
-        List<Hold> holds = new ArrayList<>();
-        long heldNodeCount = 0;
-        for (Hold hold : possible.against(job, nowMs)) {
-            long count = IntStream.of(usable)
+        Unused first = null;
+        for (List<Hold> choice : possible.choicesOf(possible.against(job, nowMs))) {
+            ToLongFunction<Hold> nodeCount = hold -> IntStream.of(usable)
                     .filter(ordinal -> hold.countOn(ordinal) > 0)
                     .limit(hold.onNodesCount())
                     .count();
-            if (count > 0 || census.accounts().compete(job.spec(), hold.job())) {
-                holds.add(hold);
-                heldNodeCount += count;
+            List<Hold> holds = choice.stream()
+                    .filter(hold ->
+                            nodeCount.applyAsLong(hold) > 0 || census.accounts().compete(job.spec(), hold.job()))
+                    .toList();
+            if (holds.isEmpty()) {
+                first = first == null ? new Unused("PL13", nodeId) : first;
+                continue;
             }
+            // Either the holds fill every node on which they may lie, or each of their allocations closes one node.
+            Load held = new Load(row -> true, holds);
+            String unneededId = demand.unusedNode(new Outlook(census, held, held, 0), nowMs);
+            if (unneededId == null) {
+                int closedCount = (int) Math.min(usable.length, possible.heldNodeCount(holds, nodeCount, nowMs));
+                unneededId = demand.unusedNode(new Outlook(census, Load.PRESENT, held, closedCount), nowMs);
+            }
+            if (unneededId == null) {
+                boolean hasAccounts = demand.unusedNode(new Outlook(census, Load.PRESENT, held, 0), nowMs) != null;
+                noteExcuse(job.spec(), hasAccounts, holds);
+                return null;
+            }
+            first = first == null || first.rule().equals("PL13") ? new Unused("PL20", unneededId) : first;
         }
-        if (holds.isEmpty()) {
-            return new Unused("PL13", nodeId);
-        }
-        // Either the holds fill every node on which they may lie, or each of their allocations closes one node.
-        Load held = new Load(row -> true, holds);
-        String unneededId = demand.unusedNode(new Outlook(census, held, held, 0), nowMs);
-        if (unneededId == null) {
-            int closedCount = (int) Math.min(usable.length, heldNodeCount);
-            unneededId = demand.unusedNode(new Outlook(census, Load.PRESENT, held, closedCount), nowMs);
-        }
-        if (unneededId == null) {
-            noteExcuse(job.spec(), demand.unusedNode(new Outlook(census, Load.PRESENT, held, 0), nowMs) != null, holds);
-        }
-        return unneededId == null ? null : new Unused("PL20", unneededId);
+        return first;
     }
 
     private void noteExcuse(Job job, boolean hasAccounts, List<Hold> holds) {

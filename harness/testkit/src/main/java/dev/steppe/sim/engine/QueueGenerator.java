@@ -78,6 +78,8 @@ final class QueueGenerator {
             stage(forQuota(orBandwidth(OF_QUOTAS)));
         } else if (dice < 21) {
             changePolicy();
+        } else if (dice < 27) {
+            stageForDomain();
         }
         script.after(CHANCE_EVERY_MS, this::act);
     }
@@ -140,6 +142,31 @@ final class QueueGenerator {
                     random.between(3 * ARRIVAL_MS, 6 * ARRIVAL_MS),
                     raised.withGroups(List.of(raised.groups().get(0).withMaxRunDuration(limit))));
         }
+    }
+
+    /** Allocations of half a node fill the fleet. A gang with a topology arrives, and behind it more of them. */
+    private void stageForDomain() {
+        long number = random.below(1_000_000);
+        int nodeCount = run.fleet().clients().size();
+        int halfMhz = Scarcity.CPU.on(work.node(random.below(nodeCount))) / 2;
+        Contest contest = new Contest(Scarcity.CPU, halfMhz, namespaces(), List.of());
+        boolean areTimed = random.hits(600);
+        submit(0, contender(contest, "wide-" + number, (int) random.between(nodeCount, 2L * nodeCount), 1, areTimed));
+        int count = (int) random.between(2, QUARTERS);
+        Job gang = contender(contest, "near-" + number, count, 1, areTimed).toBuilder()
+                .allAtOnce(true)
+                .topology(MixedWork.topology(random))
+                .build();
+        if (random.hits(600)) {
+            submit(ARRIVAL_MS, gang);
+        } else { // As a service, it still runs when it grows.
+            TaskGroup group = gang.groups().get(0).withMaxRunDuration(Duration.ZERO);
+            Job service = gang.withType(JobType.SERVICE);
+            submit(ARRIVAL_MS, service.withGroups(List.of(group)));
+            submit(random.between(2_000, 5_000), service.withGroups(List.of(group.withCount(count + 1))));
+            script.after(random.between(6_000, 10_000), () -> script.act(new Command.StopJob(service.key())));
+        }
+        submit(2 * ARRIVAL_MS, contender(contest, "many-" + number, 2 * LATE_COUNT, 1, areTimed));
     }
 
     private Job contender(Contest contest, String id, int count, int quarterCount, boolean isTimed) {

@@ -1,13 +1,13 @@
 package dev.steppe.sim.engine;
 
 import dev.steppe.command.Command;
-import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.keyvalue.StoredUse;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.state.StateView;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -19,17 +19,16 @@ final class QueueHistory {
     private static final int STORES_MAX = 2;
 
     private final Findings findings;
-    /** By namespace. Look-up only, as is the next. */
-    private final Map<String, Long> firstUseMs = new HashMap<>();
-    /** By the key of the row, since the last change. */
+    private final PastUseBounds pastUse;
+    /** By the key of the row, since the last change. Look-up only. */
     private final Map<String, Integer> storeCounts = new HashMap<>();
 
-    private long halfLifeMinMs = Long.MAX_VALUE;
     private long serviceStopMs;
     private long term;
 
-    QueueHistory(Findings findings) {
+    QueueHistory(Findings findings, boolean hasServerFaults) {
         this.findings = findings;
+        pastUse = new PastUseBounds(findings, hasServerFaults);
     }
 
     /** Whether the entry only stores the past use of namespaces. */
@@ -41,22 +40,18 @@ final class QueueHistory {
     void follow(AppliedEntry entry) {
         StateView view = entry.after();
         boolean storesPastUse = storesPastUse(entry);
-        if (entry.term() != term || (!storesPastUse && mayChangeUse(entry))) {
+        boolean mayChangeUse = !storesPastUse && mayChangeUse(entry);
+        pastUse.follow(entry, mayChangeUse);
+        if (entry.term() != term || mayChangeUse) {
             storeCounts.clear();
         }
         term = entry.term();
-        for (String key : view.journal().keys()) {
-            if (storesPastUse) {
-                boolean isDue = storeCounts.merge(key, 1, Integer::sum) <= STORES_MAX;
-                findings.check(isDue, "PL28", "nothing has changed, but past use is stored again in", key);
-                findings.met(EngineMark.PAST_USE_STORED);
-            } else if (QueueSettings.POLICY.keyOf(key) != null) {
-                long halfLifeMs = JobOrder.policyOf(view).shareHalfLifeMs();
-                halfLifeMinMs = halfLifeMs == 0 ? halfLifeMinMs : Math.min(halfLifeMinMs, halfLifeMs);
-            }
+        for (String key : storesPastUse ? view.journal().keys() : List.<String>of()) {
+            boolean isDue = storeCounts.merge(key, 1, Integer::sum) <= STORES_MAX;
+            findings.check(isDue, "PL28", "nothing has changed, but past use is stored again in", key);
+            findings.met(EngineMark.PAST_USE_STORED);
         }
         for (Allocation row : view.journal().allocationRows()) {
-            firstUseMs.putIfAbsent(row.slot().job().namespace(), view.logTimeMs());
             JobVersion job = row.isServerTerminal() ? view.job(row.slot().job()) : null;
             if (row.isServerTerminal()
                     && (job == null || (job.stopped() && job.spec().type() == JobType.SERVICE))) {
@@ -73,10 +68,8 @@ final class QueueHistory {
                 || view.nodeHash() != entry.before().nodeHash();
     }
 
-    /** The past use of a namespace that has had the whole region since its first allocation, from 0 to 1. */
-    double pastUseMax(String namespace, long nowMs) {
-        long usedMs = Math.max(0, nowMs - firstUseMs.getOrDefault(namespace, nowMs));
-        return 1 - StrictMath.pow(2, -(double) usedMs / halfLifeMinMs);
+    PastUseBounds pastUse() {
+        return pastUse;
     }
 
     /** Log time at which an allocation of a stopped or purged service has last changed. */

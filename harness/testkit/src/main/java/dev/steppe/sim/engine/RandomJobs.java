@@ -29,6 +29,7 @@ import java.util.TreeMap;
  */
 final class RandomJobs {
     static final String RACK = "${meta.rack}";
+    static final String DATACENTER = "${node.datacenter}";
     static final Constraint DISTINCT_HOSTS = new Constraint("", Constraint.Operator.DISTINCT_HOSTS, "true");
     static final List<String> DATACENTERS = List.of("dc1", "dc2");
     static final int RACK_COUNT = 3;

@@ -50,7 +50,7 @@ final class ReferenceReplica {
         placement = new PlacementChecker(findings, world::wallClockMs);
         evictions = new EvictionChecker(findings, history);
         deployments = new DeploymentChecker(findings);
-        queueHistory = new QueueHistory(findings);
+        queueHistory = new QueueHistory(findings, world.setup().hasServerFaults());
         overtaking = new OvertakingChecker(findings, queueHistory);
         retention = new RetentionChecker(
                 findings, world.setup().scheduling().retention().jobMs());

@@ -13,12 +13,15 @@ import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.sim.engine.Outlook.Hold;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -27,6 +30,12 @@ import java.util.stream.IntStream;
  * way, so each answer is a bound: what is possible, or what is certain.
  */
 final class Reservations {
+    /** So many jobs with the same requirements hold nodes. As many jobs of all kinds do so even under pressure. */
+    static final int HOLDERS = 4;
+
+    private static final int HOLDERS_WHEN_DUE = 16;
+    private static final int HOLDERS_FOR_SHARE = 64;
+
     /** Work that would end less than this before an expected start need not backfill: its plan takes time. */
     private static final long BACKFILL_MARGIN_MS = 1_000;
 
@@ -123,8 +132,8 @@ final class Reservations {
 
     /** Empty if the job would not fit even once everything has ended that can. */
     private List<Hold> holdsOf(Evaluation blocked, JobVersion holder, boolean awaitsServices) {
-        Outlook future = Outlook.with(census, row -> !mayEnd(row, holder, awaitsServices));
         JobDemand demand = new JobDemand(view, holder.key());
+        Outlook future = confined(Outlook.with(census, row -> !mayEnd(row, holder, awaitsServices)), holder, demand);
         boolean isAllAtOnce = holder.spec().allAtOnce();
         List<Hold> holds = new ArrayList<>();
         // A deployment may have the allocations of an older version replaced.
@@ -149,6 +158,108 @@ final class Reservations {
             }
         }
         return holds;
+    }
+
+    /** For a gang that requires a topology, only the domains that have room for each of its groups. */
+    private Outlook confined(Outlook outlook, JobVersion holder, JobDemand demand) {
+        if (!GangDomains.isRequired(holder.spec())) {
+            return outlook;
+        }
+        BitSet roomy = new BitSet();
+        for (BitSet domain : demand.domains()) {
+            if (JobDemand.hasUnfinishedDeployment(view, holder)
+                    || holder.spec().groups().stream().allMatch(group -> {
+                        int count = demand.missingCount(group);
+                        return fits(new Hold(holder.spec(), group, count, count, outlook.within(domain)), count);
+                    })) {
+                roomy.or(domain);
+            }
+        }
+        return outlook.within(roomy);
+    }
+
+    /**
+     * One list for each way in which the gangs among the holders may have chosen their required domains. Only the first
+     * two such gangs are kept in one domain, since the ways multiply.
+     */
+    List<List<Hold>> choicesOf(List<Hold> holds) {
+        List<Job> gangs = holds.stream()
+                .map(hold -> hold.job().key())
+                .distinct()
+                .map(key -> Objects.requireNonNull(view.job(key)).spec())
+                .filter(GangDomains::isRequired)
+                .limit(2)
+                .toList();
+        List<List<Hold>> choices = List.of(holds);
+        for (Job gang : gangs) {
+            List<List<Hold>> narrower = new ArrayList<>();
+            for (BitSet domain : GangDomains.of(gang, view).values()) {
+                for (List<Hold> choice : choices) {
+                    narrower.add(choice.stream()
+                            .map(hold -> hold.job().key().equals(gang.key()) ? hold.within(domain) : hold)
+                            .toList());
+                }
+            }
+            choices = narrower.isEmpty() ? choices : narrower;
+        }
+        return choices;
+    }
+
+    /**
+     * The most nodes that the holds take together, if each takes {@code nodeCount}. Only so many jobs with the same
+     * requirements hold nodes, and these may be the largest.
+     */
+    long heldNodeCount(List<Hold> holds, ToLongFunction<Hold> nodeCount, long nowMs) {
+        long sum = 0;
+        Map<Object, List<Hold>> competitors = new HashMap<>(); // only summed
+        holds.forEach(hold -> competitors
+                .computeIfAbsent(requirementsOf(hold), unused -> new ArrayList<>())
+                .add(hold));
+        for (List<Hold> equals : competitors.values()) {
+            sum += equals.stream()
+                    .map(nodeCount::applyAsLong)
+                    .sorted(Comparator.reverseOrder())
+                    .limit(equals.size() <= HOLDERS ? HOLDERS : holdersMax(equals, nowMs))
+                    .reduce(0L, Long::sum);
+        }
+        return sum;
+    }
+
+    /** Equal only if the requirements certainly are. A job with live allocations may be an update, which is alone. */
+    private Object requirementsOf(Hold hold) {
+        Job job = hold.job();
+        if (job.groups().size() > 1
+                || job.type().isOnEveryNode()
+                || view.allocationsOfJob(job.key()).stream().anyMatch(row -> !row.isTerminal())) {
+            return new Object();
+        }
+        TaskGroup group = hold.group();
+        List<?> ofTasks = group.tasks().stream()
+                .map(task -> List.of(task.driver(), task.constraints(), task.needs(), task.amounts(), task.limits()))
+                .toList();
+        return List.of(
+                job.key().namespace(),
+                job.datacenters(),
+                job.nodePool(),
+                job.constraints(),
+                group.constraints(),
+                group.needs(),
+                ofTasks);
+    }
+
+    private int holdersMax(List<Hold> competitors, long nowMs) {
+        String namespace = competitors.get(0).job().key().namespace();
+        List<Evaluation> blocked = new ArrayList<>();
+        view.forEachOpenEvaluation(blocked::add);
+        if (!QueueSettings.WEIGHTS.keys(view).isEmpty()
+                && blocked.stream().anyMatch(row -> !row.job().namespace().equals(namespace))) {
+            return HOLDERS_FOR_SHARE;
+        }
+        long dueCount = competitors.stream()
+                .filter(hold ->
+                        new JobDemand(view, hold.job().key()).blocked().stream().anyMatch(row -> isTimed(row, nowMs)))
+                .count();
+        return (int) Math.min(HOLDERS_WHEN_DUE, HOLDERS + dueCount);
     }
 
     /**
@@ -176,8 +287,10 @@ final class Reservations {
             return false;
         }
         Outlook then = Outlook.with(census, stay.or(row -> !row.isTerminal() && JobDemand.endMs(row, view) > timeMs));
-        int count = hold.job().allAtOnce() ? new JobDemand(view, hold.job().key()).missingCount(hold.group()) : 1;
-        return !fits(new Hold(hold.job(), hold.group(), count, count, then), count);
+        JobVersion holder = Objects.requireNonNull(view.job(hold.job().key()));
+        JobDemand demand = new JobDemand(view, holder.key());
+        int count = hold.job().allAtOnce() ? demand.missingCount(hold.group()) : 1;
+        return !fits(new Hold(hold.job(), hold.group(), count, count, confined(then, holder, demand)), count);
     }
 
     private boolean mayHoldNodeOf(Hold hold, Allocation row) {

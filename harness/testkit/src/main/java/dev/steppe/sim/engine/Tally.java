@@ -26,7 +26,7 @@ final class Tally {
     private static final String AMOUNT = "amount ";
     private static final String LIMIT = "limit ";
 
-    private final Map<String, long[]> sums = new HashMap<>(); // iterated only by sums and by dimensions()
+    private final Map<String, long[]> sums = new HashMap<>(); // iterated only by sums, by maxima and by dimensions()
 
     static String amount(String name) {
         return AMOUNT + name;
@@ -62,6 +62,11 @@ final class Tally {
                 .add(CORES, node.equipment().cores().ids().size())
                 .add(GPUS, NodeUsage.gpuThousandths(node))
                 .add(AMOUNT, node.amounts());
+    }
+
+    /** The same without the devices that are not healthy. */
+    Tally addHealthy(Node node) {
+        return add(node).add(GPUS, NodeUsage.healthyGpuThousandths(node) - NodeUsage.gpuThousandths(node));
     }
 
     /** Adds what an allocation has of its node. */
@@ -105,6 +110,16 @@ final class Tally {
     long get(String dimension) {
         long[] sum = sums.get(dimension);
         return sum == null ? 0 : sum[0];
+    }
+
+    /** The largest fraction of any dimension that {@code whole} has. */
+    double dominantFraction(Tally whole) {
+        double most = 0;
+        for (String dimension : sums.keySet()) {
+            long capacity = whole.get(dimension);
+            most = Math.max(most, capacity <= 0 ? 0 : (double) get(dimension) / capacity);
+        }
+        return most;
     }
 
     /** Those with a positive sum, ordered. */

@@ -18,6 +18,7 @@ import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.Topology;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Blockage;
 import dev.steppe.model.placement.Evaluation;
@@ -29,6 +30,9 @@ import dev.steppe.server.SteppedRegion;
 import dev.steppe.workload.Workload;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,7 +43,7 @@ class QueueCheckerTest {
     private static final Waiting FOR_CAPACITY = new Waiting(Blockage.NONE, "", Evaluation.Trigger.QUEUED_ALLOCS);
 
     private final Findings findings = new Findings();
-    private final QueueChecker checker = new QueueChecker(findings, new QueueHistory(findings));
+    private final QueueChecker checker = new QueueChecker(findings, new QueueHistory(findings, false));
 
     @AutoClose
     private final SteppedRegion region = SteppedRegion.builder().planners(0).open();
@@ -118,6 +122,57 @@ class QueueCheckerTest {
         block(batch("large", 2, Scarcity.SEATS, 4), FOR_CAPACITY);
         block(batch("small", 1, Scarcity.SEATS, 1), FOR_CAPACITY);
         assertEquals(rule, violatedRule("small"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, r1, PL13", "true, r2, ''", "true, '', ''", "false, r2, PL13"})
+    void excusesAGangOnlyIfNoRequiredValueHasRoom(boolean isRequired, String secondRack, String rule) {
+        node("b", "r1");
+        node("c", secondRack);
+        Topology topology = isRequired ? Topology.require(RandomJobs.RACK) : Topology.prefer(RandomJobs.RACK);
+        block(gang(topology), FOR_CAPACITY);
+        assertEquals(rule, violatedRule("gang"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, PL20", "false, ''"})
+    void excusesOnlyOneValueForAGangAheadThatRequiresOne(boolean isRequired, String rule) {
+        reserveAtOnce();
+        node("b", "r1");
+        node("c", "r1");
+        node("d", "r2");
+        node("e", "r2");
+        block(gang(isRequired ? Topology.require(RandomJobs.RACK) : Topology.NONE), FOR_CAPACITY);
+        block(gang(Topology.require(RandomJobs.RACK)).named(JobKey.of("behind"), "behind"), FOR_CAPACITY);
+        assertEquals(rule, violatedRule("behind"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 4, ''", "false, 5, PL20", "true, 5, ''"})
+    void excusesOnlyFourEqualJobsUnlessTheyHaveWaited(boolean haveWaited, int count, String rule) {
+        ReservationConfig config = new ReservationConfig(haveWaited ? 0 : ReservationConfig.NEVER, true);
+        region.write(new Command.WriteKeyValues(List.of(QueueSettings.OF_REGION.put("", config, Command.ANY_INDEX))));
+        IntStream.range(1, count).forEach(number -> node("node-" + number));
+        place(batch("work", count, Scarcity.CPU, 600));
+        for (int number = 0; number < count; number++) {
+            block(batch("large-" + number, 1, Scarcity.CPU, 1_000).withPriority(55), FOR_CAPACITY);
+        }
+        block(job("small", 100), FOR_CAPACITY);
+        assertEquals(rule, violatedRule("small"));
+    }
+
+    private static Job gang(Topology topology) {
+        return batch("gang", 2, Scarcity.CPU, 1_000).toBuilder()
+                .allAtOnce(true)
+                .topology(topology)
+                .build();
+    }
+
+    private void node(String id, String rack) {
+        Node node = Node.of(id, "dc1", new Resources(1_000, 1_000, 1_000)).toBuilder()
+                .meta(new TreeMap<>(rack.isEmpty() ? Map.of() : Map.of("rack", rack)))
+                .build();
+        region.write(new Command.RegisterNodes(List.of(node)));
     }
 
     private String violatedRule(String jobId) {

@@ -16,6 +16,7 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.Topology;
 import dev.steppe.model.job.need.DeviceAsk;
 import dev.steppe.model.job.need.GroupNeeds;
 import dev.steppe.model.job.need.NetworkAsk;
@@ -65,7 +66,9 @@ class QueueMutantTest {
         "QM14, PL13, backfill:limit:SEATS backfill:quota:CORES",
         "QM15, PL20, spare:limit:SEATS",
         "QM16, PL28, past-use",
-        "QM17, PL21, raise:limit:SEATS raise:node:BANDWIDTH"
+        "QM17, PL21, raise:limit:SEATS raise:node:BANDWIDTH",
+        "QM18, PL21, second",
+        "QM19, PL29, topology"
     })
     @Tag("extended")
     void findsTheMistakeBesideEachExemption(String mutant, String rule, String scenes) throws Exception {
@@ -118,6 +121,17 @@ class QueueMutantTest {
                 }
                 case "gpus" -> waitForGpus();
                 case "by-priority", "by-age", "by-share", "by-quota" -> waitBesideSmallJobs(name);
+                case "second" -> waitAsSecondJob();
+                case "topology" -> {
+                    node("b", NODE_MHZ);
+                    run.fleet().client("a").moveTo("r0");
+                    run.fleet().client("b").moveTo("r1");
+                    world.run(1_000);
+                    submit(service("web", 2, NODE_MHZ).toBuilder()
+                            .allAtOnce(true)
+                            .topology(Topology.require(RandomJobs.RACK))
+                            .build());
+                }
                 case "past-use" -> {
                     weigh(2_000);
                     submit(service("web", 1, 100));
@@ -220,6 +234,22 @@ class QueueMutantTest {
             }
             submit(large);
             submit(job("small", JobType.BATCH, 30, NODE_MHZ / 2, 2_000));
+            world.run(8_000);
+        }
+
+        /** The first job waits for disk all the time. The second needs most of the CPU, which small jobs share. */
+        private void waitAsSecondJob() {
+            reserve(ReservationConfig.BY_PRIORITY);
+            submit(changed(
+                    job("long", JobType.BATCH, 1, 100, LONG_MS), group -> Scarcity.DISK.requestedBy(group, 3_000)));
+            submit(changed(
+                    job("ahead", JobType.BATCH, 1, 100, 500).withPriority(58),
+                    group -> Scarcity.DISK.requestedBy(group, 3_000)));
+            for (int i = 0; i < 2; i++) {
+                submit(job("first-" + i, JobType.BATCH, 1, 1_800, 2_000 + 500 * i));
+            }
+            submit(job("large", JobType.BATCH, 1, 3_600, 500).withPriority(55));
+            submit(job("small", JobType.BATCH, 30, 1_800, 2_000));
             world.run(8_000);
         }
 
