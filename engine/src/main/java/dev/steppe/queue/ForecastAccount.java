@@ -30,8 +30,8 @@ final class ForecastAccount {
         } else if (freedAt.merge(endMs, part, Usage::plus).equals(Usage.NONE)) {
             freedAt.remove(endMs);
         }
-        if (endMs == Ending.SOME_TIME && (untimed == null || !freedAt.containsKey(endMs))) {
-            untimed = freedAt.containsKey(endMs) ? job : null;
+        if (endMs == Ending.SOME_TIME && untimed == null) {
+            untimed = job;
         }
     }
 

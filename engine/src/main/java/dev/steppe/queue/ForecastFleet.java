@@ -30,6 +30,7 @@ final class ForecastFleet {
     private final NodeAmounts[] free;
     private final List<List<Run>> runs = new ArrayList<>(); // by ordinal, then by end
     private final PriorityQueue<Run> timed = new PriorityQueue<>(Comparator.comparingLong(Run::endMs));
+    private final List<Run> granted = new ArrayList<>();
     private final Map<AccountId, ForecastAccount> accounts = new HashMap<>(); // look-up only
     /** The ordinals of the nodes in the order of their changes, which each shape follows at its own pace. */
     private final IntArrayList changes = new IntArrayList();
@@ -51,7 +52,11 @@ final class ForecastFleet {
             NodeAmounts amounts,
             Held held,
             Usage usage,
-            NamedAmounts limits) {}
+            NamedAmounts limits) {
+        private Run withoutEnd() {
+            return new Run(job, ordinal, count, Ending.NEVER, amounts, held, usage, limits);
+        }
+    }
 
     /** From {@code timeMs} on, when an allocation of {@code ended} is gone, {@code count} more fit on the node. */
     record Opening(
@@ -81,7 +86,7 @@ final class ForecastFleet {
         private long total;
         private int seenCount = -1; // of the changes
 
-        Shape(Need need) {
+        private Shape(Need need) {
             this.need = need;
         }
 
@@ -127,6 +132,10 @@ final class ForecastFleet {
         free = new NodeAmounts[view.nodeCount()];
     }
 
+    Shape shapeOf(Need need) {
+        return new Shape(need);
+    }
+
     /** Only accounts that are asked for before {@link #read} follow the allocations. */
     ForecastAccount account(AccountId id) {
         return accounts.computeIfAbsent(id, unused -> new ForecastAccount(id, id.limitIn(view)));
@@ -160,23 +169,52 @@ final class ForecastFleet {
         return free[ordinal];
     }
 
-    /** Takes what the run needs. It ends only if it is also {@linkplain #schedule scheduled}. */
-    void add(Run run) {
+    /** Takes what the run needs. Nobody counts on its end before {@link #startGranted}. */
+    void grant(Run run) {
+        granted.add(run);
+        insert(run.withoutEnd());
+        change(run.withoutEnd(), 1);
+    }
+
+    /** Takes back one of the latest grants. */
+    void revoke(Run run) {
+        granted.remove(granted.lastIndexOf(run));
+        remove(run.withoutEnd());
+    }
+
+    boolean hasGrants() {
+        return !granted.isEmpty();
+    }
+
+    /** Gives the granted runs their ends; false if there are none. */
+    boolean startGranted() {
+        boolean hadGrants = hasGrants();
+        for (Run run : granted) {
+            runs.get(run.ordinal).remove(run.withoutEnd());
+            charge(run.withoutEnd(), -1);
+            insert(run);
+            charge(run, 1);
+            schedule(run);
+        }
+        granted.clear();
+        return hadGrants;
+    }
+
+    private void insert(Run run) {
         List<Run> onNode = runs.get(run.ordinal);
         int position = onNode.size();
         while (position > 0 && onNode.get(position - 1).endMs > run.endMs) {
             position--;
         }
         onNode.add(position, run);
-        change(run, 1);
     }
 
-    void remove(Run run) {
+    private void remove(Run run) {
         runs.get(run.ordinal).remove(run);
         change(run, -1);
     }
 
-    void schedule(Run run) {
+    private void schedule(Run run) {
         if (run.endMs < Ending.SOME_TIME) {
             timed.add(run);
         }

@@ -5,10 +5,11 @@ import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.planner.NodeAmounts;
+import dev.steppe.planner.Promise;
 import dev.steppe.queue.ForecastFleet.Need;
 import dev.steppe.queue.ForecastFleet.Opening;
-import dev.steppe.queue.ForecastFleet.Run;
 import dev.steppe.queue.ForecastJob.Part;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -18,13 +19,14 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The reservations while a {@link StartForecast} plays the queue, by the rules of
- * {@code engine/docs/jobs/queue.md#reservations}. A job reserves only once a later job could start, and the
- * reservations last until a holder starts, or a job takes a part of one that does not hold against it.
+ * {@code engine/docs/jobs/queue.md#reservations}. A job reserves only once a later job could start. A reservation lasts
+ * until a job starts that it does not hold against, or until a reservation ahead of it changes.
  */
 final class ForecastHolds {
     private final QueueSettings settings;
@@ -33,14 +35,18 @@ final class ForecastHolds {
     private final Map<ForecastJob, Reservation> planned = new LinkedHashMap<>();
     /** Jobs for which nothing can come free. Services never end here, so that lasts. */
     private final Set<ForecastJob> unplaceable = new HashSet<>(); // look-up only
-    /** The jobs of this round that did not start and may reserve, in the order of their turns. */
-    private final List<ForecastJob> refused = new ArrayList<>();
-    /** The reservations of the first {@link #examinedCount} of those. */
+    /** Until when later jobs may backfill; see {@link Hold#promised}. */
+    private final Map<ForecastJob, Long> promisedMs = new HashMap<>(); // look-up only
+    /** The refused jobs of this pass whose reservations no later job has needed yet, in the order of their turns. */
+    private final Queue<ForecastJob> unexamined = new ArrayDeque<>();
+    /** The reservations of the refused jobs before those. */
     private final List<Reservation> standing = new ArrayList<>();
 
     private final Map<BitSet, Integer> holderCounts = new HashMap<>(); // by feasible nodes; look-up only
     private final Set<ForecastAccount> awaited = new HashSet<>(); // by the standing reservations; look-up only
-    private int examinedCount;
+    /** Of the refused jobs of this pass that may reserve. */
+    private int firstPriority;
+
     private boolean isAnyDue;
     private long planCount;
     private long nowMs;
@@ -53,7 +59,7 @@ final class ForecastHolds {
         private final ForecastJob owner;
         private final long number;
         /** The number of the last reservation beside which it was planned. */
-        private final long ahead;
+        private final long aheadNumber;
 
         private final Map<Integer, Slot> slots = new HashMap<>(); // by ordinal; the order does not matter
         private final Map<ForecastAccount, Usage> charges = new LinkedHashMap<>();
@@ -61,12 +67,13 @@ final class ForecastHolds {
         private final List<ForecastAccount> awaited = new ArrayList<>(0);
 
         private long startMs = Ending.NEVER;
+        private long promisedMs = Promise.UNKNOWN;
         private @Nullable JobKey obstacle;
 
-        private Reservation(ForecastJob owner, long number, long ahead) {
+        private Reservation(ForecastJob owner, long number, long aheadNumber) {
             this.owner = owner;
             this.number = number;
-            this.ahead = ahead;
+            this.aheadNumber = aheadNumber;
         }
 
         /** The job without a time limit that its owner waits for, if it holds anything that {@code part} could use. */
@@ -96,61 +103,47 @@ final class ForecastHolds {
         this.turns = turns;
     }
 
-    void beginRound(long newNowMs) {
+    void beginPass(long newNowMs) {
         nowMs = newNowMs;
-        refused.clear();
-        isAnyDue = false;
         if (planned.values().stream().anyMatch(reservation -> reservation.startMs <= nowMs)) {
             planned.clear();
         }
-        examineAgain();
-    }
-
-    private void examineAgain() {
+        unexamined.clear();
         standing.clear();
         holderCounts.clear();
         awaited.clear();
-        examinedCount = 0;
+        isAnyDue = false;
+        firstPriority = Integer.MIN_VALUE;
     }
 
-    /** The job has had its turn in this round, and still waits. */
+    /** The job has had its turn in this pass, and still waits. */
     void onRefused(ForecastJob job) {
         boolean isDue = isDue(job);
         if (isDue || settings.reservationIn(job.entry.pool()).byPriority()) {
-            refused.add(job);
+            firstPriority = Math.max(firstPriority, job.entry.priority());
+            unexamined.add(job);
             isAnyDue |= isDue;
         }
     }
 
-    /** The job has started these runs, beside the reservations that are {@code binding} for it. */
-    void onStart(ForecastJob job, List<Run> runs, List<Reservation> binding) {
-        Reservation own = planned.remove(job);
-        fleet.countSteps((long) planned.size() * runs.size());
-        if ((own != null && !own.isEmpty())
-                || planned.values().stream()
-                        .anyMatch(other -> !binding.contains(other) && takesFrom(other, job, runs))) {
-            planned.clear();
-            examineAgain();
-        }
-    }
-
-    private static boolean takesFrom(Reservation reservation, ForecastJob job, List<Run> runs) {
-        return runs.stream().anyMatch(run -> reservation.slots.containsKey(run.ordinal()))
-                || needsAny(job, reservation.charges.keySet());
+    /** The job has got a grant beside the reservations that are {@code binding} for it. */
+    void onGrant(ForecastJob job, List<Reservation> binding) {
+        promisedMs.remove(job);
+        fleet.countSteps(planned.size());
+        planned.values().removeIf(reservation -> !reservation.isEmpty() && !binding.contains(reservation));
     }
 
     /** The reservations that hold against the job whose turn it is; null if planning them exceeds {@code stepMax}. */
     @Nullable
     List<Reservation> against(ForecastJob job, long stepMax) {
-        if (refused.isEmpty()
-                || (!isAnyDue && !turns.hasShares() && refused.get(0).entry.priority() == job.entry.priority())) {
+        if (!isAnyDue && !turns.hasShares() && firstPriority <= job.entry.priority()) {
             return List.of();
         }
-        for (; examinedCount < refused.size(); examinedCount++) {
+        while (!unexamined.isEmpty()) {
             if (fleet.stepCount() > stepMax) {
                 return null;
             }
-            examine(refused.get(examinedCount));
+            examine(unexamined.remove());
         }
         fleet.countSteps(standing.size());
         return standing.stream()
@@ -173,23 +166,28 @@ final class ForecastHolds {
     }
 
     private void examine(ForecastJob job) {
-        BitSet line = job.parts.get(0).shape.need.feasible();
+        BitSet feasible = job.parts.get(0).shape.need.feasible();
         int countMax = isDue(job) ? HolderChoice.HOLDERS_WHEN_DUE : HolderChoice.HOLDERS;
         fleet.countSteps(2);
-        if (unplaceable.contains(job) || holderCounts.getOrDefault(line, 0) >= countMax || needsAny(job, awaited)) {
+        if (unplaceable.contains(job) || holderCounts.getOrDefault(feasible, 0) >= countMax || needsAny(job, awaited)) {
             return;
         }
         Reservation reservation = planned.get(job);
-        if (reservation == null || reservation.ahead != lastNumber()) {
+        if (reservation == null || reservation.aheadNumber != lastNumber()) {
             reservation = plan(job);
-            planned.put(job, reservation);
+            if (!fleet.hasGrants()) { // A later pass can count on their ends.
+                planned.put(job, reservation);
+            }
         }
-        if (reservation.isEmpty() && standing.isEmpty()) {
+        reservation.promisedMs =
+                Hold.promised(promisedMs.getOrDefault(job, Promise.UNKNOWN), reservation.startMs, nowMs);
+        promisedMs.put(job, reservation.promisedMs);
+        if (reservation.isEmpty() && standing.isEmpty() && !fleet.hasGrants()) {
             unplaceable.add(job);
         } else {
             standing.add(reservation);
             awaited.addAll(reservation.awaited);
-            holderCounts.merge(line, reservation.awaited.isEmpty() ? 1 : 0, Integer::sum);
+            holderCounts.merge(feasible, reservation.awaited.isEmpty() ? 1 : 0, Integer::sum);
         }
     }
 
@@ -207,7 +205,7 @@ final class ForecastHolds {
         Reservation reservation = new Reservation(job, ++planCount, lastNumber());
         for (Part part : job.parts) {
             if (!hold(part, reservation) && job.isGang()) {
-                return new Reservation(job, reservation.number, reservation.ahead);
+                return new Reservation(job, reservation.number, reservation.aheadNumber);
             }
         }
         if (job.isGang()) {
@@ -305,8 +303,9 @@ final class ForecastHolds {
         NodeAmounts held = NodeAmounts.NONE;
         fleet.countSteps(1 + binding.size() / 4);
         for (int i = 0; count > 0 && i < binding.size(); i++) {
-            Slot slot = binding.get(i).slots.get(ordinal);
-            if (slot != null && mayDelay(part, slot.startMs)) {
+            Reservation ahead = binding.get(i);
+            Slot slot = ahead.slots.get(ordinal);
+            if (slot != null && mayDelay(part, ahead.owner.isGang() ? ahead.promisedMs : slot.startMs)) {
                 held = held.plus(slot.amounts);
                 NodeAmounts spare = fleet.freeAt(ordinal, slot.startMs, held).minus(held);
                 count = spare.fittingCount(fleet.amountsOn(part.shape.need, ordinal), count);
@@ -325,7 +324,7 @@ final class ForecastHolds {
             for (int i = 0; count > 0 && i < binding.size(); i++) {
                 Reservation ahead = binding.get(i);
                 Usage claimed = ahead.charges.get(account);
-                if (claimed != null && mayDelay(part, ahead.startMs)) {
+                if (claimed != null && mayDelay(part, ahead.promisedMs)) {
                     held = held.plus(claimed);
                     Usage inUse = account.usedAt(ahead.startMs, held).plus(held);
                     count = account.fittingCount(charge.getValue(), inUse, count);
@@ -336,6 +335,7 @@ final class ForecastHolds {
         return count;
     }
 
+    /** {@code startMs} may also be {@link Promise#UNKNOWN}, before which nothing ends. */
     private boolean mayDelay(Part part, long startMs) {
         return startMs >= Ending.SOME_TIME || part.endMs(nowMs) > startMs;
     }

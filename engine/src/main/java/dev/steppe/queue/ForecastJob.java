@@ -127,8 +127,7 @@ final class ForecastJob {
                 JobKey apartFrom = isDistinct && (hasLive || !job.isGang()) ? job.key() : null;
                 NodeAmounts amounts = NodeAmounts.of(group);
                 Need need = new Need(feasibleFor(job, group), amounts, isDistinct ? 1 : ForecastFleet.MANY, apartFrom);
-                read.parts.add(read
-                .new Part(waiting, shapes.computeIfAbsent(need, key -> fleet.new Shape(key)), fleet));
+                read.addPart(waiting, shapes.computeIfAbsent(need, fleet::shapeOf), fleet);
                 if (!group.needs().volumes().isEmpty()) {
                     read.omission = "its volumes";
                 } else if (PlacementConstraints.hasDistinctProperty(job, group)
@@ -164,6 +163,10 @@ final class ForecastJob {
     private ForecastJob(QueueEntry entry, StateView view) {
         this.entry = entry;
         this.view = view;
+    }
+
+    private void addPart(WaitingGroup waiting, Shape shape, ForecastFleet fleet) {
+        parts.add(new Part(waiting, shape, fleet));
     }
 
     boolean isGang() {

@@ -31,8 +31,8 @@ final class NoStartReasons {
 
     private final StateView view;
     private final ForecastFleet fleet;
-    private final Map<Shape, Room> whenEmpty = new HashMap<>(); // look-up only
-    private final Map<Shape, Room> atLast = new HashMap<>(); // look-up only
+    private final Map<Shape, Room> roomWhenEmpty = new HashMap<>(); // look-up only
+    private final Map<Shape, Room> roomAfterLastEnd = new HashMap<>(); // look-up only
 
     /** Openings by time, and their sum. */
     private record Room(List<Opening> openings, long count) {
@@ -66,7 +66,7 @@ final class NoStartReasons {
 
     /** Null if the forecast can play the job. */
     @Nullable
-    ExpectedStart ofKind(QueueEntry entry) {
+    ExpectedStart ofUnplayable(QueueEntry entry) {
         if (entry.job.type().isOnEveryNode()) {
             return dependsOn("each node, since it runs on all of them");
         }
@@ -80,9 +80,10 @@ final class NoStartReasons {
 
     /** Null if the job could start in an empty region. */
     @Nullable
-    ExpectedStart ofSize(ForecastJob job) {
+    ExpectedStart inEmptyRegion(ForecastJob job) {
         return ofParts(job, part -> {
-            Room room = whenEmpty.computeIfAbsent(part.shape, shape -> Room.of(fleet.openingsWhenEmpty(shape.need)));
+            Room room =
+                    roomWhenEmpty.computeIfAbsent(part.shape, shape -> Room.of(fleet.openingsWhenEmpty(shape.need)));
             if (room.count == 0) {
                 return ExpectedStart.unknown(
                         Reason.NO_NODE_FITS, "no ready node could run it, even if that were empty");
@@ -102,21 +103,21 @@ final class NoStartReasons {
     }
 
     /** For a job that still waits when all work with a time limit has ended; {@code binding} holds against it. */
-    ExpectedStart atLast(ForecastJob job, List<ForecastHolds.Reservation> binding, long nowMs) {
+    ExpectedStart afterLastEnd(ForecastJob job, List<ForecastHolds.Reservation> binding, long nowMs) {
         Job spec = job.entry.job;
         if (view.config().preemption().isAllowedFor(spec.type())
                 && fleet.lowestPriority() <= PreemptionSearch.victimPriorityMax(spec.priority())) {
             return dependsOn("what it can preempt");
         }
-        ExpectedStart reason = ofParts(job, part -> atLast(job, part, binding, nowMs));
+        ExpectedStart reason = ofParts(job, part -> afterLastEnd(job, part, binding, nowMs));
         return reason == null
                 ? dependsOn("how its allocations fit beside each other, and beside earlier jobs")
                 : reason;
     }
 
-    private @Nullable ExpectedStart atLast(
+    private @Nullable ExpectedStart afterLastEnd(
             ForecastJob job, Part part, List<ForecastHolds.Reservation> binding, long nowMs) {
-        Room room = atLast.computeIfAbsent(
+        Room room = roomAfterLastEnd.computeIfAbsent(
                 part.shape,
                 shape -> Room.of(fleet.openings(shape.need, ordinal -> NodeAmounts.NONE, ForecastFleet.MANY, nowMs)));
         List<Opening> needed = enough(job, part, room);

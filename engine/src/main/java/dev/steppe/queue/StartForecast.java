@@ -29,9 +29,10 @@ import org.jspecify.annotations.Nullable;
  * Finds when waiting jobs start if every allocation runs to its time limit, and nothing else happens
  * ({@code engine/docs/jobs/queue.md#expected-start}). Needs only a view. Used once, by one thread.
  *
- * <p>It plays the queue in rounds, one for each time at which an allocation ends. In a round every job has its turn. A
- * job starts what fits beside the reservations that hold against it, or else may reserve itself. When no time limit is
- * left, the jobs that still wait get a reason.
+ * <p>It plays the queue in rounds, one for each time at which an allocation ends. In a pass of a round every job has
+ * its turn: it is granted what fits beside the reservations that hold against it, or else may reserve itself. As on the
+ * leader, no reservation counts on the end of a grant. So the granted jobs start after the pass, and another pass
+ * follows if reservations have held a job back. When no time limit is left, the jobs that still wait get a reason.
  *
  * <p>Example: two nodes are busy until 10:00 and 12:00. A gang that needs both waits, and behind it a job of three
  * hours and a job of one hour. In the round of 10:00 the gang reserves both nodes for 12:00. The long job would delay
@@ -62,11 +63,16 @@ final class StartForecast {
     /** The jobs that play, the first of the queue first. */
     private final Set<ForecastJob> playing = new LinkedHashSet<>();
 
-    private final Map<Shape, RoomBound> roomBounds = new HashMap<>(); // of this round; look-up only
-    private final Map<ForecastJob, List<Reservation>> heldBack = new HashMap<>(); // in this round; look-up only
-    private int openCount;
+    private final Map<Shape, RoomBound> roomBounds = new HashMap<>(); // of this pass; look-up only
+    /** The jobs of this pass that had room and still wait, with the reservations that held against them. */
+    private final Map<ForecastJob, List<Reservation>> heldBack = new HashMap<>(); // look-up only
+    /** Of the jobs that play. */
+    private int unansweredCount;
+    /** The step after which the later half of the jobs leaves. */
     private long halvingStep;
+
     private long nowMs;
+    /** When the next job that is held back gets another position. */
     private long reorderMs;
 
     /** Beside these reservations, at most {@code count} allocations fit that end at {@code endMs} or later. */
@@ -97,12 +103,11 @@ final class StartForecast {
         fleet.read(new Calendar(view, new EvictionIndex()));
         halvingStep = fleet.stepCount() + STEPS_PER_HALVING;
         List<ForecastJob> byPosition = new ArrayList<>(playing);
-        while (openCount > 0 && (wanted == null || !answers.containsKey(wanted))) {
+        while (unansweredCount > 0 && (wanted == null || !answers.containsKey(wanted))) {
             playRound(byPosition);
-            byPosition.removeIf(job -> !playing.contains(job));
             long nextMs = Math.min(fleet.nextEndMs(), reorderMs);
             if (nextMs == Ending.NEVER) {
-                playing.forEach(this::explain);
+                playing.forEach(this::giveReason);
                 return;
             }
             nowMs = nextMs;
@@ -141,7 +146,7 @@ final class StartForecast {
 
     /** Null if the job plays. */
     private @Nullable ExpectedStart admit(QueueEntry entry, ForecastJob.Reader reader) {
-        ExpectedStart reason = reasons.ofKind(entry);
+        ExpectedStart reason = reasons.ofUnplayable(entry);
         if (reason != null) {
             return reason;
         }
@@ -154,12 +159,12 @@ final class StartForecast {
             // Rows outlive the rules that accepted them, and checks of embedders may throw. A planner reports that.
             return NoStartReasons.dependsOn("a constraint or a check that fails");
         }
-        reason = reasons.ofSize(job);
+        reason = reasons.inEmptyRegion(job);
         if (reason == null) {
             playing.add(job);
             // Such a job plays, since it takes room from the others. Its own time would be a guess.
             reason = job.omission == null ? null : NoStartReasons.dependsOn(job.omission);
-            openCount += reason == null ? 1 : 0;
+            unansweredCount += reason == null ? 1 : 0;
         }
         return reason;
     }
@@ -167,21 +172,22 @@ final class StartForecast {
     private void playRound(List<ForecastJob> byPosition) {
         turns.at(nowMs);
         fleet.endUntil(nowMs);
-        holds.beginRound(nowMs);
-        roomBounds.clear();
-        heldBack.clear();
-        reorderMs = Ending.NEVER;
-        turns.serve(byPosition, job -> job.entry, this::takeTurn);
+        do {
+            holds.beginPass(nowMs);
+            roomBounds.clear();
+            heldBack.clear();
+            reorderMs = Ending.NEVER;
+            turns.serve(byPosition, job -> job.entry, this::takeTurn);
+            byPosition.removeIf(job -> !playing.contains(job));
+        } while (fleet.startGranted() && !heldBack.isEmpty());
     }
 
-    /** Returns whether the job wants another turn in this round. */
+    /** Returns whether the job wants another turn in this pass. */
     private boolean takeTurn(ForecastJob job) {
         fleet.countSteps(turns.hasShares() ? 4 : 1);
         while (fleet.stepCount() > halvingStep) {
             halvingStep += STEPS_PER_HALVING;
-            List.copyOf(playing)
-                    .subList(playing.size() / 2, playing.size())
-                    .forEach(later -> leave(later, NoStartReasons.TOO_FAR_BACK));
+            List.copyOf(playing).subList(playing.size() / 2, playing.size()).forEach(this::dismiss);
         }
         if (!playing.contains(job)) {
             return false;
@@ -201,6 +207,11 @@ final class StartForecast {
             } else if (isSingle) {
                 return true;
             }
+        }
+        if (!binding.isEmpty()) {
+            heldBack.put(job, binding);
+            // It may come before the holders when its size no longer counts.
+            reorderMs = job.entry.byAgeFromMs() > nowMs ? Math.min(reorderMs, job.entry.byAgeFromMs()) : reorderMs;
         }
         holds.onRefused(job);
         return false;
@@ -237,14 +248,14 @@ final class StartForecast {
             List<Opening> chosen =
                     count < Math.max(1, part.neededCount()) ? List.of() : choose(job, part, count, binding);
             if (job.isGang() && chosen.isEmpty()) {
-                runs.forEach(fleet::remove);
+                runs.forEach(fleet::revoke);
                 runs.clear();
                 roomBounds.keySet().removeIf(shape -> job.parts.size() > 1); // They may have counted its other groups.
                 break;
             }
             for (Opening opening : chosen) {
                 Run run = part.runIn(opening);
-                fleet.add(run);
+                fleet.grant(run);
                 runs.add(run);
                 part.leftCount -= job.isGang() ? 0 : opening.count();
             }
@@ -253,16 +264,12 @@ final class StartForecast {
             }
         }
         if (runs.isEmpty()) {
-            heldBack.put(job, binding);
-            // It may come before the holders when its size no longer counts.
-            reorderMs = job.entry.byAgeFromMs() > nowMs ? Math.min(reorderMs, job.entry.byAgeFromMs()) : reorderMs;
             return false;
         }
         if (job.isGang()) {
             job.parts.forEach(part -> part.leftCount = 0);
         }
-        runs.forEach(fleet::schedule);
-        holds.onStart(job, runs, binding);
+        holds.onGrant(job, binding);
         return true;
     }
 
@@ -310,19 +317,19 @@ final class StartForecast {
         return config.algorithm() == SchedulerConfig.Algorithm.SPREAD ? fullest.reversed() : fullest;
     }
 
-    private void explain(ForecastJob job) {
+    private void giveReason(ForecastJob job) {
         if (!answers.containsKey(job.entry.key())) {
-            answer(job, reasons.atLast(job, heldBack.getOrDefault(job, List.of()), nowMs));
+            answer(job, reasons.afterLastEnd(job, heldBack.getOrDefault(job, List.of()), nowMs));
         }
     }
 
-    private void leave(ForecastJob job, ExpectedStart reason) {
+    private void dismiss(ForecastJob job) {
         playing.remove(job);
-        answer(job, reason);
+        answer(job, NoStartReasons.TOO_FAR_BACK);
     }
 
     /** The first answer counts. */
     private void answer(ForecastJob job, ExpectedStart start) {
-        openCount -= answers.putIfAbsent(job.entry.key(), start) == null ? 1 : 0;
+        unansweredCount -= answers.putIfAbsent(job.entry.key(), start) == null ? 1 : 0;
     }
 }
