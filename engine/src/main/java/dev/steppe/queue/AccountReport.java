@@ -12,14 +12,18 @@ import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.QuotaShortage;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.model.quota.QuotaBudget;
+import dev.steppe.planner.Claims;
+import dev.steppe.planner.QuotaClaim;
 import dev.steppe.queue.QueueEntry.WaitingGroup;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,15 +32,34 @@ import org.jspecify.annotations.Nullable;
  */
 final class AccountReport {
     private final StateView view;
+    private final @Nullable Claims claims;
+    private final long nowMs;
     private final Map<AccountId, QuotaBudget> budgets = new HashMap<>(); // look-up only
     private final Map<AccountId, Usage> admitted = new HashMap<>(); // look-up only
 
-    AccountReport(StateView view) {
+    /** {@code claims}: null on a server that does not lead. {@code nowMs} is the present log time. */
+    AccountReport(StateView view, @Nullable Claims claims, long nowMs) {
         this.view = view;
+        this.claims = claims;
+        this.nowMs = nowMs;
     }
 
-    /** The accounts that keep a waiting group of the job from starting, each with a reason for people. */
-    Map<AccountId, String> shortages(QueueEntry entry, Evaluation blocked) {
+    boolean knowsClaims() {
+        return claims != null;
+    }
+
+    /** For people, the accounts in which live allocations leave too little for a waiting group of the job. */
+    Collection<String> usedUp(QueueEntry entry, Evaluation blocked) {
+        return shortages(entry, blocked, this::budgetOf);
+    }
+
+    /** The same if the claims of the jobs ahead count too, as far as they are known. */
+    Collection<String> usedUpOrClaimed(QueueEntry entry, Evaluation blocked) {
+        return shortages(entry, blocked, account -> budgetBehindClaims(account, entry));
+    }
+
+    private Collection<String> shortages(
+            QueueEntry entry, Evaluation blocked, Function<AccountId, QuotaBudget> budgetOf) {
         Map<AccountId, String> reasons = new LinkedHashMap<>();
         Map<AccountId, Usage> totals = new HashMap<>(); // look-up only
         for (WaitingGroup waiting : entry.groups()) {
@@ -45,7 +68,7 @@ final class AccountReport {
                         entry.job.allAtOnce() ? totals.merge(account, each.times(waiting.count()), Usage::plus) : each;
                 QuotaShortage shortage = mayReplace(account, entry.job, blocked)
                         ? recordedShortage(blocked)
-                        : budgetOf(account).shortage(need);
+                        : budgetOf.apply(account).shortage(need);
                 // Only a planner knows the speed of cores, and the models of devices.
                 if (shortage == null
                         && !entry.job.allAtOnce()
@@ -57,7 +80,7 @@ final class AccountReport {
                 }
             });
         }
-        return reasons;
+        return reasons.values();
     }
 
     /**
@@ -78,6 +101,7 @@ final class AccountReport {
                     Usage before =
                             admitted.getOrDefault(account, Usage.NONE).plus(taken.getOrDefault(account, Usage.NONE));
                     count = budgetOf(account).after(before).fittingCount(part.getValue(), count);
+                    count = budgetBehindClaims(account, entry).fittingCount(part.getValue(), count);
                 }
             }
             if (entry.job.allAtOnce() && count < waiting.count()) {
@@ -117,6 +141,15 @@ final class AccountReport {
     private QuotaBudget budgetOf(AccountId account) {
         return budgets.computeIfAbsent(
                 account, unused -> new QuotaBudget(account.name(), account.limitIn(view), account.usageIn(view)));
+    }
+
+    private QuotaBudget budgetBehindClaims(AccountId account, QueueEntry entry) {
+        if (claims == null) {
+            return budgetOf(account);
+        }
+        Usage claimed = claims.onQuota(
+                account.claimName(), entry.key(), entry.positionAt(nowMs), QuotaClaim.runMsOf(entry.job));
+        return budgetOf(account).after(account.partOf(claimed, claimed.amounts()));
     }
 
     private static @Nullable QuotaShortage recordedShortage(Evaluation blocked) {

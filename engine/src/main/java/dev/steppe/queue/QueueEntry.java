@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class QueueEntry {
     final Job job;
     /** Its blocked evaluation; null for a job that is only planned. */
-    final @Nullable Evaluation row;
+    final @Nullable Evaluation blocked;
     /** Log time since which it waits. */
     final long sinceMs;
 
@@ -37,20 +37,20 @@ final class QueueEntry {
     record WaitingGroup(TaskGroup group, int count) {}
 
     /**
-     * @param blocked the evaluation from which its age counts; null if it begins to wait now
+     * @param waiting the evaluation from which its age counts; null if it begins to wait now
      * @param isPlanned whether {@code job} is not stored
      */
-    QueueEntry(Job job, @Nullable Evaluation blocked, boolean isPlanned, QueueOrder order, StateView view) {
+    QueueEntry(Job job, @Nullable Evaluation waiting, boolean isPlanned, QueueOrder order, StateView view) {
         this.job = job;
         this.view = view;
-        row = isPlanned ? null : blocked;
+        blocked = isPlanned ? null : waiting;
         Blockage.Since since =
-                blocked == null ? Blockage.Since.UNKNOWN : blocked.blockage().since();
+                waiting == null ? Blockage.Since.UNKNOWN : waiting.blockage().since();
         sinceMs = since.evalId() == 0 ? view.logTimeMs() : since.logTimeMs();
-        long firstEvalId = blocked == null
+        long firstEvalId = waiting == null
                 ? Long.MAX_VALUE
-                : QueuePosition.of(blocked, view).firstEvalId();
-        byAge = new QueuePosition(row == null ? job.priority() : row.priority(), firstEvalId);
+                : QueuePosition.of(waiting, view).firstEvalId();
+        byAge = new QueuePosition(blocked == null ? job.priority() : blocked.priority(), firstEvalId);
         bySize = order.positionOf(byAge, job, 0);
         byAgeFromMs = sinceMs + order.smallFirstMs();
     }
@@ -69,7 +69,7 @@ final class QueueEntry {
 
     /** Whether it is held or awaits other jobs, and competes for nothing. */
     boolean isGated() {
-        return row != null && GatedJob.isWaitOf(row);
+        return blocked != null && GatedJob.isWaitOf(blocked);
     }
 
     QueuePosition positionAt(long nowMs) {
@@ -87,7 +87,7 @@ final class QueueEntry {
             Map<String, Integer> counts = waitingCounts();
             groups = job.groups().stream()
                     .map(group -> new WaitingGroup(group, counts.getOrDefault(group.name(), 0)))
-                    .filter(waiting -> waiting.count() > 0)
+                    .filter(group -> group.count() > 0)
                     .toList();
         }
         return groups;
@@ -95,17 +95,17 @@ final class QueueEntry {
 
     private Map<String, Integer> waitingCounts() {
         Map<String, Integer> counts = new TreeMap<>();
-        if (row == null) {
+        if (blocked == null) {
             job.groups().forEach(group -> counts.put(group.name(), group.count()));
             return counts;
         }
-        row.failures().stream()
+        blocked.failures().stream()
                 .filter(each -> !KeptTimeLimits.isOnlyReasonOf(each))
                 .forEach(each -> counts.merge(each.group(), Math.max(1, each.unplacedCount()), Integer::sum));
         if (!counts.isEmpty() && job.isGang()) {
-            // The row does not count the allocations that found a node, and were dropped with the others.
+            // The evaluation does not count the allocations that found a node, and were dropped with the others.
             JobVersion version = Objects.requireNonNull(view.job(key()));
-            Shortfall all = Shortfall.recover(row, version, view, PluginChecks.installed());
+            Shortfall all = Shortfall.recover(blocked, version, view, PluginChecks.installed());
             all.groups().forEach(each -> counts.merge(each.group().name(), each.count(), Math::max));
         }
         return counts;

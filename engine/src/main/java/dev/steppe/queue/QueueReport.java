@@ -21,6 +21,7 @@ import dev.steppe.model.placement.QueueStatus.Reserved;
 import dev.steppe.model.placement.QueueStatus.Shape;
 import dev.steppe.model.placement.QueueStatus.WaitingJob;
 import dev.steppe.model.placement.Restriction;
+import dev.steppe.model.placement.Restriction.Claim;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.planner.Claims;
 import dev.steppe.planner.KeptTimeLimits;
@@ -49,6 +50,8 @@ import org.jspecify.annotations.Nullable;
  * starts also with that of live allocations. Any thread.
  */
 public final class QueueReport {
+    private static final String TURN = "its turn";
+    private static final String ATTEMPT = "another attempt";
     private static final Comparator<Shape> LARGEST_FIRST = Comparator.comparingInt(
                     (Shape shape) -> shape.resources().cpuMhz())
             .thenComparingInt(shape -> shape.resources().memoryMb())
@@ -79,12 +82,12 @@ public final class QueueReport {
 
     private record Placed(QueueEntry entry, Place place) {}
 
-    private QueueReport(StateView view, @Nullable Forecasting forecasting) {
+    private QueueReport(StateView view, @Nullable QueueView leaders, @Nullable Forecasting forecasting) {
         this.view = view;
         nowMs = forecasting == null ? view.logTimeMs() : forecasting.nowMs();
         settings = QueueSettings.of(view);
         order = QueueOrder.of(settings.policy(), view);
-        accounts = new AccountReport(view);
+        accounts = new AccountReport(view, leaders == null ? null : leaders.claims(), nowMs);
     }
 
     /** The queue in {@code view}; {@code leaders} is what the leader shows its planners, null on other servers. */
@@ -94,7 +97,7 @@ public final class QueueReport {
 
     /** The same with expected starts, unless {@code forecasting} is null. */
     public static QueueStatus of(StateView view, @Nullable QueueView leaders, @Nullable Forecasting forecasting) {
-        QueueReport report = new QueueReport(view, forecasting);
+        QueueReport report = new QueueReport(view, leaders, forecasting);
         SortedMap<String, List<Placed>> byPool = report.byPool(report.entries());
         StartForecast forecast = report.forecast(byPool, forecasting, null);
         Map<JobKey, Reserved> reserved = reservedIn(leaders);
@@ -118,7 +121,7 @@ public final class QueueReport {
         if (blockedOf(job, view) == null) {
             return Optional.empty();
         }
-        QueueReport report = new QueueReport(view, forecasting);
+        QueueReport report = new QueueReport(view, leaders, forecasting);
         SortedMap<String, List<Placed>> byPool = report.byPool(report.entries());
         return find(job, byPool)
                 .map(placed -> report.describe(placed, reservedIn(leaders), report.forecast(byPool, forecasting, job)));
@@ -126,7 +129,7 @@ public final class QueueReport {
 
     /** The place that {@code job} has in the queue, or would get if it began to wait now. */
     public static Place placeOf(Job job, StateView view) {
-        QueueReport report = new QueueReport(view, null);
+        QueueReport report = new QueueReport(view, null, null);
         QueueEntry planned = new QueueEntry(job, blockedOf(job.key(), view), true, report.order, view);
         List<QueueEntry> entries = report.entries();
         entries.removeIf(entry -> entry.key().equals(job.key()));
@@ -215,7 +218,7 @@ public final class QueueReport {
 
     private WaitingJob describe(Placed placed, Map<JobKey, Reserved> allReserved, @Nullable StartForecast forecast) {
         QueueEntry entry = placed.entry;
-        Evaluation row = Objects.requireNonNull(entry.row);
+        Evaluation row = Objects.requireNonNull(entry.blocked);
         Blockage.Since since = row.blockage().since();
         Reserved reserved = allReserved.getOrDefault(row.job(), Reserved.NONE);
         ExpectedStart start = forecast == null ? ExpectedStart.NOT_COMPUTED : forecast.startOf(entry);
@@ -229,59 +232,76 @@ public final class QueueReport {
                         ? view.timeline().writtenMs(row.createIndex())
                         : view.timeline().wallMs(since.logTimeMs()),
                 entry.groups().stream().mapToInt(WaitingGroup::count).sum(),
-                entry.isGated() ? reasonsOfGate(row.job()) : waitsFor(row, accounts.shortages(entry, row)),
+                entry.isGated() ? reasonsOfGate(row.job()) : waitsFor(entry, row),
                 reserved,
                 isOnlyReserved && !view.config().pausesPlanning() ? ExpectedStart.at(reserved.startMs()) : start);
     }
 
     private List<String> reasonsOfGate(JobKey job) {
         JobGate gate = JobGate.of(view, job);
-        return gate.isClosed() ? gate.reasons(view, job) : List.of("another attempt");
+        return gate.isClosed() ? gate.reasons(view, job) : List.of(ATTEMPT);
     }
 
-    /** {@code shortages} are as they are now: a blocked evaluation keeps the reasons of its first attempt. */
-    private List<String> waitsFor(Evaluation row, Map<AccountId, String> shortages) {
-        Set<String> reasons = new LinkedHashSet<>(row.blockage().missing());
-        boolean lackedAccount = false;
-        for (GroupFailure failure : row.failures()) {
-            if (KeptTimeLimits.isOnlyReasonOf(failure)) {
-                continue;
-            }
-            if (failure.restrictions().contains(Restriction.Claim.ACCOUNT) && shortages.isEmpty()) {
-                failure.restrictions().stream()
-                        .filter(restriction -> !(restriction instanceof Restriction.Claim))
-                        .forEach(account -> reasons.add(account.reason()));
-                reasons.add("its turn");
-                continue;
-            }
-            if (failure.quotaShortage() != null) {
-                lackedAccount = true;
-                continue;
-            }
-            if (failure.nodesEvaluated() == 0) {
-                reasons.add("a ready node in its datacenters");
-            } else if (failure.exhaustedBy().isEmpty()) {
-                reasons.add("a feasible node ("
-                        + String.join("; ", failure.filteredBy().keySet()) + ")");
-            }
-            reasons.addAll(failure.lackedResources());
-            for (Restriction restriction : failure.restrictions()) {
-                lackedAccount |= restriction instanceof Restriction.Limit;
-                if (restriction instanceof Restriction.Claim) {
-                    reasons.add("its turn");
-                }
-            }
-        }
-        Topology topology =
-                Domains.topologyOf(Objects.requireNonNull(view.job(row.job())).spec(), view);
-        if (topology.isRequired() && row.failures().stream().anyMatch(failure -> failure.nodesExhausted() > 0)) {
+    /** Accounts are judged as they are now. Of nodes, a blocked evaluation keeps the reasons of its last attempt. */
+    private List<String> waitsFor(QueueEntry entry, Evaluation blocked) {
+        Set<String> reasons = new LinkedHashSet<>(blocked.blockage().missing());
+        List<GroupFailure> failures = blocked.failures().stream()
+                .filter(failure -> !KeptTimeLimits.isOnlyReasonOf(failure))
+                .toList();
+        failures.forEach(failure -> reasons.addAll(reasonsOfNodes(failure)));
+        Topology topology = Domains.topologyOf(entry.job, view);
+        if (topology.isRequired() && failures.stream().anyMatch(failure -> failure.nodesExhausted() > 0)) {
             reasons.add("room on one value of " + topology.attribute());
         }
-        reasons.addAll(shortages.values());
-        if (reasons.isEmpty()) {
-            reasons.add(lackedAccount ? "a node with room" : "another attempt");
+        Collection<String> usedUp = accounts.usedUp(entry, blocked);
+        Collection<String> claimed = usedUp.isEmpty() ? claimedAccounts(entry, blocked) : List.of();
+        reasons.addAll(usedUp);
+        reasons.addAll(claimed);
+        if (!claimed.isEmpty()) {
+            reasons.add(TURN);
+        } else if (reasons.isEmpty()
+                && failures.stream().allMatch(failure -> lackedAccounts(failure).isEmpty())) {
+            reasons.add(ATTEMPT);
+        } else if (reasons.isEmpty()) {
+            reasons.add(accounts.knowsClaims() ? "a node with room" : TURN + " or a node with room");
         }
         return List.copyOf(reasons);
+    }
+
+    private static List<String> reasonsOfNodes(GroupFailure failure) {
+        List<String> reasons = new ArrayList<>();
+        if (failure.quotaShortage() != null) {
+            return reasons;
+        } else if (failure.nodesEvaluated() == 0) {
+            reasons.add("a ready node in its datacenters");
+        } else if (failure.exhaustedBy().isEmpty()) {
+            reasons.add(
+                    "a feasible node (" + String.join("; ", failure.filteredBy().keySet()) + ")");
+        }
+        reasons.addAll(failure.lackedResources());
+        if (failure.restrictions().contains(Claim.GRANTED)
+                || failure.restrictions().contains(Claim.RESERVED)) {
+            reasons.add(TURN);
+        }
+        return reasons;
+    }
+
+    /** Those that have room, but not beside the jobs ahead. Without the leader's claims, as its planner found them. */
+    private Collection<String> claimedAccounts(QueueEntry entry, Evaluation blocked) {
+        if (accounts.knowsClaims()) {
+            return accounts.usedUpOrClaimed(entry, blocked);
+        }
+        return blocked.failures().stream()
+                .filter(failure -> failure.restrictions().contains(Claim.ACCOUNT))
+                .flatMap(failure -> lackedAccounts(failure).stream())
+                .toList();
+    }
+
+    private static List<String> lackedAccounts(GroupFailure failure) {
+        return failure.restrictions().stream()
+                .filter(restriction -> !(restriction instanceof Claim))
+                .map(Restriction::reason)
+                .toList();
     }
 
     private Collection<QueueStatus.Demand> demandOf(String pool, List<Placed> inPool) {
@@ -291,7 +311,7 @@ public final class QueueReport {
                 continue; // More nodes would not help.
             }
             Map<Shape, Integer> ofJob = new LinkedHashMap<>();
-            accounts.admit(placed.entry, Objects.requireNonNull(placed.entry.row))
+            accounts.admit(placed.entry, Objects.requireNonNull(placed.entry.blocked))
                     .forEach(admitted -> ofJob.merge(shapeOf(admitted.group()), admitted.count(), Integer::sum));
             ofJob.forEach((shape, count) -> byShape.merge(
                     shape,

@@ -12,6 +12,7 @@ import dev.steppe.command.Command;
 import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,6 +51,25 @@ final class LimitQueueTest {
         assertEquals(
                 List.of(1, 6),
                 List.of(world.live("urgent").size(), world.live("sweep").size()));
+    }
+
+    @Test
+    void aServerWithoutClaimsDoesNotBlameTheNodesForSeatsThatMayBeReserved() {
+        world.reserve(ReservationConfig.BY_PRIORITY);
+        world.register(1, 100);
+        seats(2);
+        world.run(
+                seated(batch("sweep", 2, 1), 1),
+                seated(batch("urgent", 1, 1), 2).withPriority(90));
+        world.run(seated(batch("small", 1, 1), 1));
+
+        world.finish("sweep");
+
+        assertEquals(
+                List.of("its turn or a node with room"),
+                QueueReport.ofJob(JobKey.of("small"), world.view(), null)
+                        .orElseThrow()
+                        .waitsFor());
     }
 
     @Test

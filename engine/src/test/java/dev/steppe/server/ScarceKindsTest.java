@@ -12,7 +12,10 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.GroupFailure;
+import dev.steppe.model.placement.Restriction;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -115,6 +118,30 @@ final class ScarceKindsTest {
         assertEquals(List.of(sentence), remedies(batch("next", 1, kind.needing(3))));
         manual.submit(batch("second", 1, kind.needing(2)));
         assertEquals(List.of(), remedies(batch("next", 1, kind.needing(3))), "nothing is left");
+    }
+
+    /** {@code small} began to wait while the account was used up, and is not planned again when a part comes free. */
+    @ParameterizedTest
+    @CsvSource({
+        "QUOTA, quota q: cpu exhausted (700 needed > 400 limit)",
+        "QUOTA_AMOUNT, quota q: mbit exhausted (7 needed > 4 limit)",
+        "LIMIT, limit nuke"
+    })
+    void aWaitingJobNamesTheAccountThatAJobAheadHasReserved(Scarce kind, String account) {
+        kind.provide(manual, "a");
+        manual.submit(batch("first", 1, kind.needing(2)), batch("second", 1, kind.needing(2)));
+        Job small = batch("small", 1, kind.needing(1));
+        manual.submit(batch("large", 1, kind.needing(4)).withPriority(90), small);
+
+        manual.complete("first");
+
+        assertEquals(List.of(account, "its turn"), manual.waitsFor("small"));
+        assertEquals(List.of(), engine.queue().demand(), "more nodes would not help");
+        GroupFailure failure =
+                manual.done(engine.explain(small)).groups().get(0).failure();
+        assertEquals(
+                Set.of(account, Restriction.Claim.ACCOUNT.reason()),
+                failure.exhaustedBy().keySet());
     }
 
     @Test
