@@ -218,6 +218,8 @@ public record DryRun(
      * @param sentence the remedy in words
      * @param lessAmounts the same as {@code less} for named amounts
      * @param lessLimits the same for the limits of the region
+     * @param lessCores the same for reserved cores
+     * @param lessDeviceThousandths the same for devices, by the name with which they are requested
      */
     public record Remedy(
             String group,
@@ -227,8 +229,10 @@ public record DryRun(
             Amounts amounts,
             String sentence,
             NamedAmounts lessAmounts,
-            NamedAmounts lessLimits) {
-        /** Without a change of named amounts or limits. */
+            NamedAmounts lessLimits,
+            int lessCores,
+            SortedMap<String, Long> lessDeviceThousandths) {
+        /** Without a change of named amounts, limits, cores or devices. */
         public Remedy(
                 String group,
                 String nodeId,
@@ -236,7 +240,17 @@ public record DryRun(
                 List<String> conditions,
                 Amounts amounts,
                 String sentence) {
-            this(group, nodeId, less, conditions, amounts, sentence, NamedAmounts.NONE, NamedAmounts.NONE);
+            this(
+                    group,
+                    nodeId,
+                    less,
+                    conditions,
+                    amounts,
+                    sentence,
+                    NamedAmounts.NONE,
+                    NamedAmounts.NONE,
+                    0,
+                    new TreeMap<>());
         }
 
         /** Takes an ordered copy. */
@@ -244,6 +258,8 @@ public record DryRun(
             // JSON that an earlier release wrote lacks these.
             lessAmounts = Objects.requireNonNullElse(lessAmounts, NamedAmounts.NONE);
             lessLimits = Objects.requireNonNullElse(lessLimits, NamedAmounts.NONE);
+            lessDeviceThousandths = Collections.unmodifiableSortedMap(
+                    new TreeMap<>(Objects.requireNonNullElse(lessDeviceThousandths, Collections.emptySortedMap())));
             Required.value("Remedy.group", group);
             Required.value("Remedy.nodeId", nodeId);
             Required.value("Remedy.less", less);

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * a gang that could start but not return after an update would be worse than a refusal. The ids, addresses and device
  * names are the longest of the nodes in the job's pool. An instance checks one job.
  */
-final class LargeGangs {
+public final class LargeGangs {
     private static final int PORT_MAX = 65_535;
 
     private int nodeCount;
@@ -47,24 +47,26 @@ final class LargeGangs {
         }
     }
 
-    /** Why a job that the command would store is refused; null if none is. A stored gang may always shrink. */
+    /** Why a job that the command would store is refused; null if none is. */
     static @Nullable Refusal refusal(Command command, StateView view, int entryMaxBytes) {
         List<RequestedJob> jobs = RequestedJob.allOf(command, view);
         for (int i = 0; i < jobs.size(); i++) { // Every report passes here: an iterator would be garbage.
-            RequestedJob requested = jobs.get(i);
-            Refusal refusal = refusal(requested.spec(), view, entryMaxBytes);
-            JobVersion current =
-                    refusal == null ? null : view.job(requested.spec().key());
-            if (refusal != null && (current == null || !RequestedJob.isWithin(requested.spec(), current))) {
+            Refusal refusal = refusal(jobs.get(i).spec(), view, entryMaxBytes);
+            if (refusal != null) {
                 return refusal;
             }
         }
         return null;
     }
 
-    private static @Nullable Refusal refusal(Job job, StateView view, int entryMaxBytes) {
+    /** Why the submission of the job is refused; null if it is not. A stored gang may always shrink. */
+    public static @Nullable Refusal refusal(Job job, StateView view, int entryMaxBytes) {
         int count = job.isGang() ? job.totalCount() : 0;
         if (count <= JobRules.ALL_AT_ONCE_NARROW_MAX) {
+            return null;
+        }
+        JobVersion current = view.job(job.key());
+        if (current != null && RequestedJob.isWithin(job, current)) {
             return null;
         }
         long bytes = new LargeGangs(job.nodePool(), view).entryBytes(job);

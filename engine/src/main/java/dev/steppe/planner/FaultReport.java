@@ -28,22 +28,23 @@ final class FaultReport {
      */
     static Step.@Nullable Conclude of(Evaluation evaluation, StateView view, Throwable cause) {
         String said = cause instanceof ScorerException ? String.valueOf(cause.getMessage()) : "planning threw " + cause;
-        return of(evaluation, view, said);
+        return of(evaluation, view.job(evaluation.job()), view, said);
     }
 
     /** The plan can neither be written to the log nor be split: each group fails with this reason. */
     static PlanAttempt tooLong(
-            Evaluation evaluation, StateView view, long sizeBytes, long bytesMax, boolean allAtOnce) {
+            Evaluation evaluation, @Nullable JobVersion job, StateView view, long sizeBytes, long bytesMax) {
+        boolean allAtOnce = job != null && job.spec().allAtOnce();
         String reason = "the plan may take " + sizeBytes + " bytes of the log, and an entry has room for " + bytesMax
                 + (allAtOnce ? "; ask for fewer allocations, or leave out AllAtOnce" : "");
-        Step.Conclude end = of(evaluation, view, reason);
+        Step.Conclude end = of(evaluation, job, view, reason);
         return end == null
                 ? PlanAttempt.nothing(view.index())
                 : new PlanAttempt(view.index(), true, end.failures(), end.waiting(), end.status());
     }
 
-    private static Step.@Nullable Conclude of(Evaluation evaluation, StateView view, String said) {
-        JobVersion job = view.job(evaluation.job());
+    private static Step.@Nullable Conclude of(
+            Evaluation evaluation, @Nullable JobVersion job, StateView view, String said) {
         if (job == null || job.stopped()) {
             return null;
         }

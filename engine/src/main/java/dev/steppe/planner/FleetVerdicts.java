@@ -12,6 +12,7 @@ import dev.steppe.model.placement.Restriction.Claim;
 import dev.steppe.rank.PlacementSearch;
 import dev.steppe.rank.Shortages;
 import dev.steppe.rank.Wish;
+import dev.steppe.rank.score.GroupRequest;
 import dev.steppe.state.StateView;
 import dev.steppe.state.proposal.ProposedState;
 import java.util.ArrayList;
@@ -90,6 +91,7 @@ final class FleetVerdicts {
     List<NodeVerdict> verdicts() {
         List<NodeVerdict> verdicts = new ArrayList<>(fleet.candidateCount());
         int[] admitted = filteredNodes.admitted();
+        NodeAmounts need = NodeAmounts.of(groupContext.group());
         int admittedCount = 0;
         for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
             if (!view.nodeAt(ordinal).isReady() || !groupContext.feasibility().isCandidate(ordinal)) {
@@ -113,7 +115,7 @@ final class FleetVerdicts {
                                     id,
                                     NodeVerdict.Kind.EXHAUSTED,
                                     shortage,
-                                    all(shortage, shortAmounts(ordinal)),
+                                    all(shortage, shortAmounts(need, ordinal)),
                                     requested,
                                     free,
                                     isClaimed));
@@ -137,12 +139,21 @@ final class FleetVerdicts {
         return List.copyOf(all);
     }
 
-    private List<String> shortAmounts(int ordinal) {
+    private List<String> shortAmounts(NodeAmounts need, int ordinal) {
         Resources excess = search.excess(request, ordinal);
         List<String> names = new ArrayList<>();
         for (Dimension dimension : Dimension.values()) {
             if (dimension.of(excess) > 0) {
                 names.add(dimension.text());
+            }
+        }
+        if (need.coreCount() > 0 || need.deviceThousandths() > 0) {
+            NodeAmounts free = NodeAmounts.partsOf(view.nodeAt(ordinal).node(), proposal.heldOn(ordinal));
+            if (need.deviceThousandths() > free.deviceThousandths()) {
+                names.add(GroupRequest.NO_DEVICES);
+            }
+            if (need.coreCount() > free.coreCount()) {
+                names.add(GroupRequest.CORES);
             }
         }
         NamedAmounts named = GroupAmounts.ofNode(groupContext.group(), view.level());

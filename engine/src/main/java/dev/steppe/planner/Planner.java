@@ -579,16 +579,16 @@ public final class Planner {
                     draft.marksWith(marks),
                     draft.evictions(),
                     wanted.followUps());
-            PlanAttempt tooLong = draft.sizeBytes() > bytesMax ? reportIfTooLong(plan, bytesMax) : null;
+            PlanAttempt tooLong = draft.sizeBytes() > bytesMax ? reportIfTooLong(plan, job, bytesMax) : null;
             latestPlacements = tooLong == null ? placed : null;
             return tooLong == null ? concluded(plan, wanted, draft, job, system) : tooLong;
         }
 
         /** For a plan that exceeds {@code bytesMax} by the rough count of its draft; null if it fits after all. */
-        private @Nullable PlanAttempt reportIfTooLong(Plan plan, long bytesMax) {
+        private @Nullable PlanAttempt reportIfTooLong(Plan plan, @Nullable JobVersion job, long bytesMax) {
             long excessBytes = PlanSize.of(plan) - config.bytesMax();
             return excessBytes > 0
-                    ? FaultReport.tooLong(evaluation, view, bytesMax + excessBytes, bytesMax, plan.allAtOnce())
+                    ? FaultReport.tooLong(evaluation, job, view, bytesMax + excessBytes, bytesMax)
                     : null;
         }
 

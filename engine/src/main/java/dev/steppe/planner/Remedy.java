@@ -3,7 +3,10 @@ package dev.steppe.planner;
 import dev.steppe.capacity.Dimension;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Resources;
+import java.math.BigDecimal;
+import java.util.Collections;
 import java.util.List;
+import java.util.SortedMap;
 
 /**
  * The smallest change that would let one more allocation of a group be placed: smaller requests, fewer constraints, or
@@ -14,6 +17,7 @@ import java.util.List;
  * @param conditions the constraints to remove together, as written in the job; may be empty
  * @param lessNamed the same as {@code less} for named amounts
  * @param lessLimits the same for the limits of the region
+ * @param lessParts the same for reserved cores and devices
  * @param quota the quota that the request exceeds now; empty if there is none
  */
 public record Remedy(
@@ -22,10 +26,16 @@ public record Remedy(
         List<String> conditions,
         NamedAmounts lessNamed,
         NamedAmounts lessLimits,
+        Parts lessParts,
         String quota) {
+    /** {@code deviceThousandths}: by the name with which they are requested. */
+    public record Parts(int coreCount, SortedMap<String, Long> deviceThousandths) {
+        public static final Parts NONE = new Parts(0, Collections.emptySortedMap());
+    }
+
     /** For a request that no quota or limit refuses. */
     public Remedy(String nodeId, Resources less, List<String> conditions, NamedAmounts lessNamed) {
-        this(nodeId, less, conditions, lessNamed, NamedAmounts.NONE, "");
+        this(nodeId, less, conditions, lessNamed, NamedAmounts.NONE, Parts.NONE, "");
     }
 
     /** Without a change of named amounts. */
@@ -38,6 +48,14 @@ public record Remedy(
         conditions = List.copyOf(conditions);
     }
 
+    /** Whether it reduces any request. */
+    boolean reduces() {
+        return !less.equals(Resources.NONE)
+                || !lessNamed.isEmpty()
+                || !lessLimits.isEmpty()
+                || !lessParts.equals(Parts.NONE);
+    }
+
     /** The remedy as a message. */
     public String message() {
         StringBuilder change = new StringBuilder();
@@ -45,11 +63,14 @@ public record Remedy(
             change.append(conditions.size() == 1 ? "without the condition " : "without the conditions ")
                     .append(String.join(" and ", conditions));
         }
-        if (!less.equals(Resources.NONE) || !lessNamed.isEmpty() || !lessLimits.isEmpty()) {
+        if (reduces()) {
             StringBuilder amounts = new StringBuilder();
             for (Dimension dimension : Dimension.values()) {
                 add(amounts, dimension.of(less), dimension.unit());
             }
+            add(amounts, lessParts.coreCount, lessParts.coreCount == 1 ? "core" : "cores");
+            lessParts.deviceThousandths.forEach(
+                    (name, thousandths) -> add(amounts, BigDecimal.valueOf(thousandths, 3), "of device " + name));
             lessNamed.toMap().forEach((name, amount) -> add(amounts, amount, name));
             lessLimits.toMap().forEach((name, amount) -> add(amounts, amount, "of limit " + name));
             change.append(change.isEmpty() ? "with " : ", and with ")
@@ -60,9 +81,13 @@ public record Remedy(
     }
 
     private static void add(StringBuilder amounts, long amount, String what) {
-        if (amount > 0) {
+        add(amounts, BigDecimal.valueOf(amount), what);
+    }
+
+    private static void add(StringBuilder amounts, BigDecimal amount, String what) {
+        if (amount.signum() > 0) {
             amounts.append(amounts.isEmpty() ? "" : " and ")
-                    .append(amount)
+                    .append(amount.stripTrailingZeros().toPlainString())
                     .append(' ')
                     .append(what);
         }

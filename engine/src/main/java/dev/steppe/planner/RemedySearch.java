@@ -2,6 +2,7 @@ package dev.steppe.planner;
 
 import dev.steppe.capacity.Dimension;
 import dev.steppe.capacity.GroupAmounts;
+import dev.steppe.capacity.GroupResources;
 import dev.steppe.feasible.FeasibilityMemo;
 import dev.steppe.feasible.GroupFeasibility;
 import dev.steppe.model.condition.Constraint;
@@ -10,7 +11,10 @@ import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.node.Node;
+import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.QuotaShortage;
+import dev.steppe.model.placement.Usage;
 import dev.steppe.rank.Charge;
 import dev.steppe.rank.PlacementSearch;
 import dev.steppe.rank.Wish;
@@ -21,7 +25,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +38,10 @@ final class RemedySearch {
     private final PlacementSearch search;
     private final FeasibilityMemo memo;
     private final GroupContext groupContext;
+    private final Usage usage;
     private final NamedAmounts amounts;
+    private final NamedAmounts limits;
+    private final PartReduction parts;
     private final AccountBudget.@Nullable Shortage shortage;
 
     /**
@@ -55,22 +61,27 @@ final class RemedySearch {
         this.groupContext = terms;
         this.shortage = shortage;
         amounts = GroupAmounts.ofNode(terms.group(), proposal.view().level());
+        limits = GroupAmounts.ofLimits(terms.group(), proposal.view().level());
+        usage = Usage.of(terms.group());
+        parts = new PartReduction(terms, proposal);
     }
 
     /** The smallest change; null if no change of these kinds would help. */
     @Nullable
     Remedy find(List<NodeVerdict> verdicts) {
         Remedy best = null;
-        double bestPart = Double.MAX_VALUE;
-        Resources requested = groupContext.group().resources();
+        double bestFraction = Double.MAX_VALUE;
         for (NodeVerdict verdict : verdicts) {
-            boolean isOption = verdict.kind() == NodeVerdict.Kind.EXHAUSTED
-                    || (verdict.kind() == NodeVerdict.Kind.FITS && shortage != null);
-            Remedy remedy = isOption ? reduction(verdict.nodeId(), List.of()) : null;
-            double part =
-                    remedy == null ? Double.MAX_VALUE : partOf(remedy.less(), requested) + partOf(remedy.lessNamed());
-            if (part < bestPart) {
-                bestPart = part;
+            boolean isOption = switch (verdict.kind()) {
+                case EXHAUSTED -> true;
+                case FITS -> shortage != null;
+                case FILTERED -> parts.hasParts(); // It may have too few devices even when it is empty.
+            };
+            boolean isFiltered = verdict.kind() == NodeVerdict.Kind.FILTERED;
+            Remedy remedy = isOption ? reduction(verdict.nodeId(), List.of(), isFiltered) : null;
+            double fraction = remedy == null ? Double.MAX_VALUE : fractionOf(remedy);
+            if (fraction < bestFraction) {
+                bestFraction = fraction;
                 best = remedy;
             }
         }
@@ -80,59 +91,90 @@ final class RemedySearch {
     /**
      * The amounts by which the request exceeds the node's free capacity or its accounts; null if something else is
      * lacking, or nothing would be left of an amount.
+     *
+     * @param isFiltered whether the node is infeasible unless the group requests fewer parts
      */
-    private @Nullable Remedy reduction(String nodeId, List<String> conditions) {
+    private @Nullable Remedy reduction(String nodeId, List<String> conditions, boolean isFiltered) {
         int ordinal = Objects.requireNonNull(proposal.view().node(nodeId)).ordinal();
         Wish request = groupContext.request(0, Wish.Where.ANYWHERE, false);
-        Charge ofAccounts = accountExcess(ordinal);
-        if (ofAccounts == null
-                || !(search.lacksOnlyAmounts(request, ordinal) || search.shortage(request, ordinal) == null)) {
+        Remedy remedy = null;
+        if (parts.hasParts()) {
+            remedy = parts.largestOn(ordinal, (smaller, held) -> {
+                Remedy possible = reductionOf(smaller, held, ordinal, conditions);
+                return possible != null && isFiltered && !isFeasible(smaller, ordinal) ? null : possible;
+            });
+        } else if (search.lacksOnlyAmounts(request, ordinal) || search.shortage(request, ordinal) == null) {
+            remedy = reductionOf(groupContext.group(), Held.NONE, ordinal, conditions);
+        }
+        return remedy != null && remedy.reduces() ? remedy : null;
+    }
+
+    /** For the group, or for a copy of it with fewer parts, to which the node offers {@code held}. */
+    private @Nullable Remedy reductionOf(TaskGroup smaller, Held held, int ordinal, List<String> conditions) {
+        Node node = proposal.view().nodeAt(ordinal).node();
+        Resources need = GroupResources.of(smaller).on(node);
+        AccountFilter accounts = groupContext.accounts();
+        // What cores and devices take from a quota depends on the node.
+        AccountBudget.Shortage lack =
+                parts.hasParts() && accounts != null ? accounts.budget().shortage(Charge.of(need, held)) : shortage;
+        Charge excess = lack == null ? Charge.NONE : lack.excess();
+        if (excess == null) {
             return null;
         }
-        Resources ofNode = search.excess(request, ordinal);
+        Resources free = search.free(ordinal);
         Resources less = new Resources(
-                (int) Math.max(ofNode.cpuMhz(), ofAccounts.ofQuota().cpuMhz()),
-                (int) Math.max(ofNode.memoryMb(), ofAccounts.ofQuota().memoryMb()),
-                ofNode.diskMb());
+                (int) Math.max(need.cpuMhz() - free.cpuMhz(), excess.ofQuota().cpuMhz()),
+                (int) Math.max(
+                        need.memoryMb() - free.memoryMb(), excess.ofQuota().memoryMb()),
+                Math.max(0, need.diskMb() - free.diskMb()));
         NamedAmounts named = (amounts.isEmpty() ? amounts : amounts.beyond(proposal.freeAmounts(ordinal)))
-                .max(ofAccounts.ofQuota().amounts());
-        NamedAmounts ofLimits = ofAccounts.ofLimits();
-        NamedAmounts limits =
-                GroupAmounts.ofLimits(groupContext.group(), proposal.view().level());
+                .max(excess.ofQuota().amounts());
         Resources requested = groupContext.group().resources();
-        boolean leavesSomething = less.cpuMhz() < requested.cpuMhz()
+        boolean leavesSomething = (less.cpuMhz() == 0 || less.cpuMhz() < requested.cpuMhz())
                 && less.memoryMb() < requested.memoryMb()
                 && amounts.beyond(named).size() == amounts.size()
-                && limits.beyond(ofLimits).size() == limits.size();
-        if (!leavesSomething || (less.equals(Resources.NONE) && named.isEmpty() && ofLimits.isEmpty())) {
+                && limits.beyond(excess.ofLimits()).size() == limits.size();
+        if (!leavesSomething) {
             return null;
         }
+        Usage fewer = usage.minus(Usage.of(smaller));
         QuotaShortage quota = shortage == null ? null : shortage.quota();
-        return new Remedy(nodeId, less, conditions, named, ofLimits, quota == null ? "" : quota.quota());
+        return new Remedy(
+                node.id(),
+                less,
+                conditions,
+                named,
+                excess.ofLimits(),
+                new Remedy.Parts((int) fewer.coreCount(), fewer.devices()),
+                quota == null ? "" : quota.quota());
     }
 
-    /** Null if no smaller request is sure to fit the accounts on this node, whose cores or devices may count. */
-    private @Nullable Charge accountExcess(int ordinal) {
-        AccountFilter accounts = groupContext.accounts();
-        if (shortage == null || accounts == null) {
-            return Charge.NONE;
-        }
-        return accounts.admits(ordinal) ? shortage.excess() : null;
+    private boolean isFeasible(TaskGroup smaller, int ordinal) {
+        GroupFeasibility feasibility = memo.of(groupContext.version().spec(), smaller, proposal.view());
+        feasibility.use(proposal, 0);
+        return feasibility.reason(ordinal) == null;
     }
 
-    private double partOf(NamedAmounts less) {
-        return IntStream.range(0, less.size())
-                .mapToDouble(i -> (double) less.amountAt(i) / amounts.get(less.nameAt(i)))
-                .sum();
-    }
-
-    private static double partOf(Resources less, Resources requested) {
-        double sum = 0;
+    /** The sum of the fractions by which the remedy reduces what the group requests of a node. */
+    private double fractionOf(Remedy remedy) {
+        double sum = fraction(remedy.lessParts().coreCount(), usage.coreCount());
         for (Dimension dimension : Dimension.values()) {
-            int all = dimension.of(requested);
-            sum += all == 0 ? 0 : (double) dimension.of(less) / all;
+            sum += fraction(
+                    dimension.of(remedy.less()),
+                    dimension.of(groupContext.group().resources()));
+        }
+        for (Map.Entry<String, Long> device :
+                remedy.lessParts().deviceThousandths().entrySet()) {
+            sum += fraction(device.getValue(), usage.devices().getOrDefault(device.getKey(), 0L));
+        }
+        for (Map.Entry<String, Long> amount : remedy.lessNamed().toMap().entrySet()) {
+            sum += fraction(amount.getValue(), amounts.get(amount.getKey()));
         }
         return sum;
+    }
+
+    private static double fraction(long less, long requested) {
+        return requested == 0 ? 0 : (double) less / requested;
     }
 
     /**
@@ -203,7 +245,7 @@ final class RemedySearch {
             if (shortage == null && search.shortage(request, ordinal) == null) {
                 return new Remedy(nodeId, Resources.NONE, written);
             }
-            fallback = fallback == null ? reduction(nodeId, written) : fallback;
+            fallback = fallback == null ? reduction(nodeId, written, false) : fallback;
         }
         return fallback;
     }

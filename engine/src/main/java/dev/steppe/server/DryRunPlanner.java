@@ -8,6 +8,7 @@ import dev.steppe.api.DryRun.Placement;
 import dev.steppe.api.EngineEnvironment;
 import dev.steppe.feasible.SubmissionRules;
 import dev.steppe.fsm.SubmissionPreview;
+import dev.steppe.leader.LargeGangs;
 import dev.steppe.model.job.Interpolation;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
@@ -42,8 +43,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plans the submission of one job on one view with the planner of the engine, as a single plan of any size, and changes
- * nothing. Used once, by one thread.
+ * Plans the submission of one job on one view with the planner of the engine, as a single plan, and changes nothing.
+ * Used once, by one thread.
  */
 final class DryRunPlanner {
     private static final PlannerConfig WHOLE =
@@ -62,8 +63,9 @@ final class DryRunPlanner {
      *
      * @param queue the claims of waiting jobs; null if there are none, or this server does not lead
      * @param environment has the checks and scorers of the engine's planners
+     * @param entryMaxBytes the longest entry of the log
      */
-    record Basis(StateView view, @Nullable QueueView queue, EngineEnvironment environment) {
+    record Basis(StateView view, @Nullable QueueView queue, EngineEnvironment environment, int entryMaxBytes) {
         /** Claims name nodes by ordinals, which hold as long as no node changes. */
         Claims claims() {
             return queue != null && queue.view().nodeHash() == view.nodeHash() ? queue.claims() : Claims.NONE;
@@ -102,6 +104,7 @@ final class DryRunPlanner {
         Refusal refusal = violation.isEmpty()
                 ? SubmissionPreview.check(view, job)
                 : Refusal.of(RefusalCode.JOB_INVALID, violation);
+        refusal = refusal == null ? LargeGangs.refusal(job, view, basis.entryMaxBytes()) : refusal;
         if (refusal != null) {
             return DryRun.refused(refusal);
         }
@@ -112,9 +115,11 @@ final class DryRunPlanner {
             }
             row = row.toBuilder().spec(row.spec().withLineage(Lineage.NONE)).build();
         }
+        // No further plan places the rest of an all-at-once job.
+        PlannerConfig config = job.allAtOnce() ? WHOLE.withEntryBytes(basis.entryMaxBytes()) : WHOLE;
         try {
             Explanation explanation = new Planner(
-                            WHOLE, ServerWiring.scorers(basis.environment()), ServerWiring.checks(basis.environment()))
+                            config, ServerWiring.scorers(basis.environment()), ServerWiring.checks(basis.environment()))
                     .explain(
                             evaluation(row, view.index() + 1),
                             view,
@@ -223,7 +228,9 @@ final class DryRunPlanner {
                         amounts(verdict),
                         remedy.message(),
                         remedy.lessNamed(),
-                        remedy.lessLimits());
+                        remedy.lessLimits(),
+                        remedy.lessParts().coreCount(),
+                        remedy.lessParts().deviceThousandths());
             }
         }
         return null;

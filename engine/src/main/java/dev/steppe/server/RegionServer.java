@@ -84,6 +84,7 @@ public final class RegionServer implements AutoCloseable {
     private final ServerTuning tuning;
     private final int plannerCount;
     private final int maxLevel;
+    private final int entryMaxBytes;
     private final ServerRequests openRequests;
     private final GuardedFuture.Guard waitGuard = this::beforeWait;
     private final AtomicLong nextRequestId = new AtomicLong(1);
@@ -122,6 +123,7 @@ public final class RegionServer implements AutoCloseable {
         this.tuning = tuning;
         plannerCount = config.plannerCount();
         maxLevel = config.maxLevel();
+        entryMaxBytes = config.raft().maxEntryBytes();
     }
 
     /**
@@ -256,7 +258,7 @@ public final class RegionServer implements AutoCloseable {
     }
 
     DryRunPlanner.Basis dryRunBasis(StateView view) {
-        return new DryRunPlanner.Basis(view, queueView(), tuning.environment());
+        return new DryRunPlanner.Basis(view, queueView(), tuning.environment(), entryMaxBytes);
     }
 
     ServerParts parts() {

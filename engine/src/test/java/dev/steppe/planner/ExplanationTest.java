@@ -13,16 +13,21 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import dev.steppe.fsm.SubmissionPreview;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.need.DeviceAsk;
+import dev.steppe.model.job.need.TaskNeeds;
+import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.quota.QuotaLimit;
+import dev.steppe.rank.score.GroupRequest;
 import dev.steppe.reconcile.Change;
 import java.util.List;
 import java.util.Map;
@@ -149,11 +154,80 @@ final class ExplanationTest {
         assertEquals(Map.of(), region.explain(gpus(JOB, 1, 0)).remedies());
     }
 
+    private static Job needing(int coreCount, DeviceAsk... devices) {
+        TaskNeeds needs = new TaskNeeds(coreCount, 0, 0, List.of(devices));
+        return withTask(
+                JOB,
+                task -> task.toBuilder()
+                        .cpuMhz(coreCount == 0 ? 1_000 : 0)
+                        .needs(needs)
+                        .build());
+    }
+
+    private static DeviceAsk gpu(int count, int thousandths) {
+        return new DeviceAsk("gpu", count, thousandths, List.of(), List.of());
+    }
+
+    /** With 4 cores of 1,000 MHz and 4 GPUs. */
+    private static Node equipped(String id) {
+        Node node = node(id, 4, 4);
+        Equipment.Cores cores = new Equipment.Cores(List.of(0, 1, 2, 3), 1_000);
+        return node.toBuilder()
+                .equipment(node.equipment().toBuilder().cores(cores).build())
+                .build();
+    }
+
+    private String advice(Job job) {
+        return region.explain(job).remedies().get("g").message();
+    }
+
+    @Test
+    void suggestsFewerDevicesAndCores() {
+        region.world.nodes(equipped("n0"));
+        assertEquals("with 5 of device gpu less it would fit on node n0", advice(needing(0, gpu(9, 0))));
+        assertNull(remedy(needing(0, gpu(9, 0)).withConstraints(List.of(FAST)), equipped("n0")));
+
+        region.run(needing(1, gpu(1, 0)).named(JobKey.of("filler"), "filler"));
+        Job job = needing(4, gpu(4, 0));
+        assertEquals("with 1 core and 1 of device gpu less it would fit on node n0", advice(job));
+        assertEquals(
+                List.of(GroupRequest.NO_DEVICES, "cpu", "cores"),
+                region.explain(job).nodes().get("g").get(0).reasons());
+    }
+
+    @Test
+    void suggestsASmallerFractionOnTheNodeThatLacksLeast() {
+        region.world.nodes(node("n0", 4, 1), node("n1", 4, 1));
+        region.run(needing(0, gpu(0, 700)).named(JobKey.of("more"), "more"));
+        String other = region.run(needing(0, gpu(0, 400)).named(JobKey.of("less"), "less"))
+                .get(0)
+                .nodeId();
+
+        assertEquals("with 0.15 of device gpu less it would fit on node " + other, advice(needing(0, gpu(0, 750))));
+    }
+
+    @Test
+    void suggestsWhatFitsTheQuotaOfAGroupWithDevicesOrCores() {
+        region.world.nodes(equipped("n0"));
+        region.quota(QuotaLimit.of(2_000, 600).withDevices("acme/gpu/g", 1));
+
+        assertEquals(
+                "with 400 MiB of memory and 1 core and 2 of device gpu less it would fit on node n0 and in quota q",
+                advice(needing(3, gpu(3, 0))));
+    }
+
     @Test
     void suggestsWhatFitsBothTheNodeAndTheQuota() {
         region.quota(QuotaLimit.of(1_000, 0));
         assertEquals(
-                new Remedy("n0", new Resources(3_000, 0, 0), List.of(), NamedAmounts.NONE, NamedAmounts.NONE, "q"),
+                new Remedy(
+                        "n0",
+                        new Resources(3_000, 0, 0),
+                        List.of(),
+                        NamedAmounts.NONE,
+                        NamedAmounts.NONE,
+                        Remedy.Parts.NONE,
+                        "q"),
                 remedy(JOB, sized("n0", 3_000, 9_000, 9_000)));
     }
 

@@ -82,7 +82,7 @@ final class FaultReportTest {
         assertNull(report(evaluation, CAUSE));
         assertEquals(
                 PlanAttempt.nothing(region.view().index()),
-                FaultReport.tooLong(evaluation, region.view(), 2, 1, false));
+                FaultReport.tooLong(evaluation, region.view().job(evaluation.job()), region.view(), 2, 1));
         region.write(new Command.PurgeJob(evaluation.job(), 0));
         assertNull(report(evaluation, CAUSE));
     }

@@ -3,6 +3,7 @@ package dev.steppe.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import dev.steppe.api.DryRun;
 import dev.steppe.api.EngineConfig;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.command.Command;
@@ -16,6 +17,7 @@ import dev.steppe.model.job.need.GroupNeeds;
 import dev.steppe.model.job.need.NetworkAsk;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -62,6 +64,24 @@ final class LargeGangTest {
     }
 
     @Test
+    void aDryRunFindsThatThePlanOfASmallerGangIsTooLong() throws OperatingFault {
+        try (SteppedRegion region = region()) {
+            String[] labels = IntStream.range(0, 12)
+                    .mapToObj(number -> "p".repeat(100) + number)
+                    .toArray(String[]::new);
+            Job gang = withPorts(gang(1_000), labels);
+
+            DryRun planned = region.server().explain(gang);
+            run(region, gang);
+
+            assertEquals(List.of(), live(region));
+            assertEquals(
+                    region.view().evaluationsOfJob(gang.key()).get(0).failures(),
+                    Collections.singletonList(planned.groups().get(0).failure()));
+        }
+    }
+
+    @Test
     void isRefusedWithThreePortsAndReservesAndStartsWithOne() throws OperatingFault {
         try (SteppedRegion region = region()) {
             GatewayMessage.Answer answer =
@@ -73,6 +93,12 @@ final class LargeGangTest {
                     assertInstanceOf(GatewayMessage.Refused.class, answer)
                             .refusal()
                             .message());
+
+            assertEquals(
+                    ((GatewayMessage.Refused) answer).refusal().message(),
+                    region.server()
+                            .explain(withPorts(gang(10_000), "http", "admin", "debug"))
+                            .refusal());
 
             Job small = Job.batch("small", gang(1).groups().get(0));
             run(region, small);

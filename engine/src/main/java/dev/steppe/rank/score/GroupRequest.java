@@ -27,7 +27,9 @@ public final class GroupRequest {
     /** The node has too few devices. */
     public static final long TOO_FEW = Long.MAX_VALUE;
 
-    private static final String CORES = "cores";
+    /** The reason that operators see if a node has too few cores. */
+    public static final String CORES = "cores";
+
     private static final NodeOffer MISSING_DEVICES = new NodeOffer.Missing(NO_DEVICES);
 
     private final NetworkAsk network;

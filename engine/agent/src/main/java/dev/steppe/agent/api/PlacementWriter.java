@@ -99,8 +99,12 @@ public final class PlacementWriter {
     }
 
     private ApiPlacement.Remedy remedy(DryRun.Remedy remedy) {
+        Map<String, Double> devices = new LinkedHashMap<>();
+        remedy.lessDeviceThousandths().forEach((name, thousandths) -> devices.put(name, thousandths / 1_000.0));
         return new ApiPlacement.Remedy(
                 Amounts.of(remedy.less()),
+                remedy.lessCores(),
+                devices,
                 remedy.lessAmounts().toMap(),
                 remedy.lessLimits().toMap(),
                 remedy.conditions(),

@@ -41,6 +41,8 @@ public record ApiPlacement(long index, ApiQueue.@Nullable WaitingJob queue, List
     @Schema("PlacementRemedy")
     public record Remedy(
             Amounts less,
+            int lessCores,
+            Map<String, Double> lessDevices,
             Map<String, Long> lessAmounts,
             Map<String, Long> lessLimits,
             List<String> withoutConstraints,

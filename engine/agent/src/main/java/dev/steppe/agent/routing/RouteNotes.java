@@ -90,8 +90,9 @@ public final class RouteNotes {
                             + " `Unplaced`, each group that finds no node. `Obstacles` groups the ready nodes by"
                             + " their reasons, and names the 20 that lack least to tokens that may read nodes."
                             + " `Remedy` is the smallest change that would place one more allocation: `Less`"
-                            + " resources, `LessAmounts`, `LessLimits`, `WithoutConstraints`, or several. The request"
-                            + " reads every node for each group, so do not poll it for many jobs."),
+                            + " resources, `LessCores`, `LessDevices`, `LessAmounts`, `LessLimits`,"
+                            + " `WithoutConstraints`, or several. The request reads every node for each group, so"
+                            + " do not poll it for many jobs."),
             entry("GET /v1/job/{job}/queue", "Reads the whole queue, so do not poll it for many jobs."),
             entry("GET /v1/queue", "Reads the whole queue. The sums need the right to read nodes."),
             entry(

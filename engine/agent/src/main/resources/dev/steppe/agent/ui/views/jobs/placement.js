@@ -67,6 +67,8 @@ function Remedy({ remedy }) {
   const changes = [
     ...constraints.map((constraint) => html`without the constraint <code>${constraint}</code>`),
     ...[[less.CPU, 'MHz less CPU'], [less.MemoryMB, 'MiB less memory'], [less.DiskMB, 'MiB less disk']]
+      .concat([[remedy.LessCores, remedy.LessCores === 1 ? 'core less' : 'cores less']])
+      .concat(named(remedy.LessDevices, 'less of device '))
       .concat(named(remedy.LessAmounts, 'less '), named(remedy.LessLimits, 'less of limit '))
       .filter(([amount]) => amount > 0)
       .map(([amount, words]) => html`with <strong>${count(amount)} ${words}</strong>`),
