@@ -17,7 +17,7 @@ public record StoredUse(long atMs, SortedMap<String, OfPool> pools) {
     /** The whole of a pool. */
     public static final long WHOLE = 1_000_000_000_000L;
 
-    /** By the name of the namespace. The leader deletes a row whose use has faded. */
+    /** By the name of the namespace. The leader deletes a row that has faded or no longer counts. */
     public static final KeyValueTable<String, StoredUse> TABLE = new KeyValueTable<>(
             "queue-use/",
             KeyCodec.NAME,

@@ -12,6 +12,7 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.planner.Claims;
 import dev.steppe.planner.Shortfall;
+import dev.steppe.queue.PastUseCleaner;
 import dev.steppe.queue.QueueView;
 import dev.steppe.rank.Shard;
 import dev.steppe.server.planning.ServerWatch;
@@ -48,6 +49,7 @@ final class EvaluationDispatcher {
     private final ServerMeter meter;
     private final ServerWatch watch;
     private final JobSweep sweep = new JobSweep();
+    private final PastUseCleaner pastUseCleaner = new PastUseCleaner();
     private final Consumer<AppendedView> viewHandler = this::onView;
     private final PlannerLeases leases = new PlannerLeases();
     private final List<Conclusion> conclusions = new ArrayList<>();
@@ -174,6 +176,7 @@ final class EvaluationDispatcher {
         view = newView;
         failedOnce.clear();
         broker.lead(newView.uncommitted(), nowMs);
+        pastUseCleaner.reset();
     }
 
     private void onView(AppendedView newView) {
@@ -187,6 +190,7 @@ final class EvaluationDispatcher {
         view = newView;
         StateView state = newView.uncommitted();
         broker.onView(state, nowMs);
+        pastUseCleaner.onView(state);
         if (!failedOnce.isEmpty()) {
             for (long evalId : state.journal().evaluations()) {
                 Evaluation evaluation = state.evaluation(evalId);
@@ -390,6 +394,9 @@ final class EvaluationDispatcher {
     private int flush() {
         int count = 0;
         Command pastUse = broker.takeWrites(nowMs);
+        if (pastUse == null && view != null) {
+            pastUse = pastUseCleaner.takeWrites(view.uncommitted());
+        }
         if (pastUse != null) {
             proposals.proposeRepeatedly(pastUse);
             count++;

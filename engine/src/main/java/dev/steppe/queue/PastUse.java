@@ -1,8 +1,10 @@
 package dev.steppe.queue;
 
 import dev.steppe.command.Command;
+import dev.steppe.keyvalue.Namespace;
 import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.keyvalue.StoredUse;
+import dev.steppe.keyvalue.Tables;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.planner.NodeAmounts;
@@ -27,15 +29,18 @@ import org.jspecify.annotations.Nullable;
  * namespace that has used the whole pool for one half-life has 0.5, and after another idle one 0.25. Between two
  * changes the value follows from a formula, so no timer updates it.
  *
- * <p>The leader stores a namespace a while after its use has changed. An election loses the changes of that while.
+ * <p>The leader stores a namespace some time after its use has changed. An election loses the changes of that time. A
+ * deleted namespace loses its past use at once; see also {@link PastUseCleaner}.
  */
 final class PastUse {
-    /** The while is this part of the half-life, in which past use moves by about 1 % of the pool. */
+    /** Rows that one entry of the log stores or deletes. */
+    static final int ROWS_MAX = 256;
+
+    /** Storing waits for this part of the half-life, in which past use moves by about 1 % of the pool. */
     private static final int STORES_PER_HALF_LIFE = 64;
 
     private static final long STORE_MIN_MS = 1_000;
     private static final long STORE_MAX_MS = 300_000;
-    private static final int ROWS_MAX = 256;
     /** Less than this fraction is forgotten. */
     private static final double FADED = 1e-9;
 
@@ -106,10 +111,37 @@ final class PastUse {
             }
         }
         updateAll(view.logTimeMs());
+        if (Tables.NAMESPACES_DECLARED.stored(view, "") != null) { // Else a namespace needs no row.
+            byNamespace.keySet().forEach(namespace -> forgetIfDeleted(namespace, view));
+        }
+    }
+
+    private void forgetIfDeleted(String namespace, StateView view) {
+        SortedMap<String, Use> pools = byNamespace.get(namespace);
+        if (pools == null || namespace.equals(Namespace.DEFAULT) || Namespace.TABLE.stored(view, namespace) != null) {
+            return;
+        }
+        for (Use use : pools.values()) {
+            use.past = 0;
+            use.atMs = Math.max(use.atMs, view.logTimeMs());
+        }
+        unstored.add(namespace);
+        storeMs = Math.min(storeMs, view.logTimeMs());
     }
 
     /** Follows the view that comes directly after the last one. */
     void onView(StateView before, StateView after, boolean haveLimitsChanged) {
+        followUse(before, after, haveLimitsChanged);
+        List<String> keys = after.journal().keys();
+        for (int i = 0; i < keys.size(); i++) {
+            String namespace = Namespace.TABLE.keyOf(keys.get(i));
+            if (namespace != null) {
+                forgetIfDeleted(namespace, after);
+            }
+        }
+    }
+
+    private void followUse(StateView before, StateView after, boolean haveLimitsChanged) {
         boolean haveNodesChanged = before.nodeHash() != after.nodeHash();
         if (haveNodesChanged && !followNodes(before, after)) {
             read(after);
@@ -178,8 +210,8 @@ final class PastUse {
             use.atMs = Math.max(use.atMs, nowMs);
             use.present = present;
             unstored.add(namespace);
-            long whileMs = Math.max(STORE_MIN_MS, Math.min(STORE_MAX_MS, halfLifeMs / STORES_PER_HALF_LIFE));
-            storeMs = Math.min(storeMs, nowMs + whileMs);
+            long delayMs = Math.max(STORE_MIN_MS, Math.min(STORE_MAX_MS, halfLifeMs / STORES_PER_HALF_LIFE));
+            storeMs = Math.min(storeMs, nowMs + delayMs);
         }
     }
 

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.steppe.command.Command;
+import dev.steppe.keyvalue.Namespace;
 import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.keyvalue.StoredUse;
 import dev.steppe.model.config.QueuePolicy;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -172,13 +174,7 @@ final class QueuePolicyTest {
 
     @Test
     void theRowOfFadedUseIsDeleted() {
-        remember();
-        world.register(1, 1);
-        world.run(in("a", batch("early", 1, 1)));
-        runForAnHour();
-        world.pass(HOUR_MS);
-        world.settle();
-        assertNotNull(StoredUse.of(world.view(), "a"));
+        storeAnHourOfUse();
         world.pass(300 * HOUR_MS);
 
         world.run(in("b", batch("late", 1, 1)));
@@ -186,5 +182,70 @@ final class QueuePolicyTest {
         world.settle();
 
         assertNull(StoredUse.of(world.view(), "a"));
+    }
+
+    /** Namespace a has used the whole fleet for an hour, which is stored. */
+    private void storeAnHourOfUse() {
+        remember();
+        world.register(1, 1);
+        world.run(in("a", batch("early", 1, 1)));
+        runForAnHour();
+        world.pass(HOUR_MS);
+        world.settle();
+        assertEquals(List.of("a"), StoredUse.TABLE.keys(world.view()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, false", "false, false", "true, true"})
+    void pastUseIsErasedWhenItStopsCounting(boolean removesWeight, boolean changesLeader) {
+        storeAnHourOfUse();
+        world.write(
+                removesWeight
+                        ? QueueSettings.WEIGHTS.delete("b", Command.ANY_INDEX)
+                        : QueueSettings.POLICY.put("", QueuePolicy.NONE, Command.ANY_INDEX));
+        if (changesLeader) {
+            world.changeLeader();
+        }
+        world.settle();
+        assertEquals(List.of(), StoredUse.TABLE.keys(world.view()));
+
+        remember();
+        world.run(batch("first", 1, 1), in("a", batch("older", 1, 1)), in("c", batch("younger", 1, 1)));
+        world.finish("first");
+
+        assertEquals(Set.of("older"), world.running());
+    }
+
+    @Test
+    void rowsThatArriveAfterPastUseWasTurnedOffAreErasedHoweverManyTheyAre() {
+        StoredUse use = new StoredUse(0, new TreeMap<>());
+        world.apply(new Command.WriteKeyValues(IntStream.rangeClosed(0, PastUse.ROWS_MAX)
+                .mapToObj(i -> StoredUse.TABLE.put("n" + i, use, Command.ANY_INDEX))
+                .toList()));
+        assertEquals(PastUse.ROWS_MAX + 1, StoredUse.TABLE.keys(world.view()).size());
+
+        world.settle();
+
+        assertEquals(List.of(), StoredUse.TABLE.keys(world.view()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aDeletedNamespaceLosesItsPastUse(boolean changesLeader) {
+        storeAnHourOfUse();
+        world.write(Namespace.TABLE.put("a", Namespace.UNRESTRICTED, Command.ANY_INDEX));
+        world.settle();
+        assertNotNull(StoredUse.of(world.view(), "a"));
+        if (changesLeader) {
+            world.apply(new Command.DeclareNamespaces());
+        }
+
+        world.write(Namespace.TABLE.delete("a", Command.ANY_INDEX));
+        if (changesLeader) {
+            world.changeLeader();
+        }
+        world.settle();
+
+        assertEquals(List.of(), StoredUse.TABLE.keys(world.view()));
     }
 }
