@@ -98,7 +98,7 @@ public final class TimeExtensions {
         boolean isGang = job.spec().isGang();
         for (AllocationId id : ids) {
             AllocationCursor live = view.cursorAt(id);
-            if (live != null && !live.isTerminal() && endMs(live, job, view) > endMs(live, view)) {
+            if (live != null && isRaised(live)) {
                 raised.add(id);
                 if ((!isGang || held.isEmpty()) && !admitsInPlace(live)) {
                     held.add(id);
@@ -106,6 +106,13 @@ public final class TimeExtensions {
             }
         }
         return isGang && !held.isEmpty() ? raised : held;
+    }
+
+    /** The queue also asks about the allocations of a group that the newest version has dropped. */
+    private boolean isRaised(AllocationCursor live) {
+        return !live.isTerminal()
+                && job.spec().group(live.group()).isPresent()
+                && endMs(live, job, view) > endMs(live, view);
     }
 
     /** Whether any answer so far has depended on the room that a reservation leaves. */

@@ -36,14 +36,14 @@ final class ExtensionWaits {
     private static final class Wait {
         private final Evaluation row;
         /** Empty if the planner has answered an earlier leader. */
-        private final List<AllocationId> held;
+        private final List<AllocationId> heldBack;
 
         private final @Nullable Claims failedUnder;
         private boolean isWoken;
 
-        Wait(Evaluation row, List<AllocationId> held, @Nullable Claims failedUnder) {
+        Wait(Evaluation row, List<AllocationId> heldBack, @Nullable Claims failedUnder) {
             this.row = row;
-            this.held = held;
+            this.heldBack = heldBack;
             this.failedUnder = failedUnder;
         }
     }
@@ -54,13 +54,13 @@ final class ExtensionWaits {
             remove(blocked.job());
             return false;
         }
-        List<AllocationId> held = shortfall == null ? List.of() : shortfall.heldBack();
-        waits.put(blocked.job(), new Wait(blocked, held, failedUnder));
+        List<AllocationId> heldBack = shortfall == null ? List.of() : shortfall.heldBack();
+        waits.put(blocked.job(), new Wait(blocked, heldBack, failedUnder));
         lowestPriority = Math.min(lowestPriority, blocked.priority());
         seen = null;
         return shortfall == null
                 ? KeptTimeLimits.isOnlyWaitOf(blocked)
-                : !held.isEmpty() && shortfall.groups().isEmpty();
+                : !heldBack.isEmpty() && shortfall.groups().isEmpty();
     }
 
     void remove(JobKey job) {
@@ -122,17 +122,21 @@ final class ExtensionWaits {
             if (wait.isWoken || claims == wait.failedUnder) {
                 continue;
             }
-            readCount += wait.held.size();
-            JobVersion job = view.job(wait.row.job());
-            if (job == null
-                    || wait.held.isEmpty()
-                    || new TimeExtensions(claims, job, positions.apply(wait.row), view)
-                                    .heldBack(wait.held)
-                                    .size()
-                            < wait.held.size()) {
+            readCount += wait.heldBack.size();
+            if (mayBeAnsweredOtherwise(wait, view, claims, positions)) {
                 wake.accept(wait.row.id());
             }
         }
         nextMs = nowMs + readCount / ALLOCATIONS_PER_MS;
+    }
+
+    private static boolean mayBeAnsweredOtherwise(
+            Wait wait, StateView view, Claims claims, Function<Evaluation, QueuePosition> positions) {
+        JobVersion job = view.job(wait.row.job());
+        if (job == null || wait.heldBack.isEmpty()) {
+            return true;
+        }
+        TimeExtensions rule = new TimeExtensions(claims, job, positions.apply(wait.row), view);
+        return rule.heldBack(wait.heldBack).size() < wait.heldBack.size();
     }
 }

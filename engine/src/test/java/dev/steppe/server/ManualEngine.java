@@ -23,6 +23,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.JobState;
 import dev.steppe.model.placement.Progress;
+import dev.steppe.raft.api.RaftConfig;
 import dev.steppe.rank.Scorer;
 import dev.steppe.rank.Wish;
 import dev.steppe.state.proposal.ProposedState;
@@ -76,6 +77,25 @@ final class ManualEngine implements AutoCloseable {
 
     void restart() {
         engine.close();
+        open();
+    }
+
+    /** Takes a snapshot of the present state, from which a new server starts. Needs a directory. */
+    void restartFromSnapshot() {
+        long index = engine.view().index();
+        engine.close();
+        ServerConfig usual = EmbeddedEngineProvider.serverOf(config);
+        RaftConfig raft = usual.raft().with(usual.raft().options().with(new RaftConfig.Snapshots(1, 0, 0)));
+        ServerConfig eager = new ServerConfig(raft, usual.directory(), usual.lanes(), usual.work(), usual.watcher());
+        try (RegionServer server = RegionServer.open(eager, EmbeddedEngineProvider.worldOf(config))) {
+            for (int round = 0; server.status().group().snapshotIndex() < index; round++) {
+                assertTrue(round < 2_000, () -> "no snapshot of entry " + index + ": " + server.status());
+                now = now.plusMillis(10);
+                server.doWork();
+            }
+        } catch (OperatingFault fault) {
+            throw new AssertionError(fault);
+        }
         open();
     }
 

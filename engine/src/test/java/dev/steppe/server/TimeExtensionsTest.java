@@ -2,10 +2,11 @@ package dev.steppe.server;
 
 import static dev.steppe.server.ManualEngine.batch;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.api.AllocationReport;
-import dev.steppe.api.Engine;
+import dev.steppe.api.EngineConfig;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -15,6 +16,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.JobState.Reason;
 import dev.steppe.model.placement.Restriction.Claim;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -31,8 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class TimeExtensionsTest {
     private static final JobKey SHORT = JobKey.of("short");
 
-    private final ManualEngine manual = new ManualEngine();
-    private final Engine engine = manual.engine;
+    private ManualEngine manual = new ManualEngine();
 
     @AfterEach
     void close() {
@@ -49,7 +51,7 @@ final class TimeExtensionsTest {
     /** Job "big" reserves all four units for the end of "long" in an hour, and "short" backfills two of them. */
     private Allocation backfill(Scarce kind) {
         kind.provide(manual, "a");
-        manual.must(engine.setReservation(ReservationConfig.BY_PRIORITY));
+        manual.must(manual.engine.setReservation(ReservationConfig.BY_PRIORITY));
         manual.submit(
                 timed("long", 1, kind.needing(2), 60),
                 batch("big", 1, kind.needing(4)).withPriority(90),
@@ -62,7 +64,7 @@ final class TimeExtensionsTest {
     }
 
     private List<Evaluation> evaluations() {
-        return engine.view().evaluations(SHORT);
+        return manual.engine.view().evaluations(SHORT);
     }
 
     @ParameterizedTest
@@ -73,19 +75,23 @@ final class TimeExtensionsTest {
         Job raised = timed("short", 1, kind.needing(2), 120);
         assertEquals(
                 List.of(Claim.TIME_LIMIT),
-                manual.done(engine.explain(raised)).groups().get(0).failure().restrictions());
+                manual.done(manual.engine.explain(raised))
+                        .groups()
+                        .get(0)
+                        .failure()
+                        .restrictions());
 
         manual.submit(raised);
 
         assertEquals(List.of(0L), versions("short"));
         assertEquals(List.of(Reason.TIME_LIMIT), manual.reasons("short"));
-        assertTrue(engine.queue().of(SHORT).isEmpty());
+        assertTrue(manual.engine.queue().of(SHORT).isEmpty());
         List<Evaluation> waiting = evaluations();
         manual.pass(10_000);
         manual.pass(10_000);
         assertEquals(waiting, evaluations());
 
-        manual.must(engine.stop(JobKey.of("big")));
+        manual.must(manual.engine.stop(JobKey.of("big")));
 
         assertEquals(List.of(1L), versions("short"));
         assertEquals(running.id(), manual.live("short").get(0).id());
@@ -110,7 +116,7 @@ final class TimeExtensionsTest {
         manual.submit(timed("short", 1, changed, 120));
         assertEquals(List.of(running), manual.live("short"));
 
-        manual.must(engine.stop(JobKey.of("big")));
+        manual.must(manual.engine.stop(JobKey.of("big")));
         assertEquals(List.of(1L), versions("short"));
     }
 
@@ -129,7 +135,7 @@ final class TimeExtensionsTest {
         manual.complete("short");
 
         assertTrue(evaluations().stream().allMatch(row -> row.status().isTerminal()));
-        assertTrue(engine.finished(SHORT).isDone());
+        assertTrue(manual.engine.finished(SHORT).isDone());
     }
 
     @Test
@@ -149,7 +155,7 @@ final class TimeExtensionsTest {
     /** Three units are reserved, for the end of "long". Two jobs of one unit have backfilled, or one of two members. */
     private void leaveOneToSpare(Job... backfill) {
         Scarce.CPU.provide(manual, "a");
-        manual.must(engine.setReservation(ReservationConfig.BY_PRIORITY));
+        manual.must(manual.engine.setReservation(ReservationConfig.BY_PRIORITY));
         manual.submit(
                 timed("long", 1, Scarce.CPU.needing(2), 60),
                 batch("big", 1, Scarce.CPU.needing(3)).withPriority(90));
@@ -174,10 +180,53 @@ final class TimeExtensionsTest {
         leaveOneToSpare(timed("first", 1, unit, 30), timed("second", 1, unit, 30));
 
         manual.done(CompletableFuture.allOf(
-                engine.submit(timed("first", 1, unit, 120)), engine.submit(timed("second", 1, unit, 120))));
+                manual.engine.submit(timed("first", 1, unit, 120)),
+                manual.engine.submit(timed("second", 1, unit, 120))));
 
         assertEquals(
                 List.of(1L, 0L),
                 Stream.of("first", "second").map(job -> versions(job).get(0)).toList());
+    }
+
+    @Test
+    void aVersionThatDropsTheGroupEndsTheWait() {
+        Allocation running = backfill(Scarce.CPU);
+        manual.submit(timed("short", 1, Scarce.CPU.needing(2), 120));
+        TaskGroup other = TaskGroup.of("other", 1, Scarce.CPU.needing(2)).withMaxRunDuration(Duration.ofMinutes(5));
+
+        manual.submit(Job.batch("short", other).withPriority(10));
+
+        assertFalse(manual.live("short").contains(running));
+        assertFalse(manual.reasons("short").contains(Reason.TIME_LIMIT));
+    }
+
+    private void keepLogIn(Path directory) {
+        manual.close();
+        manual = new ManualEngine(EngineConfig.builder().directory(directory));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CPU, false", "CPU, true", "QUOTA, true", "LIMIT, false"})
+    void aNewLeaderWithholdsTheLimitAndGrantsItLater(Scarce kind, boolean isFromSnapshot, @TempDir Path directory) {
+        keepLogIn(directory);
+        Allocation running = backfill(kind);
+        manual.pass(20 * 60_000);
+        manual.submit(timed("short", 1, kind.needing(2), 70));
+
+        if (isFromSnapshot) {
+            manual.restartFromSnapshot();
+        } else {
+            manual.restart();
+        }
+        manual.pass(10_000);
+
+        assertEquals(List.of(running), manual.live("short"));
+        assertEquals(List.of(Reason.TIME_LIMIT), manual.reasons("short"));
+        assertTrue(manual.engine.queue().of(SHORT).isEmpty());
+        int evaluationCount = evaluations().size();
+        manual.must(manual.engine.stop(JobKey.of("big")));
+        assertEquals(List.of(1L), versions("short"));
+        assertEquals(List.of(), manual.reasons("short"));
+        assertEquals(evaluationCount, evaluations().size(), "the sweep has repaired nothing");
     }
 }
