@@ -1,7 +1,6 @@
 package dev.steppe.planner;
 
 import dev.steppe.feasible.Domains;
-import dev.steppe.model.placement.Held;
 import dev.steppe.rank.PlacementSearch;
 import dev.steppe.state.proposal.ProposedState;
 import java.util.ArrayList;
@@ -12,7 +11,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.IntToLongFunction;
-import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -55,10 +53,11 @@ final class DomainRoom {
                 .reduce(NodeAmounts.NONE, NodeAmounts::plus);
         if (groups.size() > 1) {
             demands.add(all);
-            measures.add(measureOf(NodeAmounts::cpuMhz, all.free()));
-            measures.add(measureOf(NodeAmounts::memoryMb, all.free()));
-            measures.add(measureOf(NodeAmounts::deviceThousandths, all.free()));
-            measures.removeIf(measure -> measure.wanted == 0);
+            for (String dimension : NodeAmounts.dimensionsOf(List.of(total))) {
+                if (total.get(dimension) > 0) {
+                    measures.add(measureOf(dimension, all.free()));
+                }
+            }
         }
         for (MemberDemand demand : demands) {
             measures.add(new Measure(demand.count(), sum(demand.free(), node -> placesOn(node, freeOn(node), demand))));
@@ -77,9 +76,10 @@ final class DomainRoom {
                 });
     }
 
-    private Measure measureOf(ToLongFunction<NodeAmounts> amount, BitSet nodes) {
+    private Measure measureOf(String dimension, BitSet nodes) {
         return new Measure(
-                amount.applyAsLong(total), sum(nodes, node -> Math.max(0, amount.applyAsLong(freeOn(node)))));
+                total.get(dimension),
+                sum(nodes, node -> Math.max(0, freeOn(node).get(dimension))));
     }
 
     private long[] sum(BitSet nodes, IntToLongFunction amountOn) {
@@ -104,10 +104,7 @@ final class DomainRoom {
 
     /** Cores, devices and named amounts are counted only if the gang needs any. */
     NodeAmounts freeOn(int node) {
-        NodeAmounts free = NodeAmounts.of(search.free(node), Held.NONE);
-        return total.hasParts()
-                ? free.plus(NodeAmounts.partsOf(proposal.view().nodeAt(node).node(), proposal.heldOn(node)))
-                : free;
+        return total.freeOf(search.free(node), node, proposal);
     }
 
     /** How many members of the demand fit into {@code room} of the node. */

@@ -15,6 +15,7 @@ import dev.steppe.feasible.PluginChecks;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.Topology;
 import dev.steppe.model.node.Node;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -110,6 +112,22 @@ final class TopologyTest {
         racks(4, 5, 9);
         Job job = Job.batch("gang", group("leader", 1, 1), group("worker", 4, 8));
         assertEquals("bbbbb", racksOf(region.attempt(with(Topology.require(RACK), job))));
+    }
+
+    /**
+     * Each rack has room for either group. The one with room for both is neither among the smallest nor the largest.
+     */
+    @Test
+    void countsTheNamedAmountsOfAllGroupsTogether() {
+        region.world.nodes(IntStream.range(0, 33)
+                .mapToObj(i -> node("n" + i, 8 + i).withMeta("rack", "r" + i).withAmount("mbit", i == 16 ? 5 : 4))
+                .toArray(Node[]::new));
+        Task task = Task.of("t", "exec", 100, 10);
+        Job job = Job.batch(
+                "gang",
+                TaskGroup.of("leader", 1, task.withAmount("mbit", 1)),
+                TaskGroup.of("worker", 1, task.withAmount("mbit", 4)));
+        assertEquals(List.of("n16", "n16"), nodesOf(region.attempt(with(Topology.require(RACK), job))));
     }
 
     @Test
