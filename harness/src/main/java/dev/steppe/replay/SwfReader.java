@@ -68,8 +68,10 @@ final class SwfReader {
     private static final int NUMBER_MAX_CHARS = 40;
 
     private static final Pattern NUMBER = Pattern.compile("[-+]?(\\d++\\.?+\\d*+|\\.\\d++)([eE][-+]?\\d++)?");
-    private static final Pattern MACHINE =
-            Pattern.compile("[\\W_]*+Max(Nodes|Procs)\\h*+:\\h*+(\\d[\\d,]*+)", Pattern.CASE_INSENSITIVE);
+    private static final Pattern MACHINE = Pattern.compile(
+            "[\\W_]*+Max(Nodes|Procs)\\h*+:\\h*+(\\d++(?:[.,'_]\\d++|\\h\\d{3}\\b)*+)", Pattern.CASE_INSENSITIVE);
+    /** A point or a blank before three digits may separate thousands, or end the number. */
+    private static final Pattern CLEAR_COUNT = Pattern.compile("\\d++(,\\d{3})*+(\\.0{1,2})?");
 
     private final Path file;
     private final SwfLog.Selection selection;
@@ -116,17 +118,26 @@ final class SwfReader {
     private static List<String> fieldsOf(String text) {
         List<String> fields = new ArrayList<>(FIELDS.size());
         int at = 0;
-        while (at < text.length() && text.charAt(at) != ';' && text.charAt(at) != '#') {
+        while (at < text.length() && !beginsComment(text, at)) {
             int start = at;
-            while (at < text.length() && !isBlank(text.charAt(at))) {
+            // A semicolon directly after an earlier field is a wrong separator, which the message should show.
+            boolean mayBeLast = fields.size() >= FIELDS.size() - 1;
+            while (at < text.length() && !isBlank(text.charAt(at)) && !(mayBeLast && beginsComment(text, at))) {
                 at++;
             }
             if (at > start) {
                 fields.add(text.substring(start, at));
+            } else {
+                at++;
             }
-            at++;
         }
         return fields;
+    }
+
+    /** A spreadsheet puts some comments in quotes. */
+    private static boolean beginsComment(String text, int at) {
+        int mark = text.charAt(at) == '"' ? at + 1 : at;
+        return text.startsWith(";", mark) || text.startsWith("#", mark);
     }
 
     /** Includes the byte order mark of a second file that was appended, and the end-of-file mark of DOS. */
@@ -134,15 +145,27 @@ final class SwfReader {
         return Character.isWhitespace(c) || Character.isSpaceChar(c) || c == 0xFEFF || c == 0x1A;
     }
 
-    private void readComment(String text) {
+    private void readComment(String text) throws OperatingFault {
         Matcher machine = MACHINE.matcher(text);
-        if (machine.lookingAt()) {
-            long count = (long) Double.parseDouble(machine.group(2).replace(",", ""));
-            if (machine.group(1).equalsIgnoreCase("Nodes")) {
-                headerNodeCount = Math.min(count, VALUE_MAX);
-            } else {
-                headerProcessorCount = Math.min(count, VALUE_MAX);
-            }
+        boolean isFleetGiven = selection.nodeCount() != null && selection.processorsPerNode() != null;
+        if (isFleetGiven || !machine.lookingAt()) {
+            return;
+        }
+        String setting = "Max" + machine.group(1) + " is " + shown(machine.group(2));
+        if (!CLEAR_COUNT.matcher(machine.group(2)).matches()) {
+            throw badLine(setting + "; write a whole number with digits alone");
+        }
+        long count =
+                Math.min(VALUE_MAX, (long) Double.parseDouble(machine.group(2).replace(",", "")));
+        boolean isNodes = machine.group(1).equalsIgnoreCase("Nodes");
+        long before = isNodes ? headerNodeCount : headerProcessorCount;
+        if (fieldCount > 0 && before != 0 && before != count) {
+            throw badLine(
+                    setting + ", and was " + before + " for the jobs above; give --nodes and --processors-per-node");
+        } else if (isNodes) {
+            headerNodeCount = count;
+        } else {
+            headerProcessorCount = count;
         }
     }
 
@@ -197,7 +220,9 @@ final class SwfReader {
 
     private void checkForm(List<String> fields) throws OperatingFault {
         for (int field = 0; field < Math.min(fields.size(), FIELDS.size()); field++) {
-            if (!isNumber(fields.get(field))) {
+            if (fields.get(field).indexOf(0) >= 0) {
+                throw badLine("it has zero bytes; save the log as UTF-8, or fetch it anew");
+            } else if (!isNumber(fields.get(field))) {
                 throw badField(
                         fields,
                         field,
@@ -226,10 +251,13 @@ final class SwfReader {
     }
 
     private OperatingFault badField(List<String> fields, int field, String remedy) {
-        String text = fields.get(field);
-        String shown = text.length() > NUMBER_MAX_CHARS ? text.substring(0, NUMBER_MAX_CHARS) + "..." : text;
-        return badLine("field " + (field + 1) + " (" + FIELDS.get(field) + ") is \"" + shown.replaceAll("\\p{C}", "?")
-                + "\"; " + remedy);
+        return badLine(
+                "field " + (field + 1) + " (" + FIELDS.get(field) + ") is " + shown(fields.get(field)) + "; " + remedy);
+    }
+
+    private static String shown(String text) {
+        String start = text.length() > NUMBER_MAX_CHARS ? text.substring(0, NUMBER_MAX_CHARS) + "..." : text;
+        return '"' + start.replaceAll("\\p{C}", "?") + '"';
     }
 
     private OperatingFault badLine(String cause) {

@@ -60,9 +60,13 @@ final class SwfLogTest {
     }
 
     private static byte[] packed(String text) throws IOException {
+        return packed(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static byte[] packed(byte[] content) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (OutputStream out = new GZIPOutputStream(bytes)) {
-            out.write(text.getBytes(StandardCharsets.UTF_8));
+            out.write(content);
         }
         return bytes.toByteArray();
     }
@@ -83,6 +87,9 @@ final class SwfLogTest {
                 LOG.replace(" ", "\u00A0 ").replace("\n", " \n  "),
                 LOG.replace(";", "#"),
                 LOG.replace("-1\n", "-1 ; a remark\n"),
+                LOG.replace("-1\n", "-1;a remark\n"),
+                LOG.replace("; MaxNodes: 4", "\"; MaxNodes: 4, all equal\"\t\t"),
+                LOG + HEADER,
                 LOG.replace("-1\n", "-1 extra\n"),
                 LOG.replace(" 50 ", " 50.75 ").replace(" 60 ", " 6e1 ").replace(" -1 ", " -1.00 "),
                 LOG.replace("MaxNodes: 4", "maxnodes :4 (3 and 1)"),
@@ -93,6 +100,7 @@ final class SwfLogTest {
         }
         assertEquals(expected, read(packed(LOG), ALL));
         assertEquals(expected, read(LOG.getBytes(StandardCharsets.UTF_16), ALL));
+        assertEquals(expected, read((LOG + "; \u0081A \u00FC").getBytes(StandardCharsets.ISO_8859_1), ALL));
     }
 
     @Test
@@ -181,6 +189,8 @@ final class SwfLogTest {
                 " 130 | 1700000000000 |line 4: field 2 (submit time) is \"1700000000000\"; it may be at most",
                 " 90 | |line 4: it has only 17 of the 18 fields",
                 " 90 | 9 0 |line 4: it has 19 fields, and the first job has 18",
+                ": 32|: 1.024|line 2: MaxProcs is \"1.024\"; write a whole number",
+                ": 32|: 1 024|line 2: MaxProcs is \"1 024\"; write a whole number",
                 "; MaxP|MaxP|line 2: field 1 (job number) is \"MaxProcs:\""
             })
     void aBadLineGetsItsNumberAndCause(String text, String replacement, String expected) {
@@ -193,6 +203,11 @@ final class SwfLogTest {
         assertEquals("log has no jobs: name a log in the Standard Workload Format", refusal(""));
         assertTrue(refusal("some words").startsWith("log, line 1: field 1"));
         assertTrue(refusal(LOG + "some words").startsWith("log, line 5: field 1"));
+        assertTrue(refusal(LOG + "; MaxNodes: 5").startsWith("log, line 5: MaxNodes is \"5\", and was 4"));
+        assertTrue(refusal(LOG.getBytes(StandardCharsets.UTF_16BE)).startsWith("log, line 1: it has zero bytes"));
+        assertTrue(refusal(packed(packed(LOG))).endsWith("unpack it first"));
+        assertTrue(refusal("BZh91AY&SY").endsWith("unpack it first"));
+        assertTrue(refusal(packed("\0".repeat(257) + "ustar")).endsWith("unpack it first"));
         assertTrue(refusal(line(1, 0, 1, 1, 1, 1)).endsWith("give --nodes"));
         assertTrue(refusal(LOG.replace(": 4", ": 4000000000").replace(": 32", ": 4000000000"))
                 .contains("more than 200000 nodes"));

@@ -87,15 +87,17 @@ public final class SwfReport {
 
     private String input() {
         long first = document.path("first").asLong();
+        long nodeCount = document.path("nodes").asLong();
         long perNode = document.path("processorsPerNode").asLong();
         return String.format(
                 Locale.ROOT,
-                "%s: jobs %,d to %,d of %,d usable, on %,d nodes of %,d processor%s%s%s",
+                "%s: jobs %,d to %,d of %,d usable, on %,d node%s of %,d processor%s%s%s",
                 document.path("log").asText(),
                 first,
                 first + document.path("jobs").asLong() - 1,
                 document.path("usableJobs").asLong(),
-                document.path("nodes").asLong(),
+                nodeCount,
+                nodeCount == 1 ? "" : "s",
                 perNode,
                 perNode == 1 ? "" : "s",
                 document.path("exactEstimates").asBoolean() ? ", with exact estimates" : "",

@@ -2,6 +2,7 @@ package dev.steppe.text.table;
 
 import dev.steppe.base.OperatingFault;
 import java.io.IOException;
+import java.nio.charset.CodingErrorAction;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -25,9 +26,9 @@ public final class LineReader implements AutoCloseable {
         this.text = text;
     }
 
-    /** Opens the file, which may be a pipe. */
+    /** Opens the file, which may be a pipe. Bytes of other encodings are read as U+FFFD, since only ASCII counts. */
     public static LineReader open(Path file) throws IOException, OperatingFault {
-        return new LineReader(file, TextFile.open(file));
+        return new LineReader(file, TextFile.open(file, CodingErrorAction.REPLACE));
     }
 
     /** The next line without its end; null after the last. Refuses damaged files, and lines above 65,536 characters. */

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.math.BigDecimal;
 import java.nio.charset.CharacterCodingException;
+import java.nio.charset.CodingErrorAction;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,7 +95,7 @@ public final class TableReader implements AutoCloseable {
     /** Opens a file and finds the table with all required {@code columns}. */
     public static TableReader open(Path file, List<Column> columns, TableOptions options)
             throws OperatingFault, IOException {
-        TextFile text = TextFile.open(file);
+        TextFile text = TextFile.open(file, CodingErrorAction.REPORT);
         try {
             return new TableReader(file, columns, options, text);
         } catch (OperatingFault fault) {

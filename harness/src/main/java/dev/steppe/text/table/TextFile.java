@@ -13,8 +13,10 @@ import java.nio.CharBuffer;
 import java.nio.charset.Charset;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CoderResult;
+import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
@@ -29,12 +31,17 @@ final class TextFile extends Reader {
     static final int HEAD_CHARS = 1 << 16;
 
     private static final int BUFFER_BYTES = 1 << 16;
-    private static final int MARK_BYTES = 3;
     private static final int GZIP_MAGIC = 0x1F8B;
     private static final int ZIP_MAGIC = 0x504B; // Also of .xlsx and .ods.
+    /** The mark of tar ends here; all others are at the beginning. */
+    private static final int MARK_BYTES = 262;
+
+    private static final Pattern OTHER_ARCHIVE =
+            Pattern.compile("(?s)\\x1F\\x8B|.{256}\\x00ustar|BZh[1-9]1AY&SY|\\xFD7zXZ|\\(\\xB5/\\xFD|7z\\xBC\\xAF");
     private static final Charset OF_SPREADSHEETS = Charset.forName("windows-1252");
 
     private final InputStream in;
+    private final CodingErrorAction onBadBytes;
     private final ByteBuffer bytes = ByteBuffer.allocate(BUFFER_BYTES).limit(0);
     private final CharBuffer chars = CharBuffer.allocate(HEAD_CHARS);
     private CharsetDecoder decoder;
@@ -44,14 +51,20 @@ final class TextFile extends Reader {
     private boolean isEnd;
     private @Nullable IOException damage;
 
-    private TextFile(InputStream in) throws IOException {
+    private TextFile(Path file, InputStream in, CodingErrorAction onBadBytes) throws IOException, OperatingFault {
         this.in = in;
+        this.onBadBytes = onBadBytes;
         while (bytes.limit() < MARK_BYTES && !isEnd) {
             fill();
         }
+        if (OTHER_ARCHIVE
+                .matcher(new String(bytes.array(), 0, bytes.limit(), StandardCharsets.ISO_8859_1))
+                .lookingAt()) {
+            throw new OperatingFault(file + " is packed twice, or with tar, bzip2, xz, zstd or 7-Zip: unpack it first");
+        }
         ByteOrderMark mark = ByteOrderMark.of(bytes.array(), bytes.limit());
         isOpen = mark == null;
-        decoder = (mark == null ? StandardCharsets.UTF_8 : mark.charset()).newDecoder();
+        decoder = decoderOf(mark == null ? StandardCharsets.UTF_8 : mark.charset());
         bytes.position(mark == null ? 0 : mark.length());
         try {
             while (decode()) {
@@ -63,8 +76,12 @@ final class TextFile extends Reader {
         chars.flip();
     }
 
-    /** Opens the file and reads its beginning. */
-    static TextFile open(Path file) throws IOException, OperatingFault {
+    private CharsetDecoder decoderOf(Charset charset) {
+        return charset.newDecoder().onMalformedInput(onBadBytes).onUnmappableCharacter(onBadBytes);
+    }
+
+    /** Opens the file and reads its beginning. If bad bytes are replaced, a file without a mark is taken for UTF-8. */
+    static TextFile open(Path file, CodingErrorAction onBadBytes) throws IOException, OperatingFault {
         // Not a channel's stream, whose available() does not work for pipes.
         InputStream raw = new BufferedInputStream(new FileInputStream(file.toFile()), BUFFER_BYTES);
         try {
@@ -75,7 +92,7 @@ final class TextFile extends Reader {
                 throw new OperatingFault(
                         file + " is a workbook or a zip archive: save its table as CSV, or unpack it first");
             }
-            return new TextFile(magic == GZIP_MAGIC ? new GZIPInputStream(raw, BUFFER_BYTES) : raw);
+            return new TextFile(file, magic == GZIP_MAGIC ? new GZIPInputStream(raw, BUFFER_BYTES) : raw, onBadBytes);
         } catch (EOFException | ZipException damage) {
             raw.close();
             throw new OperatingFault(file + " cannot be unpacked; fetch it anew", damage);
@@ -126,7 +143,7 @@ final class TextFile extends Reader {
         isOpen = isOpen && isAscii(chars.array(), from, chars.position());
         if (result.isError() && isOpen) {
             isOpen = false;
-            decoder = OF_SPREADSHEETS.newDecoder();
+            decoder = decoderOf(OF_SPREADSHEETS);
             result = decoder.decode(bytes, chars, isEnd);
         }
         if (result.isError()) {
