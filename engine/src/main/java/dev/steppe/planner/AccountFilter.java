@@ -1,6 +1,10 @@
 package dev.steppe.planner;
 
+import dev.steppe.capacity.GroupAmounts;
 import dev.steppe.capacity.GroupUsage;
+import dev.steppe.model.config.SchedulerConfig;
+import dev.steppe.model.job.NamedAmounts;
+import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.quota.QuotaBudget;
 import dev.steppe.rank.Charge;
 import dev.steppe.state.StateView;
@@ -12,6 +16,14 @@ import dev.steppe.state.StateView;
  * @param least what one allocation takes from them on any node
  */
 record AccountFilter(AccountBudget budget, GroupUsage usage, Charge least, StateView view) {
+    /** {@code hasLimits}: whether the group's limits of the region count. */
+    static AccountFilter of(
+            AccountBudget budget, TaskGroup group, SchedulerConfig ofPool, boolean hasLimits, StateView view) {
+        GroupUsage usage = GroupUsage.of(group, ofPool, view.level());
+        NamedAmounts limits = hasLimits ? GroupAmounts.ofLimits(group, view.level()) : NamedAmounts.NONE;
+        return new AccountFilter(budget, usage, new Charge(usage.least(), limits), view);
+    }
+
     /** Whether the choice of the node matters: a quota counts the CPU of its cores, and the models of its devices. */
     boolean dependsOnNode() {
         return usage.dependsOnNode() && budget.quota() != null;

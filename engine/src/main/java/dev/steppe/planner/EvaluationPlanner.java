@@ -1,7 +1,5 @@
 package dev.steppe.planner;
 
-import dev.steppe.capacity.GroupAmounts;
-import dev.steppe.capacity.GroupUsage;
 import dev.steppe.feasible.GroupFeasibility;
 import dev.steppe.keyvalue.BatchRun;
 import dev.steppe.keyvalue.JobGate;
@@ -28,7 +26,6 @@ import dev.steppe.model.placement.Usage;
 import dev.steppe.model.placement.Waiting;
 import dev.steppe.model.quota.QuotaBudget;
 import dev.steppe.planner.Explanation.Counts;
-import dev.steppe.rank.Charge;
 import dev.steppe.rank.Wish;
 import dev.steppe.reconcile.AllocationColumns;
 import dev.steppe.reconcile.EndedAllocations;
@@ -177,8 +174,8 @@ final class EvaluationPlanner implements ReconcileInput.NodeState, PlanDraft.Ter
     private void chooseDomains(JobVersion job, ReconcileResult wanted) {
         TopologySearch domains = wanted.placements().isEmpty() ? null : topologyOf(job);
         if (domains != null) {
-            var tools =
-                    new TopologySearch.Tools(this, planner.search(), planner.shard(), () -> restart(job), () -> trial(job, wanted));
+            var tools = new TopologySearch.Tools(
+                    this, planner.search(), planner.shard(), () -> restart(job), () -> trial(job, wanted));
             domains.choose(wanted, tools, !planner.inFlight().isEmpty());
             planner.countVisits(domains.visitedCount());
             restart(job);
@@ -248,9 +245,11 @@ final class EvaluationPlanner implements ReconcileInput.NodeState, PlanDraft.Ter
             @Nullable SystemReconcileResult system) {
         boolean allAtOnce = job != null && job.spec().allAtOnce();
         int followUpCount = wanted.followUps().size();
-        long bytesMax = planner.config().bytesMax() - PlanSize.ofFrame(evaluation.job(), wanted.deployment(), followUpCount);
+        long bytesMax =
+                planner.config().bytesMax() - PlanSize.ofFrame(evaluation.job(), wanted.deployment(), followUpCount);
         boolean isWhole = allAtOnce && !wanted.placements().isEmpty();
-        PlanLimits limits = isWhole ? PlanLimits.NONE : new PlanLimits(planner.config().rowsMax(), bytesMax);
+        PlanLimits limits =
+                isWhole ? PlanLimits.NONE : new PlanLimits(planner.config().rowsMax(), bytesMax);
         boolean isGuess = explanations == null && !planner.inFlight().isEmpty();
         PlanDraft draft = new PlanDraft(proposal, planner.search(), this, limits, isGuess);
         draft.stop(wanted.stops());
@@ -318,8 +317,7 @@ final class EvaluationPlanner implements ReconcileInput.NodeState, PlanDraft.Ter
             return !draft.failures().isEmpty();
         }
         // The reconciler of such a job decides by checks of nodes which allocations stay.
-        boolean checksNodes =
-                job != null && !job.stopped() && job.spec().type().isOnEveryNode();
+        boolean checksNodes = job != null && !job.stopped() && job.spec().type().isOnEveryNode();
         // An eviction in flight may stop the same allocations first, and this plan would be refused.
         return hasRefusedUpdate
                 || planner.inFlight().hasEvictions()
@@ -328,7 +326,10 @@ final class EvaluationPlanner implements ReconcileInput.NodeState, PlanDraft.Ter
     }
 
     private boolean canTakeNothing(@Nullable JobVersion job, PlanDraft draft) {
-        if (job == null || draft.placements() != null || planner.inFlight().hasStops() || planner.inFlight().hasEvictions()) {
+        if (job == null
+                || draft.placements() != null
+                || planner.inFlight().hasStops()
+                || planner.inFlight().hasEvictions()) {
             return false;
         }
         SchedulerConfig ofPool = view.config().in(view.pool(job.spec().nodePool()));
@@ -349,8 +350,7 @@ final class EvaluationPlanner implements ReconcileInput.NodeState, PlanDraft.Ter
 
     @Override
     public boolean mayPassOn(Allocation own) {
-        return extending == null
-                || extensionsOf(extending).mayPassOn(Objects.requireNonNull(view.cursorAt(own.id())));
+        return extending == null || extensionsOf(extending).mayPassOn(Objects.requireNonNull(view.cursorAt(own.id())));
     }
 
     private TimeExtensions extensionsOf(JobVersion job) {
@@ -428,7 +428,9 @@ final class EvaluationPlanner implements ReconcileInput.NodeState, PlanDraft.Ter
     @Override
     public boolean canUpdateInPlace(Allocation allocation, JobVersion version, TaskGroup group) {
         NodeRow node = view.node(allocation.nodeId());
-        if (node == null || (!planner.checks().isEmpty() && planner.checks().refusal(node.node(), version.spec(), group) != null)) {
+        if (node == null
+                || (!planner.checks().isEmpty()
+                        && planner.checks().refusal(node.node(), version.spec(), group) != null)) {
             return false;
         }
         TopologySearch domains = topologyOf(version);
@@ -448,7 +450,8 @@ final class EvaluationPlanner implements ReconcileInput.NodeState, PlanDraft.Ter
         }
         planner.searchOn(proposal).stop(allocation);
         boolean hasCapacity = groupContext.feasibility().reason(node.ordinal()) == null
-                && planner.search().shortage(
+                && planner.search()
+                                .shortage(
                                         groupContext.request(ordinal, Wish.Where.only(allocation.nodeId()), false),
                                         node.ordinal())
                         == null;
@@ -479,20 +482,15 @@ final class EvaluationPlanner implements ReconcileInput.NodeState, PlanDraft.Ter
     private QuotaBudget readLimit(String name) {
         NamedAmounts claimed = allClaims.onLimits(evaluation.job(), position, runMs);
         return RegionLimits.budgetOf(view, name)
-                .after(RegionLimits.usageOf(name, planner.inFlight().limitUsage().get(name)))
+                .after(RegionLimits.usageOf(
+                        name, planner.inFlight().limitUsage().get(name)))
                 .behind(RegionLimits.usageOf(name, claimed.get(name)), evaluation.type() == JobType.BATCH);
     }
 
     private @Nullable AccountFilter filterOf(TaskGroup group, SchedulerConfig ofPool) {
-        boolean hasLimits = !group.limits().isEmpty()
-                && view.follows(ApplyRule.AMOUNTS_HAVE_NAMES)
-                && allClaims.future() == null;
-        if (quota == null && !hasLimits) {
-            return null;
-        }
-        GroupUsage usage = GroupUsage.of(group, ofPool, view.level());
-        NamedAmounts limits = hasLimits ? GroupAmounts.ofLimits(group, view.level()) : NamedAmounts.NONE;
-        return new AccountFilter(accounts(), usage, new Charge(usage.least(), limits), view);
+        boolean hasLimits =
+                !group.limits().isEmpty() && view.follows(ApplyRule.AMOUNTS_HAVE_NAMES) && allClaims.future() == null;
+        return quota == null && !hasLimits ? null : AccountFilter.of(accounts(), group, ofPool, hasLimits, view);
     }
 
     @Override

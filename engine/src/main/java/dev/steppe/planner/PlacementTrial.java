@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tries single placements and stops of any jobs on one view, by the planner's rules and with its search, and takes them
- * back. It preempts nothing, and knows neither quotas nor limits. Used by one thread.
+ * back. It preempts nothing, and leaves quotas and limits to an {@link AccountTrial}. Used by one thread.
  */
 public final class PlacementTrial {
     /** No node takes the allocation. */

@@ -6,6 +6,7 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.MovePlan;
+import dev.steppe.planner.AccountTrial;
 import dev.steppe.planner.NodeAmounts;
 import dev.steppe.planner.PlacementTrial;
 import dev.steppe.planner.PlacementTrial.Work;
@@ -16,7 +17,6 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +30,7 @@ final class RoomSearch {
 
     private final MoveDraft draft;
     private final PlacementTrial trial;
+    private final AccountTrial accounts;
     private final JobVersion job;
     private boolean lacksMoves;
 
@@ -37,6 +38,7 @@ final class RoomSearch {
         this.draft = draft;
         this.job = job;
         trial = draft.trial;
+        accounts = new AccountTrial(job, draft.view);
     }
 
     MovePlan plan() {
@@ -45,7 +47,14 @@ final class RoomSearch {
         for (TaskGroup group : job.spec().groups()) {
             List<Work> missing = missingOf(group);
             missingCount += missing.size();
-            missing.stream().map(this::place).takeWhile(Objects::nonNull).forEach(placed::add);
+            for (Work work : missing) {
+                Allocation row = accounts.admits(group) ? place(work) : null;
+                if (row == null) {
+                    break;
+                }
+                accounts.take(group);
+                placed.add(row);
+            }
         }
         boolean isReached = placed.size() == missingCount;
         if (!isReached && job.spec().allAtOnce()) {
@@ -55,7 +64,10 @@ final class RoomSearch {
         }
         return draft.plan(
                 "room for " + placed.size() + " of the " + missingCount + " allocations that job " + job.key()
-                        + " lacks",
+                        + " lacks"
+                        + (accounts.lacking().isEmpty()
+                                ? ""
+                                : "; no move makes room in " + String.join(" or ", accounts.lacking())),
                 isReached,
                 !isReached && lacksMoves);
     }

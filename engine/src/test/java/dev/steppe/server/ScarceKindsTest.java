@@ -3,6 +3,8 @@ package dev.steppe.server;
 import static dev.steppe.server.ManualEngine.batch;
 import static dev.steppe.server.ManualEngine.service;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.api.AllocationReport;
 import dev.steppe.api.DryRun;
@@ -13,9 +15,13 @@ import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.GroupFailure;
+import dev.steppe.model.placement.MovePlan;
+import dev.steppe.model.placement.RebalanceGoal;
 import dev.steppe.model.placement.Restriction;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,6 +67,28 @@ final class ScarceKindsTest {
         manual.pass(31_000);
 
         endBatchWorkUntilItIsBack();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aCrashedServiceOfEqualPriorityIsAheadOfYoungerJobs(Scarce kind) {
+        fill(kind, 10);
+        manual.must(engine.setReservation(new ReservationConfig(0, false)));
+        manual.fail("web");
+        manual.pass(31_000);
+        endBatchWorkUntilItIsBack();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aServiceThatIsReplacedAtOnceLosesNothingToMoreImportantJobs(Scarce kind) {
+        fill(kind, 5);
+        List<Allocation> old = manual.live("web");
+        manual.submit(service("web", 1, kind.needing(2).withEnv(new TreeMap<>(Map.of("TRY", "2"))))
+                .withPriority(5));
+        manual.report(old, AllocationReport::complete);
+        assertEquals(1, manual.live("web").size());
+        assertEquals(2, manual.live("sweep").size());
     }
 
     @ParameterizedTest
@@ -157,6 +185,19 @@ final class ScarceKindsTest {
         assertEquals("b", remedy.nodeId());
         assertEquals(NamedAmounts.of("mbit", 13), remedy.lessAmounts());
         assertEquals(NamedAmounts.of("nuke", 2), remedy.lessLimits());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"QUOTA_AMOUNT, quota q", "LIMIT, limit nuke"})
+    void rebalancingMakesRoomOnlyAsFarAsAccountsAllow(Scarce kind, String account) {
+        kind.provide(manual, "a", "b");
+        manual.submit(service("web", 1, kind.needing(3)));
+
+        MovePlan plan = manual.done(engine.planMoves(RebalanceGoal.roomFor(service("next", 2, kind.needing(1))), 9));
+
+        assertFalse(plan.isComplete());
+        assertTrue(plan.summary().contains("room for 1 of the 2 allocations"), plan::summary);
+        assertTrue(plan.summary().contains("; no move makes room in " + account), plan::summary);
     }
 
     private List<String> remedies(Job job) {
