@@ -150,11 +150,11 @@ final class AccountBudget {
 
     /** Whether all accounts would have room for {@code need} if the plan also gave back {@code freed}. */
     boolean allowsWithout(Charge freed, Charge need) {
-        boolean allows = quota == null || quota.shortageWithout(freed.ofQuota(), need.ofQuota()) == null;
+        boolean allows = quota == null || quota.fitsWithout(freed.ofQuota(), need.ofQuota());
         for (int i = 0; allows && i < need.ofLimits().size(); i++) {
             String name = need.ofLimits().nameAt(i);
             Usage back = RegionLimits.usageOf(name, freed.ofLimits().get(name));
-            allows = limit(name).shortageWithout(back, asked(name, need)) == null;
+            allows = limit(name).fitsWithout(back, asked(name, need));
         }
         return allows;
     }
@@ -172,9 +172,9 @@ final class AccountBudget {
     /** The accounts that have no room for {@code need}. */
     AccountScope lacking(Charge need) {
         List<String> names = need.ofLimits().toMap().keySet().stream()
-                .filter(name -> limit(name).shortage(asked(name, need)) != null)
+                .filter(name -> !limit(name).fits(asked(name, need)))
                 .toList();
-        if (quota == null || quota.shortage(need.ofQuota()) == null) {
+        if (quota == null || quota.fits(need.ofQuota())) {
             return new AccountScope(null, List.of(), names);
         }
         NamedAmounts amounts = quota.excess(need.ofQuota()).amounts();
@@ -202,7 +202,7 @@ final class AccountBudget {
             ofLimits = ofLimits.plus(limit(name).excess(asked(name, need)).amounts());
         }
         Usage ofQuota = quota == null ? Usage.NONE : quota.excess(need.ofQuota());
-        boolean helps = quota == null || quota.shortage(need.ofQuota().minus(ofQuota)) == null;
+        boolean helps = quota == null || quota.fits(need.ofQuota().minus(ofQuota));
         return new Shortage(
                 quota == null ? null : quota.shortage(need.ofQuota()),
                 names,

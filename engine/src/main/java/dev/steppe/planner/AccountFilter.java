@@ -32,6 +32,6 @@ record AccountFilter(AccountBudget budget, GroupUsage usage, Charge least, State
     /** False if the cores or devices of this node exceed the quota. */
     boolean admits(int ordinal) {
         QuotaBudget quota = usage.dependsOnNode() ? budget.quota() : null;
-        return quota == null || quota.shortage(usage.on(view.nodeAt(ordinal).node())) == null;
+        return quota == null || quota.fits(usage.on(view.nodeAt(ordinal).node()));
     }
 }

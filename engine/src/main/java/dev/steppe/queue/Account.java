@@ -42,6 +42,9 @@ final class Account {
     /** The answers of {@link #reservedBefore}, which each change of the usage asks again; look-up only. */
     private final Map<JobKey, Ahead> aheads = new HashMap<>();
 
+    /** What every demand of it needs at least. */
+    private final Usage leastNeed;
+
     private QuotaLimit limit;
     private Usage used;
     private long usedIndex;
@@ -88,6 +91,7 @@ final class Account {
         this.id = id;
         this.owner = owner;
         this.calendar = calendar;
+        leastNeed = id.leastNeed();
         limit = id.limitIn(calendar.view());
         used = id.usageIn(calendar.view());
         usedIndex = calendar.view().index();
@@ -189,7 +193,7 @@ final class Account {
             QuotaBudget behind = budgetBeside(used).behind(taken.minus(used), false);
             takeOver(behind, priority);
             Usage evictable = takeOver(budget, priority);
-            budget.release(behind.mayEvictFor(Usage.NONE) ? evictable : Usage.NONE);
+            budget.release(behind.mayEvictFor(leastNeed) ? evictable : Usage.NONE);
         }
         if (headrooms.size() == Long.SIZE) {
             headrooms.clear();
@@ -227,8 +231,8 @@ final class Account {
             }
         }
         boolean needsAll = waiter.isAllAtOnce() && !waiter.replaces() && waiter.grants.isEmpty();
-        Predicate<Usage> isEnough = freed -> budget.shortageWithout(freed, need) == null
-                && (!needsAll || budget.shortageWithout(freed, waiter.partOf(id)) == null);
+        Predicate<Usage> isEnough = freed -> budget.fitsWithout(freed, need)
+                && (!needsAll || budget.fitsWithout(freed, waiter.partOf(id)));
         int priority = demand.lane.reclaim().priority();
         boolean fits = isEnough.test(Usage.NONE);
         if (!fits && priority != 0) {
@@ -299,7 +303,7 @@ final class Account {
         return waiter.failedIndex < changedIndex
                 && waiter.demands.stream()
                         .anyMatch(demand ->
-                                budget.shortage(demand.partOf(id, null).times(demand.count)) != null);
+                                !budget.fits(demand.partOf(id, null).times(demand.count)));
     }
 
     /** Adds {@code amounts}, which may be negative, to the grant of the waiter that has this precedence. */

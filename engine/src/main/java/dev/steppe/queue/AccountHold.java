@@ -102,7 +102,7 @@ final class AccountHold {
             // Only the first holder counts on an end, or two would count on the same.
             Usage claimed = ahead.equals(Usage.NONE) ? beyondAwaited(account, need, horizon) : need;
             boolean isAwaited = isAwaiting
-                    && account.budgetBeside(account.used().plus(ahead)).shortage(need) != null;
+                    && !account.budgetBeside(account.used().plus(ahead)).fits(need);
             QuotaClaim claim = new QuotaClaim(account.id.claimName(), precedence, claimed, promisedMs);
             account.reserve(waiter, new Account.Reserved(waiter, claim, need, isAwaited));
         });
@@ -142,10 +142,10 @@ final class AccountHold {
 
     private static long startMs(Account account, Usage need, Usage ahead, Horizon horizon) {
         Usage inUse = account.used().plus(ahead);
-        if (account.budgetBeside(inUse).shortage(need) == null) {
+        if (account.budgetBeside(inUse).fits(need)) {
             return horizon.nowMs();
         }
-        if (account.budgetBeside(horizon.lasting(account.id).plus(ahead)).shortage(need) != null) {
+        if (!account.budgetBeside(horizon.lasting(account.id).plus(ahead)).fits(need)) {
             return Ending.NEVER;
         }
         int count = 0;
@@ -154,7 +154,7 @@ final class AccountHold {
                 break;
             }
             inUse = inUse.minus(ending.partOf(account.id));
-            if (account.budgetBeside(inUse).shortage(need) == null) {
+            if (account.budgetBeside(inUse).fits(need)) {
                 return Math.max(horizon.nowMs() + 1, ending.endMs()); // An overdue allocation still has its part.
             }
         }

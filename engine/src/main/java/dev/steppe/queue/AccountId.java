@@ -47,7 +47,16 @@ record AccountId(boolean isLimit, String name) {
 
     /** What an allocation of this account with this usage and these limits takes from it. */
     Usage partOf(Usage usage, NamedAmounts limits) {
-        return isLimit ? RegionLimits.usageOf(name, limits.get(name)) : usage;
+        if (!isLimit) {
+            return usage;
+        }
+        boolean isOnlyLimit = limits.size() == 1 && limits.nameAt(0).equals(name);
+        return isOnlyLimit ? Usage.NONE.with(limits) : RegionLimits.usageOf(name, limits.get(name));
+    }
+
+    /** The least that an allocation of this account takes from it. */
+    Usage leastNeed() {
+        return isLimit ? RegionLimits.usageOf(name, 1) : Usage.NONE;
     }
 
     /** False only if the budget lacks room for every allocation of at least this size. */

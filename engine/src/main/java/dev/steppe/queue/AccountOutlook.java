@@ -17,6 +17,7 @@ final class AccountOutlook {
     private final Map<AllocationId, Ending> byId = new HashMap<>(); // look-up only
     private final TreeSet<Ending> byTime = new TreeSet<>(Ending.BY_TIME);
     private final TreeMap<Integer, Usage> byPriority = new TreeMap<>();
+    private Usage live = Usage.NONE;
     private Usage lasting = Usage.NONE;
 
     AccountOutlook(AccountId account) {
@@ -39,6 +40,7 @@ final class AccountOutlook {
 
     private void count(Ending ending, Usage part) {
         byPriority.merge(ending.priority(), part, Usage::plus);
+        live = live.plus(part);
         lasting = ending.endMs() == Ending.NEVER ? lasting.plus(part) : lasting;
     }
 
@@ -63,7 +65,7 @@ final class AccountOutlook {
 
     /** What all live allocations take. */
     Usage live() {
-        return byPriority.values().stream().reduce(Usage.NONE, Usage::plus);
+        return live;
     }
 
     /** The most that a job of this priority can free by preemption. */

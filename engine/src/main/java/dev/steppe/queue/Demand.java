@@ -1,5 +1,6 @@
 package dev.steppe.queue;
 
+import dev.steppe.planner.QuotaClaim;
 import dev.steppe.capacity.GroupUsage;
 import dev.steppe.feasible.PlacementConstraints;
 import dev.steppe.model.job.Job;
@@ -28,6 +29,8 @@ final class Demand {
     final LaneKey lane;
     final ShapeKey shape;
     final int count;
+    /** See {@link QuotaClaim#runMsOf}. */
+    final long jobRunMs;
     /** How many of its allocations have no grant. The index has the demand while this is not 0. */
     int ungrantedCount;
     /** The last {@link NodeSet.Members#number} of which no node has taken it. */
@@ -61,6 +64,7 @@ final class Demand {
         this.lane = lane;
         this.shape = shape;
         this.count = count;
+        jobRunMs = needs == null ? Size.UNLIMITED : QuotaClaim.runMsOf(needs.job());
     }
 
     /** What one allocation on {@code node} takes from the account; null = the least on any node. */

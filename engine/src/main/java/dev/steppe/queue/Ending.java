@@ -75,6 +75,11 @@ record Ending(
 
     boolean hasPortOf(NodeAmounts need) {
         List<Integer> ports = need.staticPorts();
-        return !ports.isEmpty() && ports.stream().anyMatch(held::hasPort);
+        for (int i = 0; i < ports.size(); i++) {
+            if (held.hasPort(ports.get(i))) {
+                return true;
+            }
+        }
+        return false;
     }
 }

@@ -149,7 +149,7 @@ final class FuturePlan {
         List<Slot> fitting = new ArrayList<>();
         for (Slot slot : slots) {
             Usage growth = slot.growthOf(account.id);
-            if (budget.shortage(growth) == null) {
+            if (budget.fits(growth)) {
                 budget.take(growth);
                 fitting.add(slot);
             }

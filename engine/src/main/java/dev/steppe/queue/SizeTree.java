@@ -44,6 +44,7 @@ final class SizeTree<T> {
         private Size least;
         private QueuePosition first;
         private @Nullable BitSet refusedClasses;
+        private boolean isParked; // of a branch: all its leaves
 
         private Entry(long zOrder, long serial, int bit, @Nullable T value, Size least, QueuePosition first) {
             this.zOrder = zOrder;
@@ -122,6 +123,16 @@ final class SizeTree<T> {
         summarise(leaf.parent);
     }
 
+    /** Searches skip a parked value. It still counts in the summaries, so that a change costs few steps. */
+    void setParked(Entry<T> leaf, boolean isParked) {
+        leaf.isParked = isParked;
+        Entry<T> branch = leaf.parent;
+        while (branch != null && branch.isParked != (branch.child(false).isParked && branch.child(true).isParked)) {
+            branch.isParked = isParked;
+            branch = branch.parent;
+        }
+    }
+
     void remove(Entry<T> leaf) {
         Entry<T> branch = leaf.parent;
         if (branch == null) {
@@ -140,7 +151,7 @@ final class SizeTree<T> {
     }
 
     private static <T> void search(Entry<T> entry, int nodeClass, Visitor<T> visitor) {
-        if (entry.refuses(nodeClass) || !visitor.wants(entry.first, entry.least)) {
+        if (entry.isParked || entry.refuses(nodeClass) || !visitor.wants(entry.first, entry.least)) {
             return;
         }
         boolean isRefused;
@@ -172,6 +183,7 @@ final class SizeTree<T> {
         for (Entry<T> branch = from; branch != null; branch = branch.parent) {
             Entry<T> low = branch.child(false);
             Entry<T> high = branch.child(true);
+            branch.isParked = low.isParked && high.isParked;
             branch.least = low.least.min(high.least);
             branch.first = high.first.isBefore(low.first) ? high.first : low.first;
         }

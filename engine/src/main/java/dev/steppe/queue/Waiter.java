@@ -94,9 +94,8 @@ final class Waiter {
         return sum;
     }
 
-    /** See {@link QuotaClaim#runMsOf}. */
+    /** See {@link Demand#jobRunMs}. */
     long runMs() {
-        Demand.Needs needs = demands.get(0).needs;
-        return needs == null ? Size.UNLIMITED : QuotaClaim.runMsOf(needs.job());
+        return demands.get(0).jobRunMs;
     }
 }

@@ -24,24 +24,27 @@ import org.jspecify.annotations.Nullable;
  * holds the shapes of each lane. Further trees hold the lanes, by the priority with which they may evict, since that
  * decides how much room a node has: once all lanes, and once those of each account.
  *
- * <p>A lane of which an account admits nothing is <em>parked</em> outside these trees until that account grows.
+ * <p>A lane of which an account admits nothing is <em>parked</em>: searches skip it until that account grows.
  * Otherwise every node would visit each tenant that is at its quota.
  */
 final class WaiterIndex {
-    /** An account with more lanes parks none, since each growth would have to bring them all back. */
-    private static final int PARKED_MAX = 16;
-
     private final Forest all = new Forest();
     private final Map<Account, Forest> byAccount = new HashMap<>(); // look-up only, never iterated
     private final Map<LaneKey, Lane> lanes = new HashMap<>(); // look-up only, never iterated
     private final QueueParts parts;
     private long visitedCount;
 
-    /** {@code partition}: the namespace if it has a share or a quota; else empty. */
+    /**
+     * What the demands of a lane have in common.
+     *
+     * @param partition the namespace if it has a share or a quota; else empty
+     * @param isGang gangs of small members would make a lane of large jobs seem to fit everywhere
+     */
     record LaneKey(
             String partition,
             RequirementKey requirements,
             int coreCount,
+            boolean isGang,
             ReclaimRule reclaim,
             List<Account> accounts) {}
 
@@ -74,7 +77,6 @@ final class WaiterIndex {
     private static final class Forest {
         private final NavigableMap<Integer, SizeTree<Lane>> trees = new TreeMap<>(Comparator.reverseOrder());
         private final Set<Lane> parked = new LinkedHashSet<>();
-        private int laneCount;
     }
 
     WaiterIndex(QueueParts parts) {
@@ -100,7 +102,6 @@ final class WaiterIndex {
         for (Account account : first.lane.accounts()) {
             lane.forests.add(byAccount.computeIfAbsent(account, unused -> new Forest()));
         }
-        lane.forests.forEach(forest -> forest.laneCount++);
         return lane;
     }
 
@@ -116,18 +117,27 @@ final class WaiterIndex {
     void unpark(Account account) {
         Forest forest = byAccount.get(account);
         if (forest != null && !forest.parked.isEmpty()) {
-            for (Lane lane : List.copyOf(forest.parked)) {
-                unpark(lane);
-                update(lane);
-            }
+            forest.parked.forEach(lane -> setParkedBy(lane, null));
+            forest.parked.clear();
         }
     }
 
     private void unpark(Lane lane) {
         if (lane.parkedBy != null) {
             Objects.requireNonNull(byAccount.get(lane.parkedBy)).parked.remove(lane);
-            lane.parkedBy = null;
+            setParkedBy(lane, null);
         }
+    }
+
+    private static void setParkedBy(Lane lane, @Nullable Account account) {
+        lane.parkedBy = account;
+        for (int i = 0; i < lane.entries.size(); i++) {
+            treeOf(lane, i).setParked(lane.entries.get(i), account != null);
+        }
+    }
+
+    private static SizeTree<Lane> treeOf(Lane lane, int forestNumber) {
+        return Objects.requireNonNull(lane.forests.get(forestNumber).trees.get(lane.key.reclaim().priority()));
     }
 
     /** The account has refused some demands of the lane. */
@@ -137,7 +147,7 @@ final class WaiterIndex {
         for (Account each : lane.key.accounts()) {
             version += each.version();
         }
-        if (forest.laneCount > PARKED_MAX || lane.admittedVersion == version || lane.parkedBy != null) {
+        if (lane.admittedVersion == version || lane.parkedBy != null) {
             return;
         }
         AdmissionSearch search = new AdmissionSearch(lane.key, account, nowMs);
@@ -145,8 +155,7 @@ final class WaiterIndex {
         if (search.hasFound) {
             lane.admittedVersion = version;
         } else {
-            takeOut(lane);
-            lane.parkedBy = account;
+            setParkedBy(lane, account);
             forest.parked.add(lane);
         }
     }
@@ -232,11 +241,7 @@ final class WaiterIndex {
         if (root == null) {
             takeOut(lane);
             unpark(lane);
-            lane.forests.forEach(forest -> forest.laneCount--);
             lanes.remove(lane.key);
-            return;
-        }
-        if (lane.parkedBy != null) {
             return;
         }
         // A lane that replaces allocations may fit where nothing is free.
@@ -248,9 +253,10 @@ final class WaiterIndex {
                 SizeTree<Lane> tree = forest.trees.computeIfAbsent(priority, unused -> new SizeTree<>());
                 lane.entries.add(tree.add(lane, least, root.first()));
             }
+            setParkedBy(lane, lane.parkedBy);
         } else if (!lane.entries.get(0).first().equals(root.first())) {
             for (int i = 0; i < lane.entries.size(); i++) {
-                Objects.requireNonNull(lane.forests.get(i).trees.get(priority)).move(lane.entries.get(i), root.first());
+                treeOf(lane, i).move(lane.entries.get(i), root.first());
             }
         }
     }
@@ -258,11 +264,10 @@ final class WaiterIndex {
     private static void takeOut(Lane lane) {
         int priority = lane.key.reclaim().priority();
         for (int i = 0; i < lane.entries.size(); i++) {
-            Forest forest = lane.forests.get(i);
-            SizeTree<Lane> tree = Objects.requireNonNull(forest.trees.get(priority));
+            SizeTree<Lane> tree = treeOf(lane, i);
             tree.remove(lane.entries.get(i));
             if (tree.root() == null) {
-                forest.trees.remove(priority);
+                lane.forests.get(i).trees.remove(priority);
             }
         }
         lane.entries.clear();

@@ -1,5 +1,6 @@
 package dev.steppe.model.quota;
 
+import java.util.Objects;
 import dev.steppe.base.Internal;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.placement.QuotaShortage;
@@ -25,6 +26,11 @@ public final class QuotaBudget {
     private Usage claimed = Usage.NONE;
     /** The usage without {@link #claimed} when the plan began. */
     private Usage live = Usage.NONE;
+
+    /** In the order in which they are checked. */
+    private enum Dimension {
+        CORES, CPU, MEMORY, UNBOUNDED, MEMORY_MAX, AMOUNT, DEVICE
+    }
 
     /** The budget of a plan that begins with {@code used}. */
     public QuotaBudget(String quota, QuotaLimit limit, Usage used) {
@@ -58,26 +64,34 @@ public final class QuotaBudget {
      * they count on the end of the victims.
      */
     public boolean mayEvictFor(Usage need) {
-        Usage contended = new Usage(
-                claimed.cpuMhz(),
-                need.coreCount() == 0 ? 0 : claimed.coreCount(),
-                claimed.memoryMb(),
-                claimed.memoryMaxMb(),
-                0,
-                claimed.devices(),
-                claimed.amounts());
-        SortedMap<String, Integer> devices = new TreeMap<>(limit.devices());
-        devices.keySet().removeIf(name -> !DeviceNames.mayCount(need, name));
-        SortedMap<String, Long> amounts = limit.amounts().toMap();
-        amounts.keySet().removeIf(name -> need.amounts().get(name) == 0);
-        QuotaLimit shared = new QuotaLimit(
-                limit.cpuMhz(),
-                limit.coreCount(),
-                limit.memoryMb(),
-                limit.memoryMaxMb(),
-                devices,
-                NamedAmounts.of(amounts));
-        return new QuotaBudget(quota, shared, live).shortage(contended) == null;
+        if (claimed.cpuMhz() > left(limit.cpuMhz(), 1, live.cpuMhz(), live.cpuMhz())
+                || claimed.memoryMb() > left(limit.memoryMb(), 1, live.memoryMb(), live.memoryMb())
+                || claimed.memoryMaxMb() > left(limit.memoryMaxMb(), 1, live.memoryMaxMb(), live.memoryMaxMb())
+                || (need.coreCount() != 0
+                        && claimed.coreCount() > left(limit.coreCount(), 1, live.coreCount(), live.coreCount()))) {
+            return false;
+        }
+        for (int i = 0; i < need.amounts().size(); i++) {
+            String name = need.amounts().nameAt(i);
+            long inUse = live.amounts().get(name);
+            if (claimed.amounts().get(name) > left(limit.amounts().get(name), 1, inUse, inUse)) {
+                return false;
+            }
+        }
+        return need.devices().isEmpty() || mayEvictForDevices(need);
+    }
+
+    private boolean mayEvictForDevices(Usage need) {
+        for (Map.Entry<String, Integer> device : limit.devices().entrySet()) {
+            String name = device.getKey();
+            long inUse = DeviceNames.thousandthsIn(live, name);
+            if (DeviceNames.mayCount(need, name)
+                    && DeviceNames.thousandthsIn(claimed, name)
+                            > left(device.getValue(), Usage.WHOLE_DEVICE, inUse, inUse)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** The plan stops a lost allocation. Its replacement needs room if jobs ahead have counted on its end. */
@@ -115,68 +129,89 @@ public final class QuotaBudget {
 
     /** False only if there is a {@link #shortage} for a need with at least these amounts. Allocates nothing. */
     public boolean mayHaveRoomFor(long cpuMhz, long memoryMb, NamedAmounts amounts) {
-        boolean hasRoom = cpuMhz <= cpuMhzLeft() && memoryMb <= memoryMbLeft();
-        for (int i = 0; hasRoom && i < amounts.size(); i++) {
-            String name = amounts.nameAt(i);
-            hasRoom = amounts.amountAt(i)
-                    <= left(
-                            limit.amounts().get(name),
-                            1,
-                            before.amounts().get(name),
-                            used.amounts().get(name));
-        }
-        return hasRoom;
+        return cpuMhz <= cpuMhzLeft() && memoryMb <= memoryMbLeft() && firstShortOf(amounts) == null;
+    }
+
+    /** Whether {@code need} has no {@link #shortage}. Spares the message. */
+    public boolean fits(Usage need) {
+        return firstShortFor(need) == null;
+    }
+
+    /** The same if the plan also gave back {@code freed}. */
+    public boolean fitsWithout(Usage freed, Usage need) {
+        Usage now = used;
+        release(freed);
+        boolean fits = fits(need);
+        used = now;
+        return fits;
     }
 
     /** The first limit that {@code need} would exceed; null if it fits. */
     public @Nullable QuotaShortage shortage(Usage need) {
+        Dimension dimension = firstShortFor(need);
+        return dimension == null ? null : switch (dimension) {
+            case CORES -> exhausted("cores", used.coreCount() + need.coreCount(), limit.coreCount());
+            case CPU -> exhausted("cpu", used.cpuMhz() + need.cpuMhz(), limit.cpuMhz());
+            case MEMORY -> exhausted("memory", used.memoryMb() + need.memoryMb(), limit.memoryMb());
+            case UNBOUNDED -> new QuotaShortage(quota, "memory_max exhausted (a task has no memory limit)");
+            case MEMORY_MAX -> exhausted("memory_max", used.memoryMaxMb() + need.memoryMaxMb(), limit.memoryMaxMb());
+            case AMOUNT -> {
+                String name = Objects.requireNonNull(firstShortOf(need.amounts()));
+                yield exhausted(name, used.amounts().get(name) + need.amounts().get(name), limit.amounts().get(name));
+            }
+            case DEVICE -> {
+                String name = Objects.requireNonNull(firstShortDeviceFor(need));
+                long thousandths = DeviceNames.thousandthsIn(used, name) + DeviceNames.thousandthsIn(need, name);
+                String count = BigDecimal.valueOf(thousandths, 3).stripTrailingZeros().toPlainString();
+                yield exhausted("device " + name, count, Objects.requireNonNull(limit.devices().get(name)));
+            }
+        };
+    }
+
+    private @Nullable Dimension firstShortFor(Usage need) {
         if (need.coreCount() > left(limit.coreCount(), 1, before.coreCount(), used.coreCount())) {
-            return exhausted("cores", used.coreCount() + need.coreCount(), limit.coreCount());
+            return Dimension.CORES;
         }
         if (need.cpuMhz() > cpuMhzLeft()) {
-            return exhausted("cpu", used.cpuMhz() + need.cpuMhz(), limit.cpuMhz());
+            return Dimension.CPU;
         }
         if (need.memoryMb() > memoryMbLeft()) {
-            return exhausted("memory", used.memoryMb() + need.memoryMb(), limit.memoryMb());
+            return Dimension.MEMORY;
         }
         if (limit.memoryMaxMb() != QuotaLimit.UNLIMITED
                 && need.unboundedCount() > Math.max(0, before.unboundedCount() - used.unboundedCount())) {
-            return new QuotaShortage(quota, "memory_max exhausted (a task has no memory limit)");
+            return Dimension.UNBOUNDED;
         }
         if (need.memoryMaxMb() > left(limit.memoryMaxMb(), 1, before.memoryMaxMb(), used.memoryMaxMb())) {
-            return exhausted("memory_max", used.memoryMaxMb() + need.memoryMaxMb(), limit.memoryMaxMb());
+            return Dimension.MEMORY_MAX;
         }
-        for (int i = 0; i < need.amounts().size(); i++) {
-            String name = need.amounts().nameAt(i);
-            long inUse = used.amounts().get(name);
-            if (need.amounts().amountAt(i)
-                    > left(limit.amounts().get(name), 1, before.amounts().get(name), inUse)) {
-                return exhausted(
-                        name,
-                        inUse + need.amounts().amountAt(i),
-                        limit.amounts().get(name));
-            }
+        if (firstShortOf(need.amounts()) != null) {
+            return Dimension.AMOUNT;
         }
-        return need.devices().isEmpty() ? null : deviceShortage(need);
+        return need.devices().isEmpty() || firstShortDeviceFor(need) == null ? null : Dimension.DEVICE;
     }
 
-    /** The same if the plan also gave back {@code freed}. */
-    public @Nullable QuotaShortage shortageWithout(Usage freed, Usage need) {
-        Usage now = used;
-        release(freed);
-        QuotaShortage shortage = shortage(need);
-        used = now;
-        return shortage;
+    private @Nullable String firstShortOf(NamedAmounts need) {
+        for (int i = 0; i < need.size(); i++) {
+            if (need.amountAt(i) > leftOf(need.nameAt(i))) {
+                return need.nameAt(i);
+            }
+        }
+        return null;
+    }
+
+    private long leftOf(String name) {
+        return left(limit.amounts().get(name), 1, before.amounts().get(name), used.amounts().get(name));
     }
 
     /** Whether {@code need} exceeds a limit only because of what the jobs ahead have claimed. */
     public boolean isShortByClaims(Usage need) {
-        if (claimed.equals(Usage.NONE) || shortage(need) == null) {
+        if (claimed.equals(Usage.NONE) || fits(need)) {
             return false;
         }
         QuotaBudget unclaimed = new QuotaBudget(quota, limit, live);
         unclaimed.used = used.minus(claimed);
-        return unclaimed.shortage(need) == null;
+        return unclaimed.fits(need);
     }
 
     /** By how much the CPU, the memory and the named amounts of {@code need} exceed what is left. */
@@ -184,12 +219,7 @@ public final class QuotaBudget {
         NamedAmounts named = NamedAmounts.NONE;
         for (int i = 0; i < need.amounts().size(); i++) {
             String name = need.amounts().nameAt(i);
-            long left = left(
-                    limit.amounts().get(name),
-                    1,
-                    before.amounts().get(name),
-                    used.amounts().get(name));
-            named = named.plus(NamedAmounts.of(name, Math.max(0, need.amounts().amountAt(i) - left)));
+            named = named.plus(NamedAmounts.of(name, Math.max(0, need.amounts().amountAt(i) - leftOf(name))));
         }
         long cpuMhz = Math.max(0, need.cpuMhz() - cpuMhzLeft());
         long memoryMb = Math.max(0, need.memoryMb() - memoryMbLeft());
@@ -204,7 +234,7 @@ public final class QuotaBudget {
         int high = countMax;
         while (low < high) {
             int middle = (low + high + 1) >>> 1;
-            if (shortage(need.times(middle)) == null) {
+            if (fits(need.times(middle))) {
                 low = middle;
             } else {
                 high = middle - 1;
@@ -213,14 +243,13 @@ public final class QuotaBudget {
         return low;
     }
 
-    private @Nullable QuotaShortage deviceShortage(Usage need) {
+    private @Nullable String firstShortDeviceFor(Usage need) {
         for (Map.Entry<String, Integer> device : limit.devices().entrySet()) {
             String name = device.getKey();
-            long needed = DeviceNames.thousandthsIn(need, name);
             long inUse = DeviceNames.thousandthsIn(used, name);
-            if (needed > left(device.getValue(), Usage.WHOLE_DEVICE, DeviceNames.thousandthsIn(before, name), inUse)) {
-                BigDecimal count = BigDecimal.valueOf(inUse + needed, 3).stripTrailingZeros();
-                return exhausted("device " + name, count.toPlainString(), device.getValue());
+            if (DeviceNames.thousandthsIn(need, name)
+                    > left(device.getValue(), Usage.WHOLE_DEVICE, DeviceNames.thousandthsIn(before, name), inUse)) {
+                return name;
             }
         }
         return null;

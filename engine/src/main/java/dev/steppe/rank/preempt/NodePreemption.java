@@ -34,6 +34,9 @@ final class NodePreemption {
     private final GroupNeed need;
     private final List<Victim> candidates;
     private final long[] lacking;
+    /** Whether ports, cores or devices have to be freed. If not, no choice of victims needs that costly check. */
+    private final boolean lacksParts;
+
 
     private Victim[] options = {}; // the smallest first
     private long[][] freed = {};
@@ -54,6 +57,7 @@ final class NodePreemption {
         this.need = need;
         this.candidates = candidates;
         lacking = need.lackingOn(node, live);
+        lacksParts = !need.hasParts(node, live, shuttingDown);
     }
 
     /**
@@ -70,7 +74,7 @@ final class NodePreemption {
             add(freedBy(candidates.get(fewest)), -1, left);
             fewest++;
         }
-        if (!need.requestsParts() || hasParts(candidates.subList(0, fewest))) {
+        if (!lacksParts || hasParts(candidates.subList(0, fewest))) {
             return fewest;
         }
         int most = candidates.size();
@@ -106,7 +110,7 @@ final class NodePreemption {
 
     private boolean hasParts(List<Victim> gone) {
         if (gone.isEmpty()) {
-            return need.hasParts(node, live, shuttingDown);
+            return !lacksParts;
         }
         Set<AllocationId> ids = new HashSet<>(); // never iterated
         gone.forEach(victim -> onNode(victim).forEach(member -> ids.add(member.id())));
@@ -172,7 +176,7 @@ final class NodePreemption {
     }
 
     private boolean helps(Victim victim) {
-        if (need.requestsParts()
+        if (lacksParts
                 && onNode(victim).stream().anyMatch(member -> !member.held().isNone())) {
             return true;
         }
@@ -211,7 +215,7 @@ final class NodePreemption {
     }
 
     private boolean hasPartsWithout(List<Integer> gone) {
-        return !need.requestsParts()
+        return !lacksParts
                 || hasParts(gone.stream().map(i -> options[i]).toList());
     }
 
@@ -225,7 +229,7 @@ final class NodePreemption {
      */
     private void pick(int count, int from, int taken, long cost, long[] left) {
         if (taken == count) {
-            stepCount += need.requestsParts() ? STEPS_OF_PARTS : 0;
+            stepCount += lacksParts ? STEPS_OF_PARTS : 0;
             int[] found = Arrays.copyOf(picked, count);
             if (hasPartsWithout(Arrays.stream(found).boxed().toList())) {
                 best = found;
