@@ -63,11 +63,15 @@ public final class TimeExtensions {
         return !claims.isEmpty() && claims.future() == null && job.spec().type() == JobType.BATCH;
     }
 
-    /** Log time at which the allocation was placed. The view must have a timeline. */
-    public static long placedMs(AllocationCursor live, StateView view) {
+    /**
+     * Log time at which the allocation has run for {@code runMs}; at least 1. The view must have a timeline. Log time
+     * stands still without a leader, so the allocation may be older than all of it.
+     */
+    public static long endAfter(AllocationCursor live, long runMs, StateView view) {
         Timeline timeline = view.timeline();
-        long ageMs = timeline.wallMs(view.logTimeMs(), view.index()) - timeline.writtenMs(live.createIndex());
-        return Math.max(0, view.logTimeMs() - Math.max(0, ageMs));
+        long nowMs = view.logTimeMs();
+        long ageMs = Math.max(0, timeline.wallMs(nowMs, view.index()) - timeline.writtenMs(live.createIndex()));
+        return Math.max(1, nowMs + Math.min(runMs - ageMs, NO_END - nowMs));
     }
 
     /** Log time at which reservations expect the allocation to end; Long.MAX_VALUE if they expect no time. */
@@ -81,11 +85,7 @@ public final class TimeExtensions {
         TaskGroup group =
                 version == null ? null : version.spec().group(live.group()).orElse(null);
         long runMs = group == null ? 0 : group.policies().maxRunDurationMs();
-        if (runMs == 0 || view.timeline().markCount() == 0) {
-            return NO_END;
-        }
-        long placedMs = placedMs(live, view);
-        return placedMs + Math.min(runMs, NO_END - placedMs);
+        return runMs == 0 || view.timeline().markCount() == 0 ? NO_END : endAfter(live, runMs, view);
     }
 
     /**

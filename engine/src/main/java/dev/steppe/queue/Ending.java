@@ -56,7 +56,7 @@ record Ending(
         if (runMs == 0 || view.timeline().markCount() == 0) {
             return SOME_TIME;
         }
-        return after(TimeExtensions.placedMs(live, view), runMs);
+        return Math.min(SOME_TIME, TimeExtensions.endAfter(live, runMs, view));
     }
 
     /** When work ends that begins at {@code startMs}; at most {@link #SOME_TIME}. */

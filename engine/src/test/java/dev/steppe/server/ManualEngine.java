@@ -27,6 +27,7 @@ import dev.steppe.raft.api.RaftConfig;
 import dev.steppe.rank.Scorer;
 import dev.steppe.rank.Wish;
 import dev.steppe.state.proposal.ProposedState;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -96,6 +97,13 @@ final class ManualEngine implements AutoCloseable {
         } catch (OperatingFault fault) {
             throw new AssertionError(fault);
         }
+        open();
+    }
+
+    /** The next server is elected after so long. */
+    void restartAfter(Duration outage) {
+        engine.close();
+        now = now.plus(outage);
         open();
     }
 

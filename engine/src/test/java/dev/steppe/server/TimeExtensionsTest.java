@@ -229,4 +229,23 @@ final class TimeExtensionsTest {
         assertEquals(List.of(), manual.reasons("short"));
         assertEquals(evaluationCount, evaluations().size(), "the sweep has repaired nothing");
     }
+
+    /** "long" ends at minute 60. "short" starts at minute 10, and then the region has no leader for 15 minutes. */
+    @ParameterizedTest
+    @CsvSource({"49, 1", "51, 0"})
+    void timeWithoutALeaderCountsTowardsEachLimit(int minutes, long version, @TempDir Path directory) {
+        keepLogIn(directory);
+        Task half = Scarce.CPU.needing(2);
+        Scarce.CPU.provide(manual, "a");
+        manual.submit(
+                timed("long", 1, half, 60),
+                batch("big", 1, Scarce.CPU.needing(4)).withPriority(90));
+        manual.pass(10 * 60_000);
+        manual.submit(timed("short", 1, half, 30));
+        manual.restartAfter(Duration.ofMinutes(15));
+
+        manual.submit(timed("short", 1, half, minutes));
+
+        assertEquals(List.of(version), versions("short"));
+    }
 }
