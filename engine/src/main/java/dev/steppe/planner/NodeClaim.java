@@ -23,14 +23,30 @@ public record NodeClaim(List<Grant> grants, List<Reservation> reservations) {
     public record Grant(JobKey job, QueuePosition position, int allocationCount, NodeAmounts amounts) {}
 
     /**
+     * When a reservation is planned to use its node, in log time.
+     *
+     * @param afterMs it follows the reservations ahead that end by then, and runs beside the others; 0 = beside all
+     * @param startMs {@link Promise#UNKNOWN} if an allocation without a time limit is in its way
+     * @param endMs Long.MAX_VALUE for a service, and one less for batch work whose end is not known
+     */
+    public record Span(long afterMs, long startMs, long endMs) {
+        /** Beside all others, from an unknown time and for ever. */
+        public static final Span OPEN = new Span(0, Promise.UNKNOWN, Long.MAX_VALUE);
+    }
+
+    /**
      * A job holds {@code amounts} while allocations in its way end.
      *
      * @param awaited what is sure to have come free when the job starts
-     * @param startMs log time at which the job is expected to start; {@link #UNKNOWN} if it waits for an allocation
-     *     without a time limit
+     * @param startMs log time until which later jobs may backfill; never after the start of the span
      */
-    public record Reservation(Precedence precedence, NodeAmounts amounts, NodeAmounts awaited, long startMs)
-            implements Promise {}
+    public record Reservation(Precedence precedence, NodeAmounts amounts, NodeAmounts awaited, long startMs, Span span)
+            implements Promise {
+        /** With an {@linkplain Span#OPEN open} span. */
+        public Reservation(Precedence precedence, NodeAmounts amounts, NodeAmounts awaited, long startMs) {
+            this(precedence, amounts, awaited, startMs, Span.OPEN);
+        }
+    }
 
     /**
      * How much of {@code free} an allocation may take without delaying the reservations that hold against it;
@@ -40,13 +56,39 @@ public record NodeClaim(List<Grant> grants, List<Reservation> reservations) {
      */
     public static NodeAmounts spare(
             NodeAmounts free, List<Reservation> reservations, Predicate<Precedence> binds, long endMs) {
-        NodeAmounts left = free;
+        return left(free, reservations, binds, endMs, true);
+    }
+
+    /** The same if nothing more comes free than {@code free}. */
+    static NodeAmounts spareWithoutEnds(
+            NodeAmounts free, List<Reservation> reservations, Predicate<Precedence> binds, long endMs) {
+        return left(free, reservations, binds, endMs, false);
+    }
+
+    private static NodeAmounts left(
+            NodeAmounts free,
+            List<Reservation> reservations,
+            Predicate<Precedence> binds,
+            long endMs,
+            boolean countsEnds) {
+        NodeAmounts besideAll = free;
         NodeAmounts spare = NodeAmounts.ALL;
-        for (Reservation reservation : reservations) {
-            if (endMs > reservation.startMs && binds.test(reservation.precedence)) {
-                left = left.minus(reservation.amounts);
-                spare = spare.min(left.plus(reservation.awaited));
+        for (int i = 0; i < reservations.size(); i++) {
+            Reservation reservation = reservations.get(i);
+            if (endMs <= reservation.startMs || !binds.test(reservation.precedence)) {
+                continue;
             }
+            besideAll = besideAll.minus(reservation.amounts);
+            NodeAmounts left = countsEnds ? besideAll.plus(reservation.awaited) : besideAll;
+            for (int ahead = 0; ahead < i && reservation.span.afterMs != 0; ahead++) {
+                Reservation other = reservations.get(ahead);
+                if (other.span.endMs <= reservation.span.afterMs
+                        && endMs > other.startMs
+                        && binds.test(other.precedence)) {
+                    left = left.plus(other.amounts);
+                }
+            }
+            spare = spare.min(left);
         }
         return spare;
     }

@@ -159,12 +159,8 @@ public final class TimeExtensions {
                 left = left.plus(NodeAmounts.of(other.resources(), other.held()));
             }
         }
-        for (NodeClaim.Reservation reservation : claim.reservations()) {
-            if (stay.newEndMs() > reservation.startMs() && binds.test(reservation.precedence())) {
-                left = left.minus(reservation.amounts());
-            }
-        }
-        return left.covers(stay.need());
+        return NodeClaim.spareWithoutEnds(left, claim.reservations(), binds, stay.newEndMs())
+                .covers(stay.need());
     }
 
     /** Whether a replacement that is placed now may have the quota and the limits of the live allocation. */

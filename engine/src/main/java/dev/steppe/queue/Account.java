@@ -35,6 +35,9 @@ final class Account {
     private final Accounts owner;
     private final Calendar calendar;
     private final List<Reserved> reserved = new ArrayList<>(); // in the order of their precedences
+    /** The same as they count: a job that is granted all that it needs keeps only its turn, or it would count twice. */
+    private List<Reserved> counted = List.of();
+
     private final NavigableMap<Waiter, QuotaClaim> grants = new TreeMap<>(Waiter.ORDER.reversed());
     /** By the reservations that hold and by the priority that may evict; valid until a claim or the usage changes. */
     private final List<Headroom> headrooms = new ArrayList<>();
@@ -73,6 +76,11 @@ final class Account {
         @Override
         public long startMs() {
             return claim.startMs();
+        }
+
+        private Reserved emptied() {
+            return new Reserved(
+                    waiter, new QuotaClaim(claim.quota(), precedence(), Usage.NONE, startMs()), need, isAwaited);
         }
 
         /** Whether it keeps from the account all that {@code earlier} did. */
@@ -153,7 +161,7 @@ final class Account {
      * @param priority with which they may evict; 0 = they may not
      */
     boolean mayAdmit(@Nullable String namespace, int priority, QueuePosition position, Size least, long nowMs) {
-        long bits = Promise.surelyBinding(reserved, namespace, position, Ending.after(nowMs, least.runMs()));
+        long bits = Promise.surelyBinding(counted, namespace, position, Ending.after(nowMs, least.runMs()));
         boolean hasGrants = !grants.isEmpty() && doAllGrantsHold(namespace, position);
         boolean hasRoom = id.mayHaveRoomFor(least, headroom(bits, hasGrants, 0))
                 || (priority != 0 && id.mayHaveRoomFor(least, headroom(bits, hasGrants, priority)));
@@ -186,7 +194,7 @@ final class Account {
         taken = hasGrants ? taken.plus(granted) : taken;
         for (long bits = reservationBits; bits != 0; bits &= bits - 1) {
             taken = taken.plus(
-                    reserved.get(Long.numberOfTrailingZeros(bits)).claim.amounts());
+                    counted.get(Long.numberOfTrailingZeros(bits)).claim.amounts());
         }
         QuotaBudget budget = budgetBeside(taken);
         if (priority != 0) {
@@ -231,8 +239,8 @@ final class Account {
             }
         }
         boolean needsAll = waiter.isAllAtOnce() && !waiter.replaces() && waiter.grants.isEmpty();
-        Predicate<Usage> isEnough = freed -> budget.fitsWithout(freed, need)
-                && (!needsAll || budget.fitsWithout(freed, waiter.partOf(id)));
+        Predicate<Usage> isEnough =
+                freed -> budget.fitsWithout(freed, need) && (!needsAll || budget.fitsWithout(freed, waiter.partOf(id)));
         int priority = demand.lane.reclaim().priority();
         boolean fits = isEnough.test(Usage.NONE);
         if (!fits && priority != 0) {
@@ -257,10 +265,10 @@ final class Account {
 
     /** The reservations that hold against the waiter. */
     private Usage binding(Waiter waiter, long nowMs) {
-        Predicate<Precedence> binds = Promise.binding(reserved, waiter.job, waiter.position);
+        Predicate<Precedence> binds = Promise.binding(counted, waiter.job, waiter.position);
         long endMs = Ending.after(nowMs, waiter.runMs());
         Usage sum = Usage.NONE;
-        for (Reserved other : reserved) {
+        for (Reserved other : counted) {
             sum = endMs > other.startMs() && binds.test(other.precedence()) ? sum.plus(other.claim.amounts()) : sum;
         }
         return sum;
@@ -289,7 +297,8 @@ final class Account {
                 && !id.partOf(old.need(), old.need().amounts()).equals(Usage.NONE)
                 && old.precedence().binds(waiter.job, waiter.position)
                 && reserved.stream()
-                        .noneMatch(each -> each.claim.needing(each.need).equals(old));
+                        .noneMatch(each -> each.claim.needing(each.need).equals(old)
+                                || each.emptied().claim.needing(each.need).equals(old));
     }
 
     /** Whether another job has a grant that holds against the waiter. */
@@ -302,8 +311,7 @@ final class Account {
         QuotaBudget budget = budgetBeside(used());
         return waiter.failedIndex < changedIndex
                 && waiter.demands.stream()
-                        .anyMatch(demand ->
-                                !budget.fits(demand.partOf(id, null).times(demand.count)));
+                        .anyMatch(demand -> !budget.fits(demand.partOf(id, null).times(demand.count)));
     }
 
     /** Adds {@code amounts}, which may be negative, to the grant of the waiter that has this precedence. */
@@ -312,14 +320,29 @@ final class Account {
         granted = granted.plus(amounts);
         Usage sum = before == null ? amounts : amounts.plus(before.amounts());
         grants.put(waiter, new QuotaClaim(id.claimName(), precedence, sum));
-        onChange(false);
+        findCounted();
+        onChange(reservedBy(waiter) != null && isGrantedAll(waiter));
         owner.onClaim(this);
+    }
+
+    private void findCounted() {
+        counted = grants.isEmpty()
+                ? reserved
+                : reserved.stream()
+                        .map(each -> isGrantedAll(each.waiter) ? each.emptied() : each)
+                        .toList();
+    }
+
+    private boolean isGrantedAll(Waiter waiter) {
+        QuotaClaim grant = grants.get(waiter);
+        return grant != null && waiter.partOf(id).beyond(grant.amounts()).equals(Usage.NONE);
     }
 
     void revokeGrants(Waiter waiter) {
         QuotaClaim claim = grants.remove(waiter);
         if (claim != null) {
             granted = granted.minus(claim.amounts());
+            findCounted();
             onChange(true);
             owner.onClaim(this);
         }
@@ -343,6 +366,7 @@ final class Account {
             reserved.add(next);
             reserved.sort(Comparator.comparing(Reserved::precedence, Precedence.ORDER));
         }
+        findCounted();
         // With a turn, a new reservation frees its job from those that come after it.
         onChange(next == null
                 || (before != null && !next.isAsStrictAs(before))
@@ -415,6 +439,6 @@ final class Account {
 
     void addClaimsTo(List<QuotaClaim> all) {
         all.addAll(grants.values());
-        reserved.forEach(each -> all.add(each.claim.needing(each.need)));
+        counted.forEach(each -> all.add(each.claim.needing(each.need)));
     }
 }

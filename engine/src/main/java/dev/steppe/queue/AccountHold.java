@@ -20,6 +20,7 @@ final class AccountHold {
     private Map<Account, Usage> needs = Map.of(); // in the order of the waiter's accounts
     private boolean isAwaiting;
     private long promisedMs = Promise.UNKNOWN;
+    private long overtakenMs = Long.MAX_VALUE;
 
     AccountHold(Waiter waiter) {
         this.waiter = waiter;
@@ -28,6 +29,11 @@ final class AccountHold {
     /** Whether an account has room only after the nodes. */
     boolean isAwaiting() {
         return isAwaiting;
+    }
+
+    /** See {@link Hold#overtaken}. */
+    long overtakenMs() {
+        return overtakenMs;
     }
 
     void forgetPromise() {
@@ -97,6 +103,7 @@ final class AccountHold {
 
     private void write(Precedence precedence, long startMs, Horizon horizon) {
         promisedMs = Hold.promised(promisedMs, startMs, horizon.nowMs());
+        overtakenMs = needs.isEmpty() ? Long.MAX_VALUE : Hold.overtaken(promisedMs, startMs, horizon.nowMs());
         needs.forEach((account, need) -> {
             Usage ahead = account.reservedBefore(precedence);
             // Only the first holder counts on an end, or two would count on the same.

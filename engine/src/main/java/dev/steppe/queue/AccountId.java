@@ -64,11 +64,8 @@ record AccountId(boolean isLimit, String name) {
         NodeAmounts amounts = least.amounts();
         int count = least.count();
         return isLimit
-                ? budget.mayHaveRoomFor(0, 0, least.limits().times(count))
-                : budget.mayHaveRoomFor(
-                        count * amounts.cpuMhz(),
-                        count * amounts.memoryMb(),
-                        amounts.named().times(count));
+                ? budget.mayHaveRoomFor(0, 0, least.limits(), count)
+                : budget.mayHaveRoomFor(amounts.cpuMhz(), amounts.memoryMb(), amounts.named(), count);
     }
 
     QuotaLimit limitIn(StateView view) {

@@ -24,6 +24,7 @@ final class Accounts {
     private final Set<Account> claimed = new LinkedHashSet<>();
     private final Set<Account> grown = new LinkedHashSet<>();
     private final Set<Account> reservable = new LinkedHashSet<>();
+    private final List<Account> limits = new ArrayList<>();
     private final Calendar calendar;
     private final boolean hasShares;
     private @Nullable List<QuotaClaim> snapshot; // null after a change
@@ -38,9 +39,29 @@ final class Accounts {
         List<AccountId> ids = AccountId.of(namespace, limits, calendar.view());
         return ids.isEmpty()
                 ? List.of()
-                : ids.stream()
-                        .map(id -> byId.computeIfAbsent(id, unused -> new Account(id, this, calendar)))
-                        .toList();
+                : ids.stream().map(id -> byId.computeIfAbsent(id, this::open)).toList();
+    }
+
+    private Account open(AccountId id) {
+        Account account = new Account(id, this, calendar);
+        if (id.isLimit()) {
+            limits.add(account);
+        }
+        return account;
+    }
+
+    /** Those on which one of the namespaces can draw; an account may come twice. */
+    List<Account> openTo(Set<String> namespaces) {
+        List<Account> open = new ArrayList<>(limits);
+        for (String namespace : namespaces) {
+            for (AccountId id : AccountId.of(namespace, NamedAmounts.NONE, calendar.view())) {
+                Account quota = byId.get(id);
+                if (quota != null) {
+                    open.add(quota);
+                }
+            }
+        }
+        return open;
     }
 
     /** The account of a limit that a waiter needs. */

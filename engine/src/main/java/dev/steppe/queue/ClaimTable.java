@@ -27,6 +27,8 @@ final class ClaimTable {
     private static final NodeClaim[] NO_CLAIMS = new NodeClaim[0];
     private static final Comparator<Reservation> RESERVATION_ORDER =
             Comparator.comparing(Reservation::precedence, Precedence.ORDER);
+    private static final Comparator<Reservation> LATEST_END =
+            Comparator.comparingLong(reservation -> -reservation.span().endMs());
 
     private final Int2ObjectHashMap<List<Grant>> grants = new Int2ObjectHashMap<>(); // look-up only
     private final Int2ObjectHashMap<List<Reservation>> reservations = new Int2ObjectHashMap<>(); // look-up only
@@ -149,6 +151,8 @@ final class ClaimTable {
     /** Whether {@code later} keeps from the node all that {@code earlier} did. */
     private static boolean isAsStrict(Reservation later, Reservation earlier) {
         return later.startMs() <= earlier.startMs()
+                && later.span().afterMs() <= earlier.span().afterMs()
+                && later.span().endMs() >= earlier.span().endMs()
                 && later.amounts().equals(earlier.amounts())
                 && earlier.awaited().covers(later.awaited())
                 && later.precedence().isAsStrictAs(earlier.precedence());
@@ -229,16 +233,20 @@ final class ClaimTable {
         return reservations.getOrDefault(ordinal, List.of());
     }
 
-    /** What the holders ahead of {@code precedence} have reserved of the node. */
-    NodeAmounts reservedBefore(Precedence precedence, int ordinal) {
-        NodeAmounts sum = NodeAmounts.NONE;
+    /** The reservations of the node that are ahead of {@code precedence}, the latest end first. */
+    List<Reservation> aheadOf(Precedence precedence, int ordinal) {
         List<Reservation> all = reservationsOn(ordinal);
-        for (int i = 0; i < all.size(); i++) {
-            sum = all.get(i).precedence().isAheadOf(precedence)
-                    ? sum.plus(all.get(i).amounts())
-                    : sum;
+        List<Reservation> ahead = List.of();
+        for (int i = all.size() - 1; i >= 0; i--) {
+            if (all.get(i).precedence().isAheadOf(precedence)) {
+                ahead = ahead.isEmpty() ? new ArrayList<>(i + 1) : ahead;
+                ahead.add(all.get(i));
+            }
         }
-        return sum;
+        if (ahead.size() > 1) {
+            ahead.sort(LATEST_END);
+        }
+        return ahead;
     }
 
     /** Sets what {@code job} holds of the node; null = nothing. */

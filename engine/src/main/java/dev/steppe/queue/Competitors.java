@@ -25,6 +25,7 @@ final class Competitors {
     /** Unique; orders those that are unsettled by equal positions. */
     final long number;
 
+    private @Nullable Candidate firstHolder; // a cache
     private final Map<List<Object>, Line> lines = new LinkedHashMap<>();
 
     /** The place of a candidate in {@link Waiter#ORDER}, which outlasts the candidate. */
@@ -100,6 +101,23 @@ final class Competitors {
         if (--candidate.line.waiterCount == 0) {
             lines.remove(candidate.line.key);
         }
+    }
+
+    void setHolders(List<Candidate> chosen) {
+        holders = chosen;
+        firstHolder = null;
+    }
+
+    /** The first that holds nodes, or may; null if there is none. */
+    @Nullable
+    Candidate firstHolder() {
+        if (firstHolder == null || !firstHolder.isHolder || firstHolder.hold.awaitsAccount()) {
+            firstHolder = holders.stream()
+                    .filter(holder -> holder.isHolder && !holder.hold.awaitsAccount())
+                    .findFirst()
+                    .orElse(null);
+        }
+        return firstHolder;
     }
 
     Collection<Line> lines() {

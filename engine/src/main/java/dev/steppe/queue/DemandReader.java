@@ -90,7 +90,12 @@ final class DemandReader {
         }
         waiter.topology = Topology.NONE;
         WaiterIndex.LaneKey lane = new WaiterIndex.LaneKey(
-                partition, RequirementKey.UNKNOWN, 0, false, ReclaimRule.NONE, accounts.of(namespace, NamedAmounts.NONE));
+                partition,
+                RequirementKey.UNKNOWN,
+                0,
+                false,
+                ReclaimRule.NONE,
+                accounts.of(namespace, NamedAmounts.NONE));
         Size size = new Size(NodeAmounts.NONE, NamedAmounts.NONE, Size.UNLIMITED);
         WaiterIndex.ShapeKey shape = new WaiterIndex.ShapeKey(size, waiter.job);
         return List.of(new Demand(waiter, 0, null, lane, shape, 1));
@@ -192,7 +197,8 @@ final class DemandReader {
                 job.allAtOnce() && !shortfall.replaces() ? unplaced.count() : 1);
         int coreCount = usage.resources().coreCount();
         List<Account> drawnOn = accounts.of(waiter.job.namespace(), parts.limits());
-        WaiterIndex.LaneKey lane = new WaiterIndex.LaneKey(partition, keyOf(job, group), coreCount, job.allAtOnce(), reclaim, drawnOn);
+        WaiterIndex.LaneKey lane =
+                new WaiterIndex.LaneKey(partition, keyOf(job, group), coreCount, job.allAtOnce(), reclaim, drawnOn);
         WaiterIndex.ShapeKey shape = new WaiterIndex.ShapeKey(size, distinction(needs, shortfall, view));
         return new Demand(waiter, number, needs, lane, shape, unplaced.count());
     }

@@ -2,7 +2,6 @@ package dev.steppe.queue;
 
 import dev.steppe.feasible.Domains;
 import dev.steppe.planner.NodeAmounts;
-import dev.steppe.planner.Precedence;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -34,7 +33,6 @@ final class DomainChoice {
             .thenComparingInt(option -> option.nodes.nextSetBit(0));
 
     private final Horizon horizon;
-    private final Precedence precedence;
     private final QueueParts parts;
     private final Waiter waiter;
     private boolean isBehindOthers;
@@ -43,10 +41,9 @@ final class DomainChoice {
     /** {@code isHome}: live members are there. {@code missingCount}: members for which no slot was found. */
     private record Option(BitSet nodes, boolean isHome, int missingCount, long startMs, boolean isHeld, long lack) {}
 
-    DomainChoice(Horizon horizon, Precedence precedence, QueueParts parts) {
+    DomainChoice(Horizon horizon) {
         this.horizon = horizon;
-        this.precedence = precedence;
-        this.parts = parts;
+        parts = horizon.parts();
         waiter = horizon.waiter();
     }
 
@@ -83,7 +80,7 @@ final class DomainChoice {
         long lack = 0;
         for (Demand demand : waiter.demands) {
             NodeAmounts need = Objects.requireNonNull(demand.needs).amounts();
-            SlotSearch search = new SlotSearch(demand, horizon, precedence, parts, taken).within(nodes);
+            SlotSearch search = new SlotSearch(demand, horizon, taken).within(nodes);
             List<Integer> slots = search.slots(demand.count);
             for (int ordinal : slots) {
                 taken.merge(ordinal, need.on(ordinal, parts.view()), NodeAmounts::plus);

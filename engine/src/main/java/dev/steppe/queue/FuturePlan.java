@@ -38,6 +38,9 @@ final class FuturePlan {
     private final StateView view;
     private boolean isBehindOthers;
     private long units;
+    /** When the last slot of the latest search is free. */
+    private long lastMs;
+
     private SlotSearch.Margin margin = SlotSearch.Margin.NONE;
 
     /**
@@ -63,10 +66,10 @@ final class FuturePlan {
         }
     }
 
-    FuturePlan(Horizon horizon, Precedence precedence, QueueParts parts) {
+    FuturePlan(Horizon horizon) {
         this.horizon = horizon;
-        this.precedence = precedence;
-        this.parts = parts;
+        precedence = horizon.precedence();
+        parts = horizon.parts();
         waiter = horizon.waiter();
         view = parts.view();
     }
@@ -157,30 +160,34 @@ final class FuturePlan {
         return fitting;
     }
 
-    /** A gang that only prefers one domain reserves anywhere if none can ever hold it. */
+    /** A gang that only prefers one domain starts as soon as it fits anywhere, so it reserves where that is. */
     private List<Slot> inOneDomain(int count) {
-        DomainChoice choice = new DomainChoice(horizon, precedence, parts);
+        DomainChoice choice = new DomainChoice(horizon);
         List<BitSet> options = choice.options();
         isBehindOthers |= choice.isBehindOthers();
         units += choice.units();
+        List<Slot> anywhere = waiter.topology.isRequired() ? List.of() : onNodes(count, null);
+        long anywhereMs = anywhere.size() == count ? lastMs : Ending.NEVER;
         for (BitSet nodes : options) {
             List<Slot> slots = onNodes(count, nodes);
             if (slots.size() == count) {
-                return slots;
+                return lastMs <= anywhereMs ? slots : anywhere;
             }
         }
-        return waiter.topology.isRequired() ? List.of() : onNodes(count, null);
+        return anywhere;
     }
 
     /** {@code nodes}: the only ones to reserve; null = all. */
     private List<Slot> onNodes(int countMax, @Nullable BitSet nodes) {
         Map<Integer, NodeAmounts> best = new LinkedHashMap<>(); // what should come free on each node
         List<SlotSearch> searches = new ArrayList<>();
+        lastMs = 0;
         for (Demand demand : waiter.demands) {
-            SlotSearch search = new SlotSearch(demand, horizon, precedence, parts, best).within(nodes);
+            SlotSearch search = new SlotSearch(demand, horizon, best).within(nodes);
             List<Integer> ordinals = search.slots(Math.min(countMax, demand.count));
             isBehindOthers |= search.isBehindOthers();
             units += search.units();
+            lastMs = Math.max(lastMs, search.lastMs());
             Demand.Needs needs = Objects.requireNonNull(demand.needs);
             if (demand.isAllAtOnce() && ordinals.size() < demand.count && !needs.isOnePerNode() && !waiter.replaces()) {
                 return List.of();
@@ -225,7 +232,7 @@ final class FuturePlan {
         List<Allocation> ended = new ArrayList<>();
         Map<Integer, NodeAmounts> claimed = new HashMap<>(); // look-up only
         needs.forEach((ordinal, need) -> {
-            NodeAmounts reserved = parts.claims().reservedBefore(precedence, ordinal);
+            NodeAmounts reserved = horizon.opening(ordinal, need).beside();
             horizon.outlook(ordinal).endedFor(need.plus(reserved)).forEach(id -> ended.add(view.allocation(id)));
             ended.addAll(view.shuttingDownOn(ordinal));
             claimed.put(ordinal, reserved);

@@ -2,10 +2,11 @@ package dev.steppe.queue;
 
 import dev.steppe.planner.NodeAmounts;
 import dev.steppe.planner.NodeClaim.Reservation;
+import dev.steppe.planner.NodeClaim.Span;
 import dev.steppe.planner.Precedence;
 import dev.steppe.planner.Promise;
 import dev.steppe.queue.FuturePlan.Slot;
-import dev.steppe.state.StateView;
+import dev.steppe.queue.Horizon.Opening;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -15,7 +16,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What one waiter has reserved of nodes and accounts. It writes these claims, and keeps them true as allocations begin
@@ -33,7 +34,7 @@ final class Hold {
 
     private final Waiter waiter;
     private final QueueParts parts;
-    private final IntConsumer onChange;
+    private final Listener listener;
     private final AccountHold accounts;
     private NavigableMap<Integer, Part> byNode = Collections.emptyNavigableMap();
     private Precedence precedence;
@@ -48,8 +49,22 @@ final class Hold {
     private int lateCount;
 
     private boolean hasBusySpare;
+    private boolean hasIdleNode;
+    /** On how many of its nodes it was not known when they are free. */
+    private int unknownCount;
+    /** The first promise of its nodes that will pass without a start. */
+    private long overtakenMs = Long.MAX_VALUE;
     /** The start that its nodes were promised if it is all-at-once. */
     private long promisedMs = Promise.UNKNOWN;
+
+    /** Who follows the changes of holds. */
+    interface Listener {
+        /** All claims on the node have to be written again. */
+        void onChange(int ordinal);
+
+        /** The holder leaves more of the node to those behind it, or leaves it sooner. */
+        void onRelease(int ordinal, Precedence holder);
+    }
 
     /** The slots on one node. */
     private static final class Part {
@@ -59,6 +74,8 @@ final class Hold {
         private long plannedMs;
 
         private long promisedMs = Promise.UNKNOWN;
+        /** Of its claim; null before that is written. */
+        private @Nullable Span span;
 
         void sum() {
             all = slots.isEmpty() ? NodeAmounts.NONE : slots.get(0).amounts();
@@ -68,11 +85,10 @@ final class Hold {
         }
     }
 
-    /** {@code onChange} gets the nodes on which all claims have to be written again. */
-    Hold(Waiter waiter, QueueParts parts, IntConsumer onChange) {
+    Hold(Waiter waiter, QueueParts parts, Listener listener) {
         this.waiter = waiter;
         this.parts = parts;
-        this.onChange = onChange;
+        this.listener = listener;
         accounts = new AccountHold(waiter);
         precedence = new Precedence(waiter.job, waiter.position, false, null, Long.MAX_VALUE);
     }
@@ -145,6 +161,8 @@ final class Hold {
             byNode = Collections.emptyNavigableMap();
         }
         promisedMs = isAllAtOnce ? promised(promisedMs, lastMs, horizon.nowMs()) : Promise.UNKNOWN;
+        overtakenMs =
+                isAllAtOnce && !byNode.isEmpty() ? overtaken(promisedMs, lastMs, horizon.nowMs()) : Long.MAX_VALUE;
         long claimCount = 0;
         Map<Integer, Integer> heldCounts = new HashMap<>(); // look-up only
         for (Map.Entry<Integer, Part> node : byNode.entrySet()) {
@@ -152,19 +170,26 @@ final class Hold {
             Part before = former.get(node.getKey());
             boolean isSame = before != null && before.all.equals(part.all);
             part.promisedMs = before == null ? Promise.UNKNOWN : before.promisedMs;
+            part.span = before == null ? null : before.span;
             heldCounts.put(node.getKey(), part.slots.size());
-            if (!isSame || !isAllAtOnce || part.promisedMs != promisedMs) {
+            if (!isSame || !isAllAtOnce || part.promisedMs != promisedMs || !hasSpanFrom(part, lastMs)) {
+                Span span = part.span;
                 write(node.getKey(), part, horizon);
+                isSame &= Objects.equals(span, part.span);
                 claimCount++;
             }
             if (!isSame) {
                 onChangeForOthers(node.getKey(), 1);
+            }
+            if (before != null && !part.all.covers(before.all)) {
+                listener.onRelease(node.getKey(), precedence);
             }
         }
         for (int ordinal : former.keySet()) {
             if (!byNode.containsKey(ordinal)) {
                 parts.claims().reserve(ordinal, waiter.job, null);
                 onChangeForOthers(ordinal, 0);
+                listener.onRelease(ordinal, precedence);
                 claimCount++;
             }
         }
@@ -174,22 +199,23 @@ final class Hold {
 
     private void onChangeForOthers(int ordinal, int ownCount) {
         if (parts.claims().reservationsOn(ordinal).size() > ownCount) {
-            onChange.accept(ordinal);
+            listener.onChange(ordinal);
         }
     }
 
     private void readStarts(Horizon horizon) {
         firstMs = Ending.SOME_TIME;
         lastMs = 0;
+        hasIdleNode = false;
+        unknownCount = 0;
         byNode.forEach((ordinal, part) -> {
             part.sum();
-            NodeAmounts ahead = parts.claims().reservedBefore(precedence, ordinal);
-            long allMs = horizon.startMs(ordinal, part.all.plus(ahead));
+            long allMs = horizon.startMs(ordinal, part.all);
             part.plannedMs = allMs;
+            hasIdleNode |= allMs <= horizon.nowMs();
+            unknownCount += allMs >= Ending.SOME_TIME ? 1 : 0;
             boolean isOne = isAllAtOnce || part.slots.size() == 1;
-            firstMs = Math.min(
-                    firstMs,
-                    isOne ? allMs : horizon.startMs(ordinal, firstOf(part).plus(ahead)));
+            firstMs = Math.min(firstMs, isOne ? allMs : horizon.startMs(ordinal, firstOf(part)));
             lastMs = Math.max(lastMs, allMs);
         });
         firstMs = isAllAtOnce ? lastMs : firstMs;
@@ -199,7 +225,7 @@ final class Hold {
         if (!newPrecedence.equals(precedence)) {
             precedence = newPrecedence;
             accounts.setPrecedence(precedence);
-            byNode.keySet().forEach(onChange::accept);
+            byNode.keySet().forEach(listener::onChange);
         }
     }
 
@@ -220,7 +246,7 @@ final class Hold {
                 break;
             }
         }
-        onChange.accept(key);
+        listener.onChange(key);
     }
 
     /** See {@link AccountHold#follow}. */
@@ -234,18 +260,17 @@ final class Hold {
      */
     boolean claim(int ordinal, Horizon horizon) {
         Part part = Objects.requireNonNull(byNode.get(ordinal));
-        NodeAmounts ahead = parts.claims().reservedBefore(precedence, ordinal);
-        long allMs = horizon.startMs(ordinal, ahead.plus(part.all));
+        long allMs = horizon.startMs(ordinal, part.all);
         while (allMs == Ending.NEVER) {
             drop(ordinal, part, part.slots.get(0));
             if (part.slots.isEmpty()) {
                 return true;
             }
-            allMs = horizon.startMs(ordinal, ahead.plus(part.all));
+            allMs = horizon.startMs(ordinal, part.all);
         }
-        write(ordinal, part, horizon);
         boolean hasSlipped = allMs > Math.max(lastMs, horizon.nowMs());
         lastMs = hasSlipped || byNode.size() == 1 ? allMs : lastMs;
+        write(ordinal, part, horizon);
         if (byNode.size() == 1 && (isAllAtOnce || count == 1) && firstMs != allMs) {
             firstMs = allMs;
             waiter.accounts.forEach(parts.accounts()::onReservable);
@@ -256,25 +281,51 @@ final class Hold {
     /** Whether its slots on the node can come free within this horizon. */
     boolean canFit(int ordinal, Horizon horizon) {
         Part part = byNode.get(ordinal);
-        return part == null
-                || horizon.startMs(ordinal, part.all.plus(parts.claims().reservedBefore(precedence, ordinal)))
-                        < Ending.NEVER;
+        return part == null || horizon.startMs(ordinal, part.all) < Ending.NEVER;
     }
 
     private void write(int ordinal, Part part, Horizon horizon) {
+        long nowMs = horizon.nowMs();
         NodeOutlook outlook = horizon.outlook(ordinal);
-        NodeAmounts ahead = parts.claims().reservedBefore(precedence, ordinal);
         NodeAmounts first = firstOf(part);
-        long startMs = outlook.startMs(ahead.plus(first), horizon.nowMs());
-        part.promisedMs = isAllAtOnce ? promisedMs : promised(part.promisedMs, startMs, horizon.nowMs());
+        Opening ofAll = horizon.opening(ordinal, part.all);
+        Opening ofFirst = first.equals(part.all) ? ofAll : horizon.opening(ordinal, first);
+        long startMs = isAllAtOnce ? lastMs : ofFirst.startMs();
+        part.promisedMs = isAllAtOnce ? promisedMs : promised(part.promisedMs, startMs, nowMs);
+        overtakenMs = Math.min(overtakenMs, overtaken(part.promisedMs, startMs, nowMs));
         // A later job must delay neither the first allocation nor the last.
-        NodeAmounts awaited = awaited(outlook, ahead.plus(first), startMs, horizon);
+        NodeAmounts awaited = awaited(outlook, ofAll.beside().plus(part.all), ofAll.startMs(), horizon);
         if (!first.equals(part.all)) {
-            NodeAmounts all = ahead.plus(part.all);
-            NodeAmounts forAll = awaited(outlook, all, outlook.startMs(all, horizon.nowMs()), horizon);
-            awaited = forAll.min(awaited.plus(part.all).minus(first));
+            NodeAmounts forFirst = awaited(outlook, ofAll.beside().plus(first), startMs, horizon);
+            awaited = awaited.min(forFirst.plus(part.all).minus(first));
         }
-        parts.claims().reserve(ordinal, waiter.job, new Reservation(precedence, part.all, awaited, part.promisedMs));
+        Span before = part.span;
+        long endMs = endMsFrom(isAllAtOnce ? lastMs : ofAll.startMs());
+        part.span = new Span(ofAll.afterMs(), known(startMs), endMs);
+        long backfillMs = part.promisedMs == Promise.UNKNOWN ? ofFirst.notBeforeMs() : part.promisedMs;
+        parts.claims()
+                .reserve(ordinal, waiter.job, new Reservation(precedence, part.all, awaited, backfillMs, part.span));
+        if (before != null && endMs < before.endMs()) {
+            listener.onRelease(ordinal, precedence);
+        }
+    }
+
+    private static long known(long startMs) {
+        return startMs < Ending.SOME_TIME ? startMs : Promise.UNKNOWN;
+    }
+
+    private boolean hasSpanFrom(Part part, long startMs) {
+        return part.span != null && part.span.startMs() == known(startMs);
+    }
+
+    /** When it gives a node back. Its further allocations would take its slots over. */
+    private long endMsFrom(long startMs) {
+        if (!waiter.row.type().runsToCompletion()) {
+            return Ending.NEVER;
+        }
+        return waiter.allocationCount() > plannedCount
+                ? Ending.SOME_TIME
+                : Ending.after(Math.min(startMs, Ending.SOME_TIME), waiter.runMs());
     }
 
     private NodeAmounts awaited(NodeOutlook outlook, NodeAmounts need, long startMs, Horizon horizon) {
@@ -290,35 +341,59 @@ final class Hold {
 
     /** Notes that the node has freed something; returns whether a new plan may be better by now. */
     boolean mayGainFrom(int ordinal, Horizon horizon) {
-        Part own = byNode.get(ordinal);
-        boolean hasKnownStart = isAllAtOnce && lastMs < Ending.SOME_TIME;
         if (count == 0 || !parts.view().nodeAt(ordinal).isReady()) {
             return false;
         }
-        if (own != null && hasKnownStart && hasBusySpare) {
-            return true; // It may leave this node to others.
+        Part own = byNode.get(ordinal);
+        if (own != null && isAllAtOnce && mayGainFromOwn(own, horizon.startMs(ordinal, own.all), horizon.nowMs())) {
+            return true;
         }
-        if (own != null && byNode.size() == 1 && !hasKnownStart) {
+        if (own != null && byNode.size() == 1 && !hasKnownStart()) {
             return false;
         }
-        NodeAmounts taken = parts.claims().reservedBefore(precedence, ordinal);
-        if (own != null) {
-            taken = taken.plus(own.all);
-            if (hasKnownStart && own.plannedMs >= lastMs && horizon.startMs(ordinal, taken) < lastMs) {
-                own.plannedMs = 0;
-                lateCount -= own.slots.size();
-            }
-        }
         for (Demand demand : waiter.demands) {
+            NodeAmounts taken = own == null ? NodeAmounts.NONE : own.all;
             lateCount -= soonerCount(Objects.requireNonNull(demand.needs), ordinal, taken, horizon);
         }
-        return lateCount <= 0;
+        return lateCount <= 0 || mayLeaveIdleNodeFor(ordinal, horizon);
+    }
+
+    private boolean mayGainFromOwn(Part own, long freeMs, long nowMs) {
+        hasIdleNode |= freeMs <= nowMs;
+        if (own.plannedMs >= lastMs && freeMs < lastMs) {
+            own.plannedMs = freeMs;
+            if (!hasKnownStart()) {
+                return --unknownCount == 0;
+            }
+            lateCount -= own.slots.size();
+        }
+        return false;
+    }
+
+    private boolean hasKnownStart() {
+        return isAllAtOnce && lastMs < Ending.SOME_TIME;
+    }
+
+    /** Notes that the node has changed; returns whether a gang may now hold a busy node in place of an idle one. */
+    boolean mayLeaveIdleNodeFor(int ordinal, Horizon horizon) {
+        if (!hasKnownStart()) {
+            return false;
+        }
+        if (!hasBusySpare && !byNode.containsKey(ordinal)) {
+            Demand.Needs needs = Objects.requireNonNull(waiter.demands.get(0).needs);
+            long freeMs = horizon.startMs(ordinal, needs.amounts().on(ordinal, parts.view()));
+            hasBusySpare = horizon.nowMs() < freeMs && freeMs <= lastMs && meetsRequirements(needs, ordinal);
+        }
+        return hasIdleNode && hasBusySpare && lastMs > horizon.nowMs() && waiter.demands.size() == 1;
+    }
+
+    private boolean meetsRequirements(Demand.Needs needs, int ordinal) {
+        return parts.reader().feasibility(needs, parts.view()).meetsRequirements(ordinal);
     }
 
     /** How many more slots the node has before the last start, as far as they are missing. */
     private int soonerCount(Demand.Needs needs, int ordinal, NodeAmounts taken, Horizon horizon) {
-        StateView view = parts.view();
-        NodeAmounts each = needs.amounts().on(ordinal, view);
+        NodeAmounts each = needs.amounts().on(ordinal, parts.view());
         NodeAmounts need = taken.plus(each);
         long startMs = horizon.startMs(ordinal, need);
         // A single allocation that fits now gets a grant.
@@ -331,7 +406,7 @@ final class Hold {
             need = need.plus(each);
             startMs = soonerCount < lateCount ? horizon.startMs(ordinal, need) : startMs;
         }
-        return soonerCount > 0 && parts.reader().feasibility(needs, view).meetsRequirements(ordinal) ? soonerCount : 0;
+        return soonerCount > 0 && meetsRequirements(needs, ordinal) ? soonerCount : 0;
     }
 
     private void drop(int ordinal, Part part, Slot dropped) {
@@ -348,6 +423,16 @@ final class Hold {
     /** What the waiter needs of the node to start there. */
     private NodeAmounts firstOf(Part part) {
         return isAllAtOnce ? part.all : part.slots.get(0).amounts();
+    }
+
+    /** When a promise passes that is earlier than the start; Long.MAX_VALUE if it is not. */
+    static long overtaken(long promisedMs, long startMs, long nowMs) {
+        return nowMs < promisedMs && promisedMs < startMs ? promisedMs : Long.MAX_VALUE;
+    }
+
+    /** When it should plan again, to let later jobs backfill until its new start; Long.MAX_VALUE = never. */
+    long overtakenMs() {
+        return Math.min(overtakenMs, accounts.overtakenMs());
     }
 
     /** A start that is still ahead never moves back, so that backfill cannot delay the waiter again and again. */

@@ -58,6 +58,7 @@ final class HoldPlanner {
         int count = turnCount(candidate, gainsShare, lowestPriority);
         // A waiter that gets nothing does not leave its nodes for a better share: it would start over again and again.
         Set<Integer> kept = goesOn && candidate.hasOutranked ? hold.nodes() : Set.of();
+        candidate.hasOutranked = candidate.outranks(lowestPriority);
         long readBefore = parts.calendar().readCount();
         List<FuturePlan.Slot> slots = List.of();
         boolean isBehindOthers = false;
@@ -67,14 +68,14 @@ final class HoldPlanner {
             }
             candidate.reach = reach;
             if (gainsShare) {
-                FuturePlan gain = new FuturePlan(horizonOf(candidate, true), hold.precedence(), parts);
+                FuturePlan gain = new FuturePlan(horizonOf(candidate, true));
                 slots = gain.slots(count);
                 hold.setMargin(gain.margin());
                 budget.spend(gain.units());
             }
             candidate.gainsShare = slots.stream().anyMatch(slot -> kept.isEmpty() || kept.contains(slot.ordinal()));
             if (!candidate.gainsShare) {
-                FuturePlan any = new FuturePlan(horizonOf(candidate, false), hold.precedence(), parts);
+                FuturePlan any = new FuturePlan(horizonOf(candidate, false));
                 slots = any.slots(count);
                 hold.setMargin(any.margin());
                 isBehindOthers = any.isBehindOthers();
@@ -82,7 +83,6 @@ final class HoldPlanner {
             }
         }
         candidate.plannedFor = waiter.allocationCount();
-        candidate.hasOutranked = candidate.outranks(lowestPriority);
         budget.spend(hold.take(slots, horizonOf(candidate, false)));
         budget.spend(Hold.UNITS_PER_CLAIM * (parts.calendar().readCount() - readBefore));
         return !slots.isEmpty() || isBehindOthers;
@@ -128,7 +128,7 @@ final class HoldPlanner {
     }
 
     Horizon horizonOf(Candidate candidate, boolean gainsShare) {
-        return new Horizon(candidate.waiter, candidate.reach, gainsShare, rivals.namespaces(), parts.calendar(), nowMs);
+        return new Horizon(candidate, gainsShare, rivals.namespaces(), parts, nowMs);
     }
 
     /** For how many allocations it reserves: with shares, those that it gets before it is another's turn. */

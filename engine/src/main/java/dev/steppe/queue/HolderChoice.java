@@ -26,6 +26,7 @@ final class HolderChoice {
 
     private final Rivals rivals;
     private final int lowestPriority;
+    private final int holdersMax;
     private Shares.@Nullable Arena arena; // of all its candidates
     private final PriorityQueue<Cursor> cursors;
     private final Map<String, NodeAmounts> held = new HashMap<>(); // by namespace; look-up only
@@ -60,7 +61,8 @@ final class HolderChoice {
         }
     }
 
-    HolderChoice(Competitors competitors, Rivals rivals, int lowestPriority) {
+    HolderChoice(Competitors competitors, Rivals rivals, int lowestPriority, int holdersMax) {
+        this.holdersMax = holdersMax;
         this.rivals = rivals;
         this.lowestPriority = lowestPriority;
         List<Cursor> first = new ArrayList<>();
@@ -84,7 +86,8 @@ final class HolderChoice {
             pass(current);
             current = null;
         }
-        for (Cursor cursor = cursors.poll(); cursor != null; cursor = cursors.poll()) {
+        while (!cursors.isEmpty() && nodeHolderCount < holdersMax) {
+            Cursor cursor = cursors.remove();
             Candidate candidate = cursor.candidate;
             if (!cursor.heldThen.equals(heldBy(candidate))) {
                 cursors.add(new Cursor(candidate, cursor.isOnlyDue));
@@ -149,6 +152,11 @@ final class HolderChoice {
         return holders;
     }
 
+    /** How many of the {@link #holders} await no account. */
+    int nodeHolderCount() {
+        return nodeHolderCount;
+    }
+
     /** The accounts that have kept a candidate from reserving. */
     Set<Account> awaited() {
         return awaited;
@@ -156,6 +164,6 @@ final class HolderChoice {
 
     /** See {@link PlanningBudget}. */
     long units() {
-        return 30 + 2L * stepCount;
+        return 30 + 3L * stepCount;
     }
 }

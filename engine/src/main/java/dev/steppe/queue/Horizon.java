@@ -4,19 +4,29 @@ import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.planner.NodeAmounts;
+import dev.steppe.planner.NodeClaim;
+import dev.steppe.planner.NodeClaim.Reservation;
+import dev.steppe.planner.Precedence;
+import dev.steppe.planner.Promise;
 import dev.steppe.rank.preempt.PreemptionSearch;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
+import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
 /**
- * The {@link Calendar} as one waiter sees it at {@code nowMs}.
+ * The {@link Calendar} as one waiter sees it at {@code nowMs}, with what is promised to the holders ahead of it.
+ *
+ * <p>A holder ahead counts as if it had its part of a node from now until its planned end. So the waiter never plans
+ * into a gap before that holder; a job that fits into one gets there by backfilling. A waiter that reserves only for
+ * its share follows no other holder: the shares will be others by then.
  *
  * @param gainsShare whether only other namespaces count on nodes: capacity of its own would not raise its share
  * @param rivals namespaces that may take back what they free, as that lowers their share; the waiter's is ignored
  */
-record Horizon(Waiter waiter, Reach reach, boolean gainsShare, Set<String> rivals, Calendar calendar, long nowMs) {
+record Horizon(Candidate holder, boolean gainsShare, Set<String> rivals, QueueParts parts, long nowMs) {
     /** Which allocations of other jobs a waiter counts on; each includes the ones before. */
     enum Reach {
         BATCH,
@@ -24,39 +34,98 @@ record Horizon(Waiter waiter, Reach reach, boolean gainsShare, Set<String> rival
         SERVICES
     }
 
+    /**
+     * The first time at which a node has room.
+     *
+     * @param startMs {@link Ending#NEVER} if there is none
+     * @param afterMs see {@link NodeClaim.Span}
+     * @param beside what the holders ahead have of the node then
+     * @param notBeforeMs until when the last holder that it follows lets others backfill
+     */
+    record Opening(long startMs, long afterMs, NodeAmounts beside, long notBeforeMs) {}
+
+    Waiter waiter() {
+        return holder.waiter;
+    }
+
+    Precedence precedence() {
+        return holder.hold.precedence();
+    }
+
+    Reach reach() {
+        return holder.reach;
+    }
+
+    Calendar calendar() {
+        return parts.calendar();
+    }
+
     NodeOutlook outlook(int ordinal) {
+        Calendar calendar = calendar();
         NodeOutlook common = calendar.outlook(ordinal);
-        boolean mayEndServices = reach != Reach.BATCH || waiter.replaces();
-        if (mayEndServices && calendar.mayRunOn(waiter.job, ordinal)) {
+        boolean mayEndServices = reach() != Reach.BATCH || waiter().replaces();
+        if (mayEndServices && calendar.mayRunOn(waiter().job, ordinal)) {
             return common.with(this::endMs);
         }
-        if (reach == Reach.BATCH && !gainsShare) {
+        if (!(gainsShare && common.mayHaveAnyOf(waiter().job.namespace()))
+                && !(reach() != Reach.BATCH && common.hasLasting())) {
             return common;
         }
-        int priority =
-                reach == Reach.BATCH ? 0 : waiter.demands.get(0).lane.reclaim().priority();
-        return common.variant(reach, priority, gainsShare ? waiter.job.namespace() : "", this::endMs);
+        int priority = reach() == Reach.BATCH
+                ? 0
+                : waiter().demands.get(0).lane.reclaim().priority();
+        return common.variant(reach(), priority, gainsShare ? waiter().job.namespace() : "", this::endMs);
     }
 
     /** When {@code need} is free on the node at the latest. */
     long startMs(int ordinal, NodeAmounts need) {
-        return outlook(ordinal).startMs(need, nowMs);
+        return opening(ordinal, need).startMs;
+    }
+
+    /** The same, with the holders that the waiter follows: as few as that time allows. */
+    Opening opening(int ordinal, NodeAmounts need) {
+        NodeOutlook outlook = outlook(ordinal);
+        List<Reservation> ahead = parts.claims().aheadOf(precedence(), ordinal);
+        // From the latest end backwards, as long as the need fits beside those that end later.
+        NodeAmounts beside = NodeAmounts.NONE;
+        Opening best = null;
+        for (int i = 0; i <= ahead.size(); i++) {
+            long afterMs = i == ahead.size() ? 0 : ahead.get(i).span().endMs();
+            boolean mayFollow = afterMs == 0 || (afterMs < Ending.NEVER && holder.hasOutranked);
+            if (mayFollow && (best == null || afterMs < best.afterMs)) {
+                boolean hasPorts =
+                        need.staticPorts().isEmpty() || Collections.disjoint(beside.staticPorts(), need.staticPorts());
+                long startMs = hasPorts ? Math.max(afterMs, outlook.startMs(need.plus(beside), nowMs)) : Ending.NEVER;
+                if (best != null && startMs > best.startMs) {
+                    break;
+                }
+                best = new Opening(
+                        startMs,
+                        afterMs,
+                        beside,
+                        afterMs == 0 ? Promise.UNKNOWN : ahead.get(i).startMs());
+            }
+            beside = i < ahead.size() ? beside.plus(ahead.get(i).amounts()) : beside;
+        }
+        return Objects.requireNonNull(best);
     }
 
     /** What stays in use of the account. The waiter's own service makes room only for placements that stop it. */
     Usage lasting(AccountId account) {
-        return calendar.outlook(account)
-                .lasting(reach == Reach.BATCH ? null : ending -> !ending.job().equals(waiter.job) && mayEnd(ending));
+        return calendar()
+                .outlook(account)
+                .lasting(
+                        reach() == Reach.BATCH ? null : ending -> !ending.job().equals(waiter().job) && mayEnd(ending));
     }
 
     /** Whether a rival may take back what the allocation frees. */
     boolean isOfRival(Ending ending) {
         String namespace = ending.job().namespace();
-        return rivals.contains(namespace) && !namespace.equals(waiter.job.namespace());
+        return rivals.contains(namespace) && !namespace.equals(waiter().job.namespace());
     }
 
     private long endMs(Ending ending) {
-        if (gainsShare && ending.job().namespace().equals(waiter.job.namespace())) {
+        if (gainsShare && ending.job().namespace().equals(waiter().job.namespace())) {
             return Ending.NEVER;
         }
         return ending.endMs() == Ending.NEVER && mayEnd(ending) ? Ending.SOME_TIME : ending.endMs();
@@ -64,15 +133,15 @@ record Horizon(Waiter waiter, Reach reach, boolean gainsShare, Set<String> rival
 
     /** For an allocation that is no batch work. */
     private boolean mayEnd(Ending ending) {
-        StateView view = calendar.view();
+        StateView view = parts.view();
         JobVersion job = view.job(ending.job());
-        if (ending.job().equals(waiter.job)) {
+        if (ending.job().equals(waiter().job)) {
             AllocationCursor live = Objects.requireNonNull(view.cursorAt(ending.id()));
-            return waiter.replaces() && (job == null || !live.origin().isOf(job));
+            return waiter().replaces() && (job == null || !live.origin().isOf(job));
         }
-        int priority = waiter.demands.get(0).lane.reclaim().priority();
+        int priority = waiter().demands.get(0).lane.reclaim().priority();
         boolean isEvictable = priority != 0 && ending.priority() <= PreemptionSearch.victimPriorityMax(priority);
-        return (reach != Reach.BATCH && isEvictable)
-                || (reach == Reach.SERVICES && (job == null || job.spec().type() == JobType.SERVICE));
+        return (reach() != Reach.BATCH && isEvictable)
+                || (reach() == Reach.SERVICES && (job == null || job.spec().type() == JobType.SERVICE));
     }
 }

@@ -17,6 +17,10 @@ final class NodeOutlook {
     /** At i, what is free when i allocations have ended; filled as far as needed. */
     private final List<NodeAmounts> rooms = new ArrayList<>(2);
 
+    /** A bit for the hash of each namespace that runs on the node. */
+    private final long namespaceBits;
+
+    private final boolean hasLasting;
     private List<Variant> variants = List.of();
 
     private record Variant(Horizon.Reach reach, int priority, String namespace, NodeOutlook outlook) {}
@@ -25,6 +29,22 @@ final class NodeOutlook {
     NodeOutlook(NodeAmounts free, List<Ending> endings) {
         this.endings = endings;
         rooms.add(free);
+        long bits = 0;
+        for (int i = 0; i < endings.size(); i++) {
+            bits |= 1L << endings.get(i).job().namespace().hashCode();
+        }
+        namespaceBits = bits;
+        hasLasting = !endings.isEmpty() && endings.get(endings.size() - 1).endMs() == Ending.NEVER;
+    }
+
+    /** False only if no allocation of the namespace runs on the node. */
+    boolean mayHaveAnyOf(String namespace) {
+        return (namespaceBits & 1L << namespace.hashCode()) != 0;
+    }
+
+    /** Whether an allocation never ends. */
+    boolean hasLasting() {
+        return hasLasting;
     }
 
     NodeAmounts free() {

@@ -1,8 +1,8 @@
 package dev.steppe.queue;
 
-import dev.steppe.model.node.Equipment;
 import dev.steppe.capacity.Occupancy;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.node.Equipment;
 import dev.steppe.model.placement.Held;
 import dev.steppe.planner.NodeAmounts;
 import dev.steppe.rank.score.GroupRequest;
@@ -85,7 +85,8 @@ final class NodeRoom {
     /** In a wide range, some dynamic port is free. Finding it is left to the planner. */
     private boolean mayCollide(int port, Demand.Needs needs) {
         Equipment.Ports range = view.nodeAt(ordinal).node().equipment().ports();
-        boolean isWide = range.dynamicMax() - range.dynamicMin() > WIDE_PORTS * (1L + view.liveCountOn(ordinal) + takenCount);
+        boolean isWide =
+                range.dynamicMax() - range.dynamicMin() > WIDE_PORTS * (1L + view.liveCountOn(ordinal) + takenCount);
         return (!isWide || needs.amounts().staticPorts().contains(port)) && mayBeHeld(port);
     }
 

@@ -5,6 +5,7 @@ import dev.steppe.planner.NodeAmounts;
 import dev.steppe.state.StateView;
 import java.util.BitSet;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -41,7 +42,11 @@ final class Offers {
     /** The accounts whose demands may fit on nodes that are not offered. */
     private final Set<Account> unserved = new HashSet<>(); // look-up only
 
+    private final Set<Account> toServe = new LinkedHashSet<>();
     private long round;
+    /** Room only shrinks while this stays the same. */
+    private long growthCount;
+
     private long nowMs;
     private int detourCount;
     /** The demand that an account has just found to be its first. */
@@ -65,18 +70,38 @@ final class Offers {
         }
         nowMs = newNowMs;
         fleet.beginRound(++round);
-        grown.forEach(index::unpark);
-        unserved.addAll(grown);
+        growthCount++;
+        noteGrown();
         entered.forEach(demand -> unserved.addAll(demand.lane.accounts()));
         serveNodes();
-        for (Account account : grown) {
-            serve(account);
-        }
-        grown.clear();
+        serveGrown();
         entered.sort(Demand.ORDER);
         entered.forEach(this::serveShapeOf);
+        serveGrown();
         unserved.clear();
         chosen = null;
+    }
+
+    /** Also an account that has grown in this round, because a grant has replaced a reservation. */
+    private void noteGrown() {
+        for (Account account : parts.accounts().grown()) {
+            index.unpark(account);
+            unserved.add(account);
+            toServe.add(account);
+        }
+        if (!parts.accounts().grown().isEmpty()) {
+            parts.accounts().grown().clear();
+            growthCount++;
+            chosen = null;
+        }
+    }
+
+    private void serveGrown() {
+        while (!toServe.isEmpty()) {
+            Account account = toServe.iterator().next();
+            toServe.remove(account);
+            serve(account);
+        }
     }
 
     private void serveNodes() {
@@ -114,6 +139,7 @@ final class Offers {
             if (!demand.waiter.isWoken) {
                 wake.accept(demand.waiter.evalId);
             }
+            noteGrown();
         }
         return NONE;
     }
@@ -180,7 +206,9 @@ final class Offers {
             claims.offer(nodes.takerOrdinal());
             serveNodes();
         }
-        unserved.remove(account);
+        if (!toServe.contains(account)) {
+            unserved.remove(account);
+        }
     }
 
     /** Its planner may have worked on an older view, or was kept from nodes whose claims have ended since. */
@@ -219,9 +247,9 @@ final class Offers {
         return new NodeOffering(ordinal, parts, fleet, nowMs);
     }
 
-    /** Room only shrinks in a round, and so do the offered nodes. The whole fleet includes them. */
+    /** The offered nodes only become fewer. The whole fleet includes them. */
     private NodeSet nodeSet(IntPredicate isMember, boolean isWholeFleet) {
-        NodeSet.Members members = new NodeSet.Members(isMember, 2 * round + (isWholeFleet ? 1 : 0));
+        NodeSet.Members members = new NodeSet.Members(isMember, 2 * growthCount + (isWholeFleet ? 1 : 0));
         return new NodeSet(members, this::offeringOf, parts, nowMs);
     }
 

@@ -2,40 +2,49 @@ package dev.steppe.queue;
 
 /**
  * Bounds the leader's work on reservations. It counts units instead of reading a clock, so that the queue stays
- * deterministic; a unit is about 0.1 µs. Owned by {@link ReservationTracker}.
+ * deterministic; a unit is about 0.2 µs, and a search of the fleet costs two or three for each node. Owned by
+ * {@link ReservationTracker}.
  *
- * <p>All planning may take a tenth of the time, and a part of what the leader spends on rows anyway. When that is used
- * up, fewer jobs reserve, since each holder also costs with each change of its nodes; offers and submissions go on.
- * Planning that only improves a valid reservation has a much smaller allowance of its own, most of which the ends of
+ * <p>Planning may take a tenth of the time, and a part of what the leader spends on rows anyway. While the state keeps
+ * changing, most plans are soon outdated, so it then gets no more than about 20 searches a second. The less credit is
+ * left, the fewer jobs reserve, since each holder also costs with each change of its nodes; offers and submissions go
+ * on. Planning that only improves valid reservations has much smaller allowances of its own, most of which the ends of
  * allocations earn.
  */
 final class PlanningBudget {
-    private static final long UNITS_PER_MS = 1_000;
+    private static final long UNITS_PER_MS = 500;
+    /** While the state keeps changing, so many nodes earn a unit in a millisecond. */
+    private static final int NODES_PER_UNIT = 20;
+    /** In a smaller fleet, a plan costs hardly less. */
+    private static final int NODES_MIN = 200;
+    /** After so long without a change, the state is at rest. */
+    private static final long REST_MS = 1_000;
+
     private static final long UNITS_PER_ROW = 20;
     /** A tenth of a second, which is enough for the first reservations of a large fleet. */
-    private static final long CREDIT_MAX = 1_000_000;
-    /** After 2 ms, the leader turns to its other duties. */
+    private static final long CREDIT_MAX = 500_000;
+    /** After 4 ms, the leader turns to its other duties. */
     private static final long CYCLE_UNITS = 20_000;
     /** While all reservations may be missing, and any capacity that is offered meanwhile could be lost. */
     private static final long FIRST_CYCLE_UNITS = 10 * CYCLE_UNITS;
 
-    private static final long OPTIONAL_UNITS_PER_MS = 2;
+    private static final long OPTIONAL_UNITS_PER_MS = 1;
     private static final long OPTIONAL_UNITS_PER_END = 100;
     private static final long OPTIONAL_MAX = 20_000;
-
-    /** The bounds of {@link #holdersMax}, which changes by a quarter in each period. */
+    /** The bounds of {@link #holdersMax}, which is highest with half of the credit. */
     private static final int HOLDERS_MIN = 4;
 
     private static final int HOLDERS_MAX = 256;
-    private static final long HOLDERS_PERIOD_MS = 100;
 
     private int holdersMax = HOLDERS_MAX;
-    private long adjustedMs;
     private long credit = CREDIT_MAX;
     private long optionalCredit = OPTIONAL_MAX;
+    private long choiceCredit = OPTIONAL_MAX;
     private long cycleLeft;
     private boolean isFirstCycle = true;
     private long lastMs = Long.MAX_VALUE;
+    private long changedMs;
+    private boolean hasRows;
     private long spentUnits;
 
     /** Optional work, and the credit that it must leave to the more useful kinds. */
@@ -53,29 +62,32 @@ final class PlanningBudget {
         }
     }
 
-    void beginCycle(long nowMs) {
+    void beginCycle(long nowMs, int nodeCount) {
         long passedMs = Math.min(CREDIT_MAX, Math.max(0, nowMs - lastMs));
+        long restMs = Math.min(passedMs, Math.max(0, nowMs - changedMs - REST_MS));
+        long busyUnits = Math.min(UNITS_PER_MS, Math.max(NODES_MIN, nodeCount) / NODES_PER_UNIT);
+        credit = Math.min(CREDIT_MAX, credit + restMs * UNITS_PER_MS + (passedMs - restMs) * busyUnits);
+        earnOptional(passedMs * OPTIONAL_UNITS_PER_MS);
         lastMs = nowMs;
-        credit = Math.min(CREDIT_MAX, credit + passedMs * UNITS_PER_MS);
-        optionalCredit = Math.min(OPTIONAL_MAX, optionalCredit + passedMs * OPTIONAL_UNITS_PER_MS);
+        changedMs = hasRows ? nowMs : changedMs;
+        hasRows = false;
         cycleLeft = isFirstCycle ? FIRST_CYCLE_UNITS : CYCLE_UNITS;
         isFirstCycle = false;
     }
 
+    private void earnOptional(long units) {
+        optionalCredit = Math.min(OPTIONAL_MAX, optionalCredit + units);
+        choiceCredit = Math.min(OPTIONAL_MAX, choiceCredit + units);
+    }
+
     /**
-     * How many jobs may reserve from now on. That falls only while changes keep using up the credit, so a queue at rest
-     * never gives up reservations that it would make again.
+     * How many jobs may hold nodes from now on. That follows the credit in steps of a quarter, and falls only with a
+     * change, so a queue at rest never gives up reservations that it would make again.
      */
-    int holdersMax(int holderCount, boolean hasChanged) {
-        if (lastMs - adjustedMs >= HOLDERS_PERIOD_MS) {
-            if (hasChanged && credit < CREDIT_MAX / 4) {
-                holdersMax = Math.max(HOLDERS_MIN, Math.min(holdersMax, holderCount) * 3 / 4);
-                adjustedMs = lastMs;
-            } else if (credit > CREDIT_MAX / 2 && holdersMax < HOLDERS_MAX) {
-                long periodCount = (lastMs - adjustedMs) / HOLDERS_PERIOD_MS;
-                holdersMax = (int) Math.min(HOLDERS_MAX, holdersMax + periodCount * (holdersMax / 4));
-                adjustedMs = lastMs;
-            }
+    int holdersMax(boolean hasChanged) {
+        int target = (int) Math.max(HOLDERS_MIN, Math.min(HOLDERS_MAX, 2 * HOLDERS_MAX * credit / CREDIT_MAX));
+        if (target == HOLDERS_MAX || 4 * target >= 5 * holdersMax || (hasChanged && 5 * target <= 4 * holdersMax)) {
+            holdersMax = target;
         }
         return holdersMax;
     }
@@ -87,10 +99,11 @@ final class PlanningBudget {
 
     void onRows(int count) {
         credit = Math.min(CREDIT_MAX, credit + count * UNITS_PER_ROW);
+        hasRows |= count > 0;
     }
 
     void onEnd() {
-        optionalCredit = Math.min(OPTIONAL_MAX, optionalCredit + OPTIONAL_UNITS_PER_END);
+        earnOptional(OPTIONAL_UNITS_PER_END);
     }
 
     /** Whether the next step may begin. Its cost is known only afterwards, and may leave a debt. */
@@ -100,6 +113,16 @@ final class PlanningBudget {
 
     boolean allows(Option option) {
         return optionalCredit > option.floor;
+    }
+
+    /** Whether competitors with many lines, of which some hold nodes already, may choose again. */
+    boolean allowsWideChoice() {
+        return choiceCredit > 0;
+    }
+
+    /** Units that were {@linkplain #spend spent} on such a choice. */
+    void countAsWideChoice(long units) {
+        choiceCredit -= units;
     }
 
     /** Whether only the end of the duty cycle has stopped the work. */

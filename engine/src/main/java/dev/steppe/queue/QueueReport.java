@@ -344,7 +344,9 @@ public final class QueueReport {
             }
             for (NodeClaim.Reservation reservation : claim.reservations()) {
                 startsMs.computeIfAbsent(reservation.precedence().job(), unused -> new TreeMap<>())
-                        .put(view.nodeAt(ordinal).node().id(), reservation.startMs());
+                        .put(
+                                view.nodeAt(ordinal).node().id(),
+                                reservation.span().startMs());
             }
         }
         Map<JobKey, Reserved> reserved = new TreeMap<>();

@@ -10,6 +10,7 @@ import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.planner.NodeClaim;
+import dev.steppe.planner.Precedence;
 import dev.steppe.queue.Competitors.Cause;
 import dev.steppe.queue.Horizon.Reach;
 import dev.steppe.queue.PlanningBudget.Option;
@@ -42,16 +43,21 @@ import java.util.TreeSet;
  * plans again. If only one of its nodes was busy after 9:00, it now holds the free node and starts at 9:00. If it must
  * wait until 10:00 anyway, it keeps the busy nodes and leaves the free one to any job.
  */
-final class ReservationTracker {
+final class ReservationTracker implements Hold.Listener {
     /** Shares of different nodes can order holders in a circle, in which they would displace each other for ever. */
     private static final int DISPLACEMENTS_MAX = 3;
     /** So many unplaceable jobs try again in one choice of holders. */
     private static final int RETRIES_MAX = 4;
+    /** With more lines, a choice of holders costs more than the end of an allocation does otherwise. */
+    private static final int WIDE_LINES = 32;
+
+    private static final int AWAITING_MAX = 1_024;
 
     private final QueueSettings settings;
     private final QueueParts parts;
     private final Rivals rivals;
     private final HoldPlanner planner;
+    private final Moves moves;
     private final PlanningBudget budget = new PlanningBudget();
     private final Map<Competitors.Key, Competitors> groups = new LinkedHashMap<>();
     private final Map<JobKey, Candidate> candidates = new HashMap<>(); // look-up only, never iterated
@@ -60,12 +66,14 @@ final class ReservationTracker {
     private final TreeSet<Competitors> unsettled =
             new TreeSet<>(Comparator.comparing((Competitors group) -> Objects.requireNonNull(group.unsettledBy))
                     .thenComparingLong(group -> group.number));
-    /** Of all competitors, including those that the holders ahead have left nothing. */
+    /** Competitors with many lines, whose choice waits for credit. */
+    private final Set<Competitors> postponed = new LinkedHashSet<>();
+    /** The holders of nodes among all competitors, including those that the holders ahead have left nothing. */
     private final TreeSet<Candidate> holders = new TreeSet<>(Candidate.ORDER);
+    /** The holders of accounts alone, which cost only when these change. */
+    private final TreeSet<Candidate> awaiting = new TreeSet<>(Candidate.ORDER);
     /** Holders whose plans no longer hold. */
     private final TreeSet<Candidate> displaced = new TreeSet<>(Candidate.ORDER);
-    /** Holders that may find earlier nodes. */
-    private final TreeSet<Candidate> movable = new TreeSet<>(Candidate.ORDER);
     /** Unplaceable candidates that amounts alone keep out, which the end of batch work does not change. */
     private final Retries tooLarge = new Retries();
     /** The other unplaceable candidates. Any end may satisfy their rules about siblings or volumes. */
@@ -74,13 +82,11 @@ final class ReservationTracker {
     private final Map<Account, Set<Competitors>> behindAccounts = new HashMap<>(); // look-up only
     /** Nodes whose claims have to be written again. */
     private final BitSet outdated = new BitSet();
-    /** Nodes that may be free sooner than before. */
-    private final BitSet sooner = new BitSet();
 
     private int lowestPriority = Integer.MAX_VALUE;
     private int holdersMax;
     private long lastNumber;
-    private long serviceWaitEndMs = Long.MAX_VALUE;
+    private long nextExpiryMs = Long.MAX_VALUE;
     private long nowMs;
     private boolean haveTurnsChanged;
     private boolean hasGrown;
@@ -90,6 +96,17 @@ final class ReservationTracker {
         this.parts = parts;
         rivals = new Rivals(parts);
         planner = new HoldPlanner(parts, rivals, budget);
+        moves = new Moves(parts, planner, budget);
+    }
+
+    @Override
+    public void onChange(int ordinal) {
+        outdated.set(ordinal);
+    }
+
+    @Override
+    public void onRelease(int ordinal, Precedence holder) {
+        moves.onRelease(ordinal, holder);
     }
 
     /** The waiter is new, or has new demands. It keeps its hold while it still needs that much. */
@@ -109,7 +126,7 @@ final class ReservationTracker {
                 replan(known);
                 haveTurnsChanged |= hasProgressed && rivals.hasShares();
             } else if (hasProgressed && !known.hold.awaitsAccount()) {
-                movable.add(known);
+                moves.add(known);
             }
         } else if (ruledOut.remove(known) || tooLarge.remove(known)) {
             readmit(known);
@@ -124,7 +141,7 @@ final class ReservationTracker {
         Competitors group = groups.computeIfAbsent(
                 Competitors.Key.of(waiter.demands.get(0).lane), key -> new Competitors(key, ++lastNumber));
         long dueMs = hasWait ? waiter.sinceMs + config.afterMs() : Long.MAX_VALUE;
-        Candidate candidate = new Candidate(waiter, group, new Hold(waiter, parts, outdated::set), dueMs);
+        Candidate candidate = new Candidate(waiter, group, new Hold(waiter, parts, this), dueMs);
         candidates.put(waiter.job, candidate);
         haveTurnsChanged |= rivals.add(candidate.namespace());
         if (hasWait) {
@@ -153,6 +170,7 @@ final class ReservationTracker {
         haveTurnsChanged |= rivals.remove(candidate.namespace());
         if (group.lines().isEmpty()) {
             groups.remove(group.key);
+            postponed.remove(group);
         }
     }
 
@@ -168,7 +186,7 @@ final class ReservationTracker {
     void onView(StateView view) {
         budget.onRows(view.journal().rowCount());
         rivals.forgetExtremes();
-        if (holders.isEmpty()) {
+        if (holders.isEmpty() && awaiting.isEmpty()) {
             return;
         }
         // Only the planner knows what a paused or failed deployment means for the slots of its job.
@@ -176,7 +194,7 @@ final class ReservationTracker {
             Deployment deployment = view.deployment(id);
             Candidate candidate = deployment == null ? null : candidates.get(deployment.job());
             if (candidate != null && candidate.isHolder) {
-                movable.add(candidate);
+                moves.add(candidate);
             }
         }
     }
@@ -184,7 +202,7 @@ final class ReservationTracker {
     /** The node is new, or has changed. */
     void onNode(int ordinal) {
         outdated.set(ordinal);
-        sooner.set(ordinal);
+        moves.onSooner(ordinal);
         onGrowth();
         for (NodeClaim.Reservation reservation : parts.claims().reservationsOn(ordinal)) {
             Candidate holder = Objects.requireNonNull(
@@ -208,8 +226,11 @@ final class ReservationTracker {
         if (candidate != null) {
             candidate.hold.onPlaced(ordinal, now.group());
         }
+        if (isNew) {
+            moves.onBusier(ordinal);
+        }
         if (hasFreed) {
-            sooner.set(ordinal);
+            moves.onSooner(ordinal);
             budget.onEnd();
             ruledOut.onChange();
             haveTurnsChanged |= rivals.hasShares();
@@ -225,15 +246,17 @@ final class ReservationTracker {
     /** Brings the claims up to date with the view, and lets as many waiters plan as the budget allows. */
     void settle(long newNowMs) {
         nowMs = newNowMs;
-        budget.beginCycle(nowMs);
+        budget.beginCycle(nowMs, parts.view().nodeCount());
         planner.at(nowMs);
-        holdersMax = budget.holdersMax(holders.size(), !outdated.isEmpty());
+        holdersMax = budget.holdersMax(!outdated.isEmpty());
         dropSurplusHolders();
         followTime();
         if (rivals.hasChanges()) {
-            holders.forEach(planner::followShares);
-            budget.spend(5L * holders.size());
-            rivals.clearChanges();
+            followShares();
+        }
+        if (!postponed.isEmpty() && budget.allowsWideChoice()) {
+            postponed.forEach(this::unsettle);
+            postponed.clear();
         }
         if (haveTurnsChanged && budget.allowsMore()) {
             haveTurnsChanged = false;
@@ -241,14 +264,14 @@ final class ReservationTracker {
             budget.spend(2L * groups.size());
         }
         correctClaims();
-        findMoves();
         if (hasGrown) {
             hasGrown = false;
             tooLarge.onChange();
             ruledOut.onChange();
             moveEmptyHolders();
         }
-        while (budget.allowsMore() && (replanNext() || chooseNext() || moveNext() || retryNext())) {
+        while (budget.allowsMore()
+                && (replanNext() || chooseNext() || moves.find(holders) || moveNext() || retryNext())) {
             correctClaims();
         }
     }
@@ -256,7 +279,7 @@ final class ReservationTracker {
     /** Whether the last {@link #settle} has ended only because its duty cycle has. */
     boolean hasBacklog() {
         return budget.isCycleOver()
-                && (!displaced.isEmpty() || !unsettled.isEmpty() || haveTurnsChanged || !movable.isEmpty());
+                && (!displaced.isEmpty() || !unsettled.isEmpty() || haveTurnsChanged || moves.hasWork());
     }
 
     long spentUnits() {
@@ -269,16 +292,35 @@ final class ReservationTracker {
             candidate.isDue = true;
             readmit(candidate);
         }
-        if (nowMs > serviceWaitEndMs) {
-            serviceWaitEndMs = Long.MAX_VALUE;
-            for (Candidate holder : holders) {
-                if (holder.reach == Reach.SERVICES && nowMs > planner.serviceWaitEndMs(holder)) {
-                    replan(holder);
-                } else if (holder.reach == Reach.SERVICES) {
-                    serviceWaitEndMs = Math.min(serviceWaitEndMs, planner.serviceWaitEndMs(holder));
-                }
-            }
+        if (nowMs >= nextExpiryMs) {
+            nextExpiryMs = Long.MAX_VALUE;
+            holders.forEach(this::followExpiry);
+            awaiting.forEach(this::followExpiry);
         }
+    }
+
+    /** A plan expires when a promise passes that is known to be too early, and when the wait for services is over. */
+    private void followExpiry(Candidate holder) {
+        long serviceMs = holder.reach == Reach.SERVICES ? planner.serviceWaitEndMs(holder) + 1 : Long.MAX_VALUE;
+        long expiryMs = Math.min(serviceMs, holder.hold.overtakenMs());
+        if (nowMs >= expiryMs) {
+            replan(holder);
+        } else {
+            nextExpiryMs = Math.min(nextExpiryMs, expiryMs);
+        }
+    }
+
+    private void followShares() {
+        holders.forEach(planner::followShares);
+        Set<Candidate> concerned = new LinkedHashSet<>();
+        for (Account account :
+                awaiting.isEmpty() ? List.<Account>of() : parts.accounts().openTo(rivals.changed())) {
+            account.reserved().forEach(each -> concerned.add(candidates.get(each.waiter().job)));
+        }
+        concerned.removeIf(holder -> !holder.hold.awaitsAccount());
+        concerned.forEach(planner::followShares);
+        budget.spend(5L * (holders.size() + concerned.size()));
+        rivals.clearChanges();
     }
 
     /** Writes the claims on the nodes and accounts that have changed. A holder that has lost too much plans again. */
@@ -294,8 +336,9 @@ final class ReservationTracker {
                     displace(holder);
                 } else if (hasSlipped
                         || (holder.gainsShare && !holder.hold.canFit(ordinal, planner.horizonOf(holder, true)))) {
-                    movable.add(holder);
+                    moves.add(holder);
                 }
+                nextExpiryMs = Math.min(nextExpiryMs, holder.hold.overtakenMs());
             }
         }
         Accounts accounts = parts.accounts();
@@ -306,6 +349,7 @@ final class ReservationTracker {
                 if (!holder.needsPlan && !holder.hold.followAccounts(planner.horizonOf(holder, false))) {
                     displace(holder);
                 }
+                nextExpiryMs = Math.min(nextExpiryMs, holder.hold.overtakenMs());
             }
             if (behindAccounts.containsKey(account) && !account.isAwaited()) {
                 Objects.requireNonNull(behindAccounts.remove(account)).forEach(this::unsettle);
@@ -324,28 +368,8 @@ final class ReservationTracker {
             replan(holder);
         } else {
             empty(holder);
+            file(holder);
         }
-    }
-
-    /** Finds the holders for which one of the changed nodes is free sooner than their own. */
-    private void findMoves() {
-        if (sooner.isEmpty() || !budget.allowsMore()) {
-            return;
-        }
-        for (Candidate holder : holders) {
-            if (holder.needsPlan || holder.hold.awaitsAccount() || movable.contains(holder)) {
-                continue;
-            }
-            Horizon horizon = planner.horizonOf(holder, holder.gainsShare);
-            for (int ordinal = sooner.nextSetBit(0); ordinal >= 0; ordinal = sooner.nextSetBit(ordinal + 1)) {
-                budget.spend(1 + parts.view().liveCountOn(ordinal) / 8);
-                if (holder.hold.mayGainFrom(ordinal, horizon)) {
-                    movable.add(holder);
-                    break;
-                }
-            }
-        }
-        sooner.clear();
     }
 
     /** Lets the first displaced holder plan again, unless a job ahead of it may be without a plan. */
@@ -383,15 +407,23 @@ final class ReservationTracker {
         }
         Competitors group = Objects.requireNonNull(unsettled.pollFirst());
         group.unsettledBy = null;
-        HolderChoice choice = new HolderChoice(group, rivals, lowestPriority);
+        boolean isWide = group.lines().size() > WIDE_LINES;
+        if (isWide && group.firstHolder() != null && !budget.allowsWideChoice()) {
+            postponed.add(group);
+            return true;
+        }
+        int ownCount = (int) group.holders.stream().filter(holders::contains).count();
+        int roomCount = holdersMax - holders.size() + ownCount;
+        HolderChoice choice = new HolderChoice(group, rivals, lowestPriority, holdersMax);
         Candidate next = choice.next();
-        for (; next != null && mayGoOnWith(next); next = choice.next()) {
+        for (; next != null && mayGoOnWith(next, choice.nodeHolderCount() < roomCount); next = choice.next()) {
             if (next.needsPlan) {
                 plan(next);
                 correctClaims();
             }
         }
         budget.spend(choice.units());
+        budget.countAsWideChoice(isWide ? choice.units() : 0);
         List<Candidate> chosen = choice.holders();
         Set<Candidate> isChosen = new HashSet<>(chosen); // look-up only
         List<Candidate> dropped = new ArrayList<>();
@@ -402,7 +434,7 @@ final class ReservationTracker {
                 (stays ? chosen : dropped).add(former);
             }
         }
-        group.holders = chosen;
+        group.setHolders(chosen);
         dropped.forEach(this::release);
         for (Account account : choice.awaited()) {
             behindAccounts
@@ -416,22 +448,19 @@ final class ReservationTracker {
         return true;
     }
 
-    private boolean mayGoOnWith(Candidate next) {
-        return !next.needsPlan || (budget.allowsMore() && hasRoomFor(Cause.of(next)));
+    private boolean mayGoOnWith(Candidate next, boolean hasRoom) {
+        return !next.needsPlan || (budget.allowsMore() && (hasRoom || hasRoomFor(Cause.of(next))));
     }
 
     /** Lets the first movable holder plan again; false if there is none, or no credit for it. */
     private boolean moveNext() {
-        for (Candidate holder : movable) {
-            boolean isFirst = holder.competitors.holders.indexOf(holder) == 0;
-            if (!holder.waiter.isWoken && budget.allows(isFirst ? Option.FIRST_MOVE : Option.MOVE)) {
-                long before = budget.spentUnits();
-                planAgain(holder);
-                budget.countAsOptional(budget.spentUnits() - before);
-                return true;
-            }
+        Candidate holder = moves.next();
+        if (holder != null) {
+            long before = budget.spentUnits();
+            planAgain(holder);
+            budget.countAsOptional(budget.spentUnits() - before);
         }
-        return false;
+        return holder != null;
     }
 
     /** Lets the next few unplaceable candidates try again; false if none is due, or there is no credit for it. */
@@ -480,7 +509,7 @@ final class ReservationTracker {
 
     private void unsettle(Competitors group) {
         if (!group.holders.isEmpty()) {
-            unsettle(group.holders.get(0));
+            unsettle(Objects.requireNonNullElse(group.firstHolder(), group.holders.get(0)));
         } else if (group.unsettledBy == null) {
             for (Competitors.Line line : group.lines()) {
                 if (!line.all.isEmpty()) {
@@ -497,11 +526,14 @@ final class ReservationTracker {
 
     /** The last holders wait for room again. */
     private void dropSurplusHolders() {
-        while (holders.size() > holdersMax) {
-            Candidate last = holders.last();
+        while (holders.size() > holdersMax || awaiting.size() > AWAITING_MAX) {
+            Candidate last = holders.size() > holdersMax ? holders.last() : awaiting.last();
             last.competitors.holders.remove(last);
+            boolean hasAwaited = last.hold.awaitsAccount();
             release(last);
-            unsettle(last);
+            if (!hasAwaited) { // Else it would come back at once.
+                unsettle(last);
+            }
         }
     }
 
@@ -510,8 +542,9 @@ final class ReservationTracker {
         candidate.isHolder = false;
         candidate.needsPlan = true;
         holders.remove(candidate);
+        awaiting.remove(candidate);
         displaced.remove(candidate);
-        movable.remove(candidate);
+        moves.remove(candidate);
         boolean hasHeld = candidate.holdsAnything() || candidate.hold.isSpent();
         empty(candidate);
         if (hasHeld) {
@@ -539,7 +572,7 @@ final class ReservationTracker {
     private void moveEmptyHolders() {
         for (Candidate holder : holders) {
             if (!holder.holdsAnything() && !holder.needsPlan) {
-                movable.add(holder);
+                moves.add(holder);
             }
         }
         budget.spend(holders.size() / 4);
@@ -548,7 +581,7 @@ final class ReservationTracker {
     private void plan(Candidate candidate) {
         candidate.needsPlan = false;
         displaced.remove(candidate);
-        movable.remove(candidate);
+        moves.remove(candidate);
         boolean hasHeld = candidate.holdsAnything();
         boolean isPlaceable = planner.plan(candidate, lowestPriority);
         if (hasHeld && !candidate.holdsAnything()) {
@@ -561,9 +594,13 @@ final class ReservationTracker {
             return;
         }
         candidate.isHolder = true;
-        holders.add(candidate);
-        if (candidate.reach == Reach.SERVICES) {
-            serviceWaitEndMs = Math.min(serviceWaitEndMs, planner.serviceWaitEndMs(candidate));
-        }
+        file(candidate);
+        followExpiry(candidate);
+    }
+
+    private void file(Candidate holder) {
+        boolean awaitsAccount = holder.hold.awaitsAccount();
+        (awaitsAccount ? holders : awaiting).remove(holder);
+        (awaitsAccount ? awaiting : holders).add(holder);
     }
 }

@@ -81,6 +81,11 @@ final class Rivals {
         return !changed.isEmpty();
     }
 
+    /** The namespaces whose use has changed; read-only. */
+    Set<String> changed() {
+        return changed;
+    }
+
     void clearChanges() {
         changed.clear();
         arrived.clear();

@@ -243,11 +243,11 @@ final class Shares {
     }
 
     /**
-     * Counts {@code count} more allocations of the demand as granted on the node, or fewer if it is negative. An
-     * all-at-once job is not counted before it is placed: it must win all its nodes, or none.
+     * Counts {@code count} more allocations of the demand as granted on the node, or fewer if it is negative. A gang
+     * that updates gets its nodes one by one, and is not counted before it is placed: it must win all, or none.
      */
     void grant(Demand demand, int ordinal, int count) {
-        if (demand.isAllAtOnce() || count == 0) {
+        if ((demand.isAllAtOnce() && demand.lane.reclaim().replaced() != null) || count == 0) {
             return;
         }
         String namespace = demand.waiter.job.namespace();

@@ -2,7 +2,7 @@ package dev.steppe.queue;
 
 import dev.steppe.feasible.GroupFeasibility;
 import dev.steppe.planner.NodeAmounts;
-import dev.steppe.planner.Precedence;
+import dev.steppe.planner.NodeClaim.Reservation;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the places in the {@link Calendar} where the allocations of one demand can start soonest. Used once.
  *
- * <p>Each node offers its next slot, and the earliest offer is taken until there are enough. Among equal times the
- * waiter's own slots come first, so that it does not start over, then nodes with fewer slots, then those that lack
- * least.
+ * <p>Each node offers its next slot, and the earliest offer is taken until there are enough. Among equal times, slots
+ * that follow another holder come last. Then the waiter's own slots come first, so that it does not start over, then
+ * nodes with fewer slots, then those that lack least.
  *
  * <p>A gang starts only with its last slot. If that time is known, all slots up to it are equally good, and the gang
  * holds the <em>latest</em> of them. If six of ten nodes come free at noon and four are idle, a gang of six holds the
@@ -36,7 +36,6 @@ final class SlotSearch {
     private static final int NEAR_NODES = 256;
 
     private final Horizon horizon;
-    private final Precedence precedence;
     private final QueueParts parts;
     private final Demand demand;
     private final Demand.Needs needs;
@@ -60,11 +59,15 @@ final class SlotSearch {
     }
 
     /** Slot {@code number}, from 1, of a node; {@code lack}: see {@link NodeAmounts#lackOn}. */
-    private record Offer(int ordinal, int number, long startMs, boolean isOwn, int lack) implements Comparable<Offer> {
+    private record Offer(int ordinal, int number, long startMs, boolean follows, boolean isOwn, int lack)
+            implements Comparable<Offer> {
         @Override
         public int compareTo(Offer other) {
             if (startMs != other.startMs) {
                 return Long.compare(startMs, other.startMs);
+            }
+            if (follows != other.follows) {
+                return follows ? 1 : -1;
             }
             if (isOwn != other.isOwn) {
                 return isOwn ? -1 : 1;
@@ -77,12 +80,10 @@ final class SlotSearch {
     }
 
     /** {@code taken}: what the waiter's other demands need of the nodes, by ordinal. */
-    SlotSearch(
-            Demand demand, Horizon horizon, Precedence precedence, QueueParts parts, Map<Integer, NodeAmounts> taken) {
+    SlotSearch(Demand demand, Horizon horizon, Map<Integer, NodeAmounts> taken) {
         this.demand = demand;
         this.horizon = horizon;
-        this.precedence = precedence;
-        this.parts = parts;
+        parts = horizon.parts();
         this.taken = taken;
         needs = Objects.requireNonNull(demand.needs);
     }
@@ -162,21 +163,32 @@ final class SlotSearch {
     }
 
     private @Nullable Offer offerOf(int ordinal, int number, int lack) {
-        units += 1 + parts.view().liveCountOn(ordinal) / 8;
+        units += 1
+                + parts.view().liveCountOn(ordinal) / 8
+                + parts.claims().reservationsOn(ordinal).size();
         NodeAmounts need = needs.amounts()
                 .on(ordinal, parts.view())
                 .times(number)
-                .plus(parts.claims().reservedBefore(precedence, ordinal))
                 .plus(taken.isEmpty() ? NodeAmounts.NONE : taken.getOrDefault(ordinal, NodeAmounts.NONE));
-        long startMs = horizon.startMs(ordinal, need);
-        if (startMs == Ending.NEVER) {
+        Horizon.Opening opening = horizon.opening(ordinal, need);
+        if (opening.startMs() == Ending.NEVER) {
             return null;
         }
         Map<Integer, Integer> held = demand.waiter.heldCounts;
-        return new Offer(ordinal, number, startMs, !held.isEmpty() && number <= held.getOrDefault(ordinal, 0), lack);
+        boolean isOwn = !held.isEmpty() && number <= held.getOrDefault(ordinal, 0);
+        return new Offer(ordinal, number, opening.startMs(), opening.afterMs() != 0, isOwn, lack);
     }
 
-    /** The first slot of each feasible node that is large enough beside the jobs ahead. */
+    private long lackBeside(List<Reservation> ahead, int ordinal) {
+        NodeAmounts all = needs.amounts();
+        for (Reservation reservation : ahead) {
+            all = all.plus(reservation.amounts());
+        }
+        long lack = all.lackOn(ordinal, parts.view());
+        return lack < 0 ? Integer.MAX_VALUE / 2 + ahead.size() : lack;
+    }
+
+    /** The first slot of each feasible node that is large enough. */
     private List<Offer> firstOffers(int count) {
         StateView view = parts.view();
         GroupFeasibility feasibility = parts.reader().feasibility(needs, view);
@@ -196,12 +208,12 @@ final class SlotSearch {
             if (lack < 0 || !feasibility.meetsRequirements(ordinal)) {
                 continue;
             }
-            NodeAmounts ahead = parts.claims().reservedBefore(precedence, ordinal);
-            if (!ahead.isNone()) {
+            List<Reservation> ahead = parts.claims().aheadOf(horizon.precedence(), ordinal);
+            if (!ahead.isEmpty()) {
                 isBehindOthers = true;
-                lack = needs.amounts().plus(ahead).lackOn(ordinal, view);
+                lack = lackBeside(ahead, ordinal);
             }
-            if (lack >= 0 && (isPlain || feasibility.reason(ordinal) == null)) {
+            if (isPlain || feasibility.reason(ordinal) == null) {
                 keys[keyCount++] = lack << Integer.SIZE | ordinal;
                 freeCount += lack == 0 ? 1 : 0;
                 liveCount += view.liveCountOn(ordinal);

@@ -7,7 +7,6 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.planner.Claims;
 import dev.steppe.planner.QueuePosition;
-import dev.steppe.planner.QuotaClaim;
 import dev.steppe.planner.Shortfall;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package dev.steppe.queue;
 
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.planner.QueuePosition;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -24,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * holds the shapes of each lane. Further trees hold the lanes, by the priority with which they may evict, since that
  * decides how much room a node has: once all lanes, and once those of each account.
  *
- * <p>A lane of which an account admits nothing is <em>parked</em>: searches skip it until that account grows.
- * Otherwise every node would visit each tenant that is at its quota.
+ * <p>A lane of which an account admits nothing is <em>parked</em>: searches skip it until that account grows. Otherwise
+ * every node would visit each tenant that is at its quota.
  */
 final class WaiterIndex {
     private final Forest all = new Forest();
@@ -137,7 +138,8 @@ final class WaiterIndex {
     }
 
     private static SizeTree<Lane> treeOf(Lane lane, int forestNumber) {
-        return Objects.requireNonNull(lane.forests.get(forestNumber).trees.get(lane.key.reclaim().priority()));
+        return Objects.requireNonNull(
+                lane.forests.get(forestNumber).trees.get(lane.key.reclaim().priority()));
     }
 
     /** The account has refused some demands of the lane. */
@@ -280,6 +282,7 @@ final class WaiterIndex {
         private final long nowMs;
         private final @Nullable Shares shares = parts.shares();
         private ReclaimRule reclaim = ReclaimRule.NONE; // of the tree
+        private NamedAmounts admittedLimits = NamedAmounts.NONE; // in the tree
         private final Map<Lane, Account> refused = new LinkedHashMap<>();
         private @Nullable Demand best;
 
@@ -294,6 +297,7 @@ final class WaiterIndex {
         Demand in(Forest forest) {
             for (Map.Entry<Integer, SizeTree<Lane>> tree : forest.trees.entrySet()) {
                 reclaim = new ReclaimRule(tree.getKey(), null);
+                admittedLimits = NamedAmounts.NONE;
                 supply.narrow(
                         tree.getKey(),
                         Objects.requireNonNull(tree.getValue().root()).least());
@@ -322,14 +326,18 @@ final class WaiterIndex {
             return isWanted;
         }
 
-        /** The limits that all lanes of a subtree need. */
+        /** The limits that all lanes of a subtree need. Once they have admitted one subtree, the lanes decide. */
         private boolean mayLimitsAdmit(QueuePosition position, Size least) {
+            if (least.limits().isEmpty() || least.limits().equals(admittedLimits)) {
+                return true;
+            }
             for (int i = 0; account == null && i < least.limits().size(); i++) {
                 Account limit = parts.accounts().limit(least.limits().nameAt(i));
                 if (!limit.mayAdmit(null, reclaim.priority(), position, least, nowMs)) {
                     return false;
                 }
             }
+            admittedLimits = least.limits();
             return true;
         }
 

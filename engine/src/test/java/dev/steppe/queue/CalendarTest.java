@@ -24,6 +24,8 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reservations follow the ends of allocations, and cost nothing while nothing changes. */
 final class CalendarTest {
@@ -93,6 +95,76 @@ final class CalendarTest {
         assertEquals(List.of(), world.live("filler"));
         world.finish("first");
         assertEquals(2, world.live("gang").size());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aGangReservesBehindAnotherThatHoldsItsNodes(int hoursOfFirst) {
+        world.reserve(ReservationConfig.BY_PRIORITY);
+        world.register(3, 1);
+        world.run(hours(1, batch("run", 2, 1)));
+        world.run(hours(hoursOfFirst, gang(batch("first", 2, 1))).withPriority(90));
+        world.run(hours(1, gang(batch("second", 3, 1))).withPriority(80));
+
+        world.run(hours(9, batch("long", 1, 1)).withPriority(10));
+        assertEquals(Set.of("run"), world.running());
+        world.finishAll(JobKey.of("run"));
+        assertEquals(Set.of("first"), world.running());
+        world.finishAll(JobKey.of("first"));
+        assertEquals(Set.of("second"), world.running());
+    }
+
+    @Test
+    void laterJobsBackfillUntilTheGangThatFollowsAnotherStarts() {
+        world.reserve(new ReservationConfig(0, true));
+        world.register(3, 1);
+        world.run(hours(1, batch("run", 2, 1)), hours(1, gang(batch("first", 2, 1))));
+        world.run(hours(1, gang(batch("second", 3, 1))));
+
+        world.run(hours(2.1, batch("late", 1, 1)), hours(1.9, batch("timely", 1, 1)));
+
+        assertEquals(Set.of("run", "timely"), world.running());
+    }
+
+    @Test
+    void laterJobsTakeWhatNeitherOfTwoSuccessiveHoldersNeeds() {
+        world.reserve(new ReservationConfig(0, true));
+        world.register(node("n", 10));
+        world.run(hours(1, batch("run", 1, 7)), hours(1, batch("first", 1, 6)), hours(1, batch("second", 1, 8)));
+
+        world.run(batch("three", 1, 3), batch("two", 1, 2));
+
+        assertEquals(Set.of("run", "two"), world.running());
+    }
+
+    @Test
+    void laterJobsBackfillAgainWhenAnOvertakenStartHasPassed() {
+        world.reserve(ReservationConfig.BY_PRIORITY);
+        world.register(2, 1);
+        world.run(
+                hours(1, batch("run", 1, 1)),
+                hours(1, gang(batch("wide", 2, 1))).withPriority(70));
+        world.run(hours(2, batch("low", 1, 1)).withPriority(30));
+        world.run(hours(9, batch("peer", 1, 1)).withPriority(70));
+        world.finish("run");
+        assertEquals(Set.of("peer"), world.running());
+
+        world.pass(HOUR_MS + 60_000);
+        world.settle();
+
+        assertEquals(Set.of("peer", "low"), world.running());
+    }
+
+    @Test
+    void laterJobsBackfillOnceTheJobInTheWayHasATimeLimit() {
+        world.reserve(new ReservationConfig(0, true));
+        world.register(2, 1);
+        world.run(batch("run", 1, 1), gang(batch("wide", 2, 1)), hours(1, batch("filler", 1, 1)));
+        assertEquals(Set.of("run"), world.running());
+
+        world.run(hours(2, batch("run", 1, 1)));
+
+        assertEquals(Set.of("run", "filler"), world.running());
     }
 
     @Test

@@ -13,7 +13,7 @@ final class PlanningBudgetTest {
 
     /** Spends what one duty cycle allows. */
     private void cycle(long nowMs) {
-        budget.beginCycle(nowMs);
+        budget.beginCycle(nowMs, 200);
         while (budget.allowsMore()) {
             budget.spend(100);
         }
@@ -25,7 +25,17 @@ final class PlanningBudgetTest {
             cycle(nowMs);
         }
 
-        assertEquals(1_000_000 + 10_000 * 1_000, budget.spentUnits(), 1_000);
+        assertEquals(500_000 + 9_000 * 500, budget.spentUnits(), 15_000);
+    }
+
+    @Test
+    void allowsAFewSearchesASecondWhileRowsKeepChanging() {
+        for (long nowMs = 0; nowMs <= 10_000; nowMs++) {
+            budget.onRows(nowMs % 100 == 0 ? 1 : 0);
+            cycle(nowMs);
+        }
+
+        assertEquals(500_000 + 10_000 * 10 + 100 * 20, budget.spentUnits(), 1_000);
     }
 
     @Test
@@ -43,13 +53,13 @@ final class PlanningBudgetTest {
         int holderCount = 256;
         for (long nowMs = 0; nowMs < 3_000; nowMs++) {
             cycle(nowMs);
-            holderCount = budget.holdersMax(holderCount, true);
+            holderCount = budget.holdersMax(true);
         }
         assertEquals(4, holderCount);
 
-        budget.beginCycle(60_000);
+        budget.beginCycle(60_000, 200);
 
-        assertEquals(256, budget.holdersMax(holderCount, false));
+        assertEquals(256, budget.holdersMax(false));
     }
 
     @Test

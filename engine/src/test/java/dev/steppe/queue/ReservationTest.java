@@ -138,11 +138,11 @@ final class ReservationTest {
     }
 
     @Test
-    void reservesAsSoonAsTheJobAheadHasStarted() {
+    void reservesBehindTheJobAheadAndGoesOnWhenThatHasStarted() {
         world.reserve(AT_ONCE);
         world.register(node("n", 4));
         world.run(batch("first", 1, 4), batch("ahead", 1, 2), batch("large", 1, 4));
-        assertEquals(Map.of("n", "ahead"), world.reservations());
+        assertEquals(Map.of("n", "ahead large"), world.reservations());
 
         world.finish("first");
         world.run(batch("small", 1, 1));

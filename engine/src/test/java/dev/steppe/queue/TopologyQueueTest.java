@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Gangs with a topology in the queue. Each node has one core, and its id begins with its rack. */
 final class TopologyQueueTest {
@@ -67,9 +67,8 @@ final class TopologyQueueTest {
         return world.live(jobId).stream().map(Allocation::nodeId).sorted().toList();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void holdsTheRackInWhichItCanStartSoonest(boolean isRequired) {
+    @Test
+    void holdsTheRackInWhichItCanStartSoonest() {
         world.reserve(AT_ONCE);
         register("a0", "a1", "b0", "b1", "c0");
         occupy("a0", 10);
@@ -77,11 +76,25 @@ final class TopologyQueueTest {
         occupy("b0", 30);
         occupy("b1", 40);
         occupy("c0", 5);
-        world.run(gang("gang", 2, isRequired ? ONE_RACK : Topology.prefer("${meta.rack}")));
+        world.run(gang("gang", 2, ONE_RACK));
         assertEquals(Set.of("b0", "b1"), world.reservations().keySet());
 
         world.finish("a1");
         assertEquals(Set.of("a0", "a1"), world.reservations().keySet());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"20, a0 b0", "40, a0 a1"})
+    void aPreferenceHoldsOneRackUnlessItStartsSoonerAcrossRacks(int minutesOfB, String held) {
+        world.reserve(AT_ONCE);
+        register("b0", "a0", "a1");
+        occupy("a0", 10);
+        occupy("a1", 40);
+        occupy("b0", minutesOfB);
+
+        world.run(gang("gang", 2, Topology.prefer("${meta.rack}")));
+
+        assertEquals(Set.of(held.split(" ")), world.reservations().keySet());
     }
 
     @Test

@@ -1,14 +1,12 @@
 package dev.steppe.model.quota;
 
-import java.util.Objects;
 import dev.steppe.base.Internal;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.placement.QuotaShortage;
 import dev.steppe.model.placement.Usage;
 import java.math.BigDecimal;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +27,13 @@ public final class QuotaBudget {
 
     /** In the order in which they are checked. */
     private enum Dimension {
-        CORES, CPU, MEMORY, UNBOUNDED, MEMORY_MAX, AMOUNT, DEVICE
+        CORES,
+        CPU,
+        MEMORY,
+        UNBOUNDED,
+        MEMORY_MAX,
+        AMOUNT,
+        DEVICE
     }
 
     /** The budget of a plan that begins with {@code used}. */
@@ -127,9 +131,13 @@ public final class QuotaBudget {
         return left(limit.memoryMb(), 1, before.memoryMb(), used.memoryMb());
     }
 
-    /** False only if there is a {@link #shortage} for a need with at least these amounts. Allocates nothing. */
-    public boolean mayHaveRoomFor(long cpuMhz, long memoryMb, NamedAmounts amounts) {
-        return cpuMhz <= cpuMhzLeft() && memoryMb <= memoryMbLeft() && firstShortOf(amounts) == null;
+    /**
+     * False only if there is a {@link #shortage} for {@code count} needs of at least these amounts. Allocates nothing.
+     */
+    public boolean mayHaveRoomFor(long cpuMhz, long memoryMb, NamedAmounts amounts, int count) {
+        return count * cpuMhz <= cpuMhzLeft()
+                && count * memoryMb <= memoryMbLeft()
+                && firstShortOf(amounts, count) == null;
     }
 
     /** Whether {@code need} has no {@link #shortage}. Spares the message. */
@@ -149,23 +157,35 @@ public final class QuotaBudget {
     /** The first limit that {@code need} would exceed; null if it fits. */
     public @Nullable QuotaShortage shortage(Usage need) {
         Dimension dimension = firstShortFor(need);
-        return dimension == null ? null : switch (dimension) {
-            case CORES -> exhausted("cores", used.coreCount() + need.coreCount(), limit.coreCount());
-            case CPU -> exhausted("cpu", used.cpuMhz() + need.cpuMhz(), limit.cpuMhz());
-            case MEMORY -> exhausted("memory", used.memoryMb() + need.memoryMb(), limit.memoryMb());
-            case UNBOUNDED -> new QuotaShortage(quota, "memory_max exhausted (a task has no memory limit)");
-            case MEMORY_MAX -> exhausted("memory_max", used.memoryMaxMb() + need.memoryMaxMb(), limit.memoryMaxMb());
-            case AMOUNT -> {
-                String name = Objects.requireNonNull(firstShortOf(need.amounts()));
-                yield exhausted(name, used.amounts().get(name) + need.amounts().get(name), limit.amounts().get(name));
-            }
-            case DEVICE -> {
-                String name = Objects.requireNonNull(firstShortDeviceFor(need));
-                long thousandths = DeviceNames.thousandthsIn(used, name) + DeviceNames.thousandthsIn(need, name);
-                String count = BigDecimal.valueOf(thousandths, 3).stripTrailingZeros().toPlainString();
-                yield exhausted("device " + name, count, Objects.requireNonNull(limit.devices().get(name)));
-            }
-        };
+        return dimension == null
+                ? null
+                : switch (dimension) {
+                    case CORES -> exhausted("cores", used.coreCount() + need.coreCount(), limit.coreCount());
+                    case CPU -> exhausted("cpu", used.cpuMhz() + need.cpuMhz(), limit.cpuMhz());
+                    case MEMORY -> exhausted("memory", used.memoryMb() + need.memoryMb(), limit.memoryMb());
+                    case UNBOUNDED -> new QuotaShortage(quota, "memory_max exhausted (a task has no memory limit)");
+                    case MEMORY_MAX ->
+                        exhausted("memory_max", used.memoryMaxMb() + need.memoryMaxMb(), limit.memoryMaxMb());
+                    case AMOUNT -> {
+                        String name = Objects.requireNonNull(firstShortOf(need.amounts(), 1));
+                        yield exhausted(
+                                name,
+                                used.amounts().get(name) + need.amounts().get(name),
+                                limit.amounts().get(name));
+                    }
+                    case DEVICE -> {
+                        String name = Objects.requireNonNull(firstShortDeviceFor(need));
+                        long thousandths =
+                                DeviceNames.thousandthsIn(used, name) + DeviceNames.thousandthsIn(need, name);
+                        String count = BigDecimal.valueOf(thousandths, 3)
+                                .stripTrailingZeros()
+                                .toPlainString();
+                        yield exhausted(
+                                "device " + name,
+                                count,
+                                Objects.requireNonNull(limit.devices().get(name)));
+                    }
+                };
     }
 
     private @Nullable Dimension firstShortFor(Usage need) {
@@ -185,15 +205,15 @@ public final class QuotaBudget {
         if (need.memoryMaxMb() > left(limit.memoryMaxMb(), 1, before.memoryMaxMb(), used.memoryMaxMb())) {
             return Dimension.MEMORY_MAX;
         }
-        if (firstShortOf(need.amounts()) != null) {
+        if (firstShortOf(need.amounts(), 1) != null) {
             return Dimension.AMOUNT;
         }
         return need.devices().isEmpty() || firstShortDeviceFor(need) == null ? null : Dimension.DEVICE;
     }
 
-    private @Nullable String firstShortOf(NamedAmounts need) {
+    private @Nullable String firstShortOf(NamedAmounts need, int count) {
         for (int i = 0; i < need.size(); i++) {
-            if (need.amountAt(i) > leftOf(need.nameAt(i))) {
+            if (count * need.amountAt(i) > leftOf(need.nameAt(i))) {
                 return need.nameAt(i);
             }
         }
@@ -201,7 +221,11 @@ public final class QuotaBudget {
     }
 
     private long leftOf(String name) {
-        return left(limit.amounts().get(name), 1, before.amounts().get(name), used.amounts().get(name));
+        return left(
+                limit.amounts().get(name),
+                1,
+                before.amounts().get(name),
+                used.amounts().get(name));
     }
 
     /** Whether {@code need} exceeds a limit only because of what the jobs ahead have claimed. */

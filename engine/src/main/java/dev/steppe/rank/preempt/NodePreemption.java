@@ -37,7 +37,6 @@ final class NodePreemption {
     /** Whether ports, cores or devices have to be freed. If not, no choice of victims needs that costly check. */
     private final boolean lacksParts;
 
-
     private Victim[] options = {}; // the smallest first
     private long[][] freed = {};
     private long[][] freedAtMost = {}; // by an option or any later one
@@ -215,8 +214,7 @@ final class NodePreemption {
     }
 
     private boolean hasPartsWithout(List<Integer> gone) {
-        return !lacksParts
-                || hasParts(gone.stream().map(i -> options[i]).toList());
+        return !lacksParts || hasParts(gone.stream().map(i -> options[i]).toList());
     }
 
     /**

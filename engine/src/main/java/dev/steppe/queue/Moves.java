@@ -1,0 +1,117 @@
+package dev.steppe.queue;
+
+import dev.steppe.planner.Precedence;
+import dev.steppe.queue.PlanningBudget.Option;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.TreeSet;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the holders that may plan better than they have: on a node that is free sooner, or on a busy node in place of
+ * an idle one. Their reservations hold meanwhile. Owned by {@link ReservationTracker}.
+ */
+final class Moves {
+    private final HoldPlanner planner;
+    private final PlanningBudget budget;
+    private final QueueParts parts;
+    private final TreeSet<Candidate> movable = new TreeSet<>(Candidate.ORDER);
+    /** Nodes that may be free sooner than before. */
+    private final BitSet sooner = new BitSet();
+    /** The same only for the holders behind {@link #firstReleaser}. */
+    private final BitSet released = new BitSet();
+    /** Nodes with a new allocation. */
+    private final BitSet busier = new BitSet();
+
+    private @Nullable Precedence firstReleaser;
+
+    Moves(QueueParts parts, HoldPlanner planner, PlanningBudget budget) {
+        this.parts = parts;
+        this.planner = planner;
+        this.budget = budget;
+    }
+
+    void onSooner(int ordinal) {
+        sooner.set(ordinal);
+    }
+
+    void onBusier(int ordinal) {
+        busier.set(ordinal);
+    }
+
+    /** See {@link Hold.Listener#onRelease}. */
+    void onRelease(int ordinal, Precedence holder) {
+        released.set(ordinal);
+        firstReleaser =
+                firstReleaser == null || Precedence.ORDER.compare(holder, firstReleaser) < 0 ? holder : firstReleaser;
+    }
+
+    void add(Candidate holder) {
+        movable.add(holder);
+    }
+
+    void remove(Candidate holder) {
+        movable.remove(holder);
+    }
+
+    private boolean hasChangedNodes() {
+        return !sooner.isEmpty() || !released.isEmpty() || !busier.isEmpty();
+    }
+
+    boolean hasWork() {
+        return !movable.isEmpty() || hasChangedNodes();
+    }
+
+    /** Compares the changed nodes with those of the holders; false if none has changed. */
+    boolean find(Collection<Candidate> holders) {
+        if (!hasChangedNodes()) {
+            return false;
+        }
+        released.or(sooner);
+        for (Candidate holder : holders) {
+            if (!holder.needsPlan && !movable.contains(holder) && mayGain(holder)) {
+                movable.add(holder);
+            }
+        }
+        sooner.clear();
+        released.clear();
+        busier.clear();
+        firstReleaser = null;
+        return true;
+    }
+
+    private boolean mayGain(Candidate holder) {
+        Hold hold = holder.hold;
+        Horizon horizon = planner.horizonOf(holder, holder.gainsShare);
+        boolean isBehind = firstReleaser != null && Precedence.ORDER.compare(firstReleaser, hold.precedence()) < 0;
+        return anyOf(isBehind ? released : sooner, ordinal -> hold.mayGainFrom(ordinal, horizon))
+                || (holder.waiter.isAllAtOnce()
+                        && anyOf(busier, ordinal -> hold.mayLeaveIdleNodeFor(ordinal, horizon)));
+    }
+
+    private boolean anyOf(BitSet nodes, IntPredicate test) {
+        for (int ordinal = nodes.nextSetBit(0); ordinal >= 0; ordinal = nodes.nextSetBit(ordinal + 1)) {
+            budget.spend(3 + parts.view().liveCountOn(ordinal) / 4);
+            if (test.test(ordinal)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The first holder that may move, and for which there is credit; null if there is none. */
+    @Nullable
+    Candidate next() {
+        if (!budget.allows(Option.FIRST_MOVE)) {
+            return null;
+        }
+        for (Candidate holder : movable) {
+            if (!holder.waiter.isWoken
+                    && (budget.allows(Option.MOVE) || holder.equals(holder.competitors.firstHolder()))) {
+                return holder;
+            }
+        }
+        return null;
+    }
+}
