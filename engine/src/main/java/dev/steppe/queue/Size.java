@@ -52,7 +52,7 @@ record Size(NodeAmounts amounts, NamedAmounts limits, long runMs, int count) {
             scale(amounts.diskMb()),
             scale(runMs)
         };
-        long code = 0;
+        long code = limits.isEmpty() ? 0 : 1; // One question to an exhausted limit then rules out all that need it.
         for (int bit = SCALE_BITS - 1; bit >= 0; bit--) {
             for (long scale : scales) {
                 code = code << 1 | (scale >>> bit & 1);
