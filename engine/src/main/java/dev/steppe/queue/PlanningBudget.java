@@ -6,7 +6,7 @@ package dev.steppe.queue;
  * {@link ReservationTracker}.
  *
  * <p>Planning may take a tenth of the time, and a part of what the leader spends on rows anyway. While the state keeps
- * changing, most plans are soon outdated, so it then gets no more than about 20 searches a second. The less credit is
+ * changing, most plans are soon outdated, so it then gets no more than about ten searches a second. The less credit is
  * left, the fewer jobs reserve, since each holder also costs with each change of its nodes; offers and submissions go
  * on. Planning that only improves valid reservations has much smaller allowances of its own, most of which the ends of
  * allocations earn.
@@ -14,7 +14,7 @@ package dev.steppe.queue;
 final class PlanningBudget {
     private static final long UNITS_PER_MS = 500;
     /** While the state keeps changing, so many nodes earn a unit in a millisecond. */
-    private static final int NODES_PER_UNIT = 20;
+    private static final int NODES_PER_UNIT = 40;
     /** In a smaller fleet, a plan costs hardly less. */
     private static final int NODES_MIN = 200;
     /** After so long without a change, the state is at rest. */
@@ -45,6 +45,7 @@ final class PlanningBudget {
     private long lastMs = Long.MAX_VALUE;
     private long changedMs;
     private boolean hasRows;
+    private boolean hasEnds;
     private long spentUnits;
 
     /** Optional work, and the credit that it must leave to the more useful kinds. */
@@ -67,17 +68,15 @@ final class PlanningBudget {
         long restMs = Math.min(passedMs, Math.max(0, nowMs - changedMs - REST_MS));
         long busyUnits = Math.min(UNITS_PER_MS, Math.max(NODES_MIN, nodeCount) / NODES_PER_UNIT);
         credit = Math.min(CREDIT_MAX, credit + restMs * UNITS_PER_MS + (passedMs - restMs) * busyUnits);
-        earnOptional(passedMs * OPTIONAL_UNITS_PER_MS);
+        long optionalUnits = passedMs * OPTIONAL_UNITS_PER_MS + (hasEnds ? OPTIONAL_UNITS_PER_END : 0);
+        optionalCredit = Math.min(OPTIONAL_MAX, optionalCredit + optionalUnits);
+        choiceCredit = Math.min(OPTIONAL_MAX, choiceCredit + optionalUnits);
+        hasEnds = false;
         lastMs = nowMs;
         changedMs = hasRows ? nowMs : changedMs;
         hasRows = false;
         cycleLeft = isFirstCycle ? FIRST_CYCLE_UNITS : CYCLE_UNITS;
         isFirstCycle = false;
-    }
-
-    private void earnOptional(long units) {
-        optionalCredit = Math.min(OPTIONAL_MAX, optionalCredit + units);
-        choiceCredit = Math.min(OPTIONAL_MAX, choiceCredit + units);
     }
 
     /**
@@ -102,8 +101,9 @@ final class PlanningBudget {
         hasRows |= count > 0;
     }
 
+    /** An allocation has ended. All ends of a duty cycle earn as one, since they are also planned for as one. */
     void onEnd() {
-        earnOptional(OPTIONAL_UNITS_PER_END);
+        hasEnds = true;
     }
 
     /** Whether the next step may begin. Its cost is known only afterwards, and may leave a debt. */

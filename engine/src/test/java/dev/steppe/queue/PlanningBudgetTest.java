@@ -35,7 +35,7 @@ final class PlanningBudgetTest {
             cycle(nowMs);
         }
 
-        assertEquals(500_000 + 10_000 * 10 + 100 * 20, budget.spentUnits(), 1_000);
+        assertEquals(500_000 + 10_000 * 5 + 100 * 20, budget.spentUnits(), 1_000);
     }
 
     @Test
