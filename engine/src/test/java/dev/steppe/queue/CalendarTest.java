@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -165,6 +166,37 @@ final class CalendarTest {
         world.run(hours(2, batch("run", 1, 1)));
 
         assertEquals(Set.of("run", "filler"), world.running());
+    }
+
+    @Test
+    void aGangLeavesAnIdleNodeWhenANewAllocationEndsInTimeForIt() {
+        world.reserve(new ReservationConfig(0, true));
+        world.register(4, 1);
+        world.run(hours(9, batch("run", 2, 1)), hours(1, gang(batch("gang", 3, 1))));
+        String unheld = Stream.of("n0", "n1", "n2", "n3")
+                .filter(id -> !world.reservations().containsKey(id))
+                .findFirst()
+                .orElseThrow();
+        world.run(hours(5, batch("five", 1, 1))
+                .withConstraints(List.of(new Constraint("${node.unique.id}", "=", unheld))));
+
+        world.run(hours(12, batch("long", 1, 1)));
+
+        assertEquals(Set.of("run", "five", "long"), world.running());
+    }
+
+    @Test
+    void aJobMovesToTheNodeThatAJobAheadHasGivenUp() {
+        world.reserve(new ReservationConfig(0, true));
+        world.register(node("soon", 1));
+        world.run(hours(1, batch("one", 1, 1)));
+        world.register(node("late", 1));
+        world.run(hours(5, batch("five", 1, 1)), hours(9, batch("ahead", 1, 1)), batch("next", 1, 1));
+        assertEquals(Map.of("soon", "ahead", "late", "next"), world.reservations());
+
+        world.run(hours(9, batch("ahead", 0, 1)));
+
+        assertEquals(Map.of("soon", "next"), world.reservations());
     }
 
     @Test

@@ -12,8 +12,11 @@ import dev.steppe.command.Command;
 import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.Task;
+import dev.steppe.model.job.TaskGroup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -178,5 +181,57 @@ final class LimitQueueTest {
         world.onEachView((before, after) -> {});
         world.settle();
         assertEquals(attemptCount + 2, world.attemptCount());
+    }
+
+    @Test
+    void aHolderThatIsGrantedItsSeatsLeavesTheRestToTheNextJob() {
+        world.reserve(ReservationConfig.BY_PRIORITY);
+        world.register(4, 1);
+        seats(4);
+        world.run(
+                seated(batch("run", 4, 1), 1),
+                seated(QueueWorld.gang(batch("urgent", 3, 1)), 1).withPriority(90));
+        world.run(seated(batch("next", 1, 1), 1), batch("later", 1, 1));
+
+        world.finishAll(JobKey.of("run"));
+
+        assertEquals(Set.of("urgent", "next"), world.running());
+    }
+
+    /** Without its turn, its planner would yield to later reservations, and the queue would wake it for ever. */
+    @Test
+    void aHolderThatIsGrantedItsSeatsKeepsAnEmptyReservation() {
+        world.reserve(new ReservationConfig(0, true));
+        world.register(2, 1);
+        seats(1);
+        world.run(seated(batch("run", 1, 1), 1), seated(batch("next", 1, 1), 1));
+        CapacityMatcher matcher = world.matcher(new ArrayList<>());
+        world.onEachView(matcher::onView);
+
+        world.end(world.live("run").get(0));
+        matcher.match(Integer.MAX_VALUE, 0);
+
+        assertEquals(
+                List.of(1L, 0L),
+                matcher.claims(0).ofAccounts().stream()
+                        .map(claim -> claim.amounts().amounts().get("seat"))
+                        .toList());
+    }
+
+    @Test
+    void jobsThatWaitForSeatsDoNotTakeThePlacesOfThoseThatWaitForNodes() {
+        world.reserve(new ReservationConfig(0, true));
+        world.register(QueueWorld.node("n", 100));
+        for (int i = 0; i < 260; i++) {
+            String limit = "limit" + i;
+            world.apply(RegionLimits.put(limit, 1));
+            Task task = Task.of("t", "exec", 10, 10).withLimit(limit, 1);
+            world.submit(Job.batch("w" + i, TaskGroup.of("g", 2, task)));
+        }
+        world.settle();
+
+        world.run(batch("large", 1, 100));
+
+        assertEquals(Map.of("n", "large"), world.reservations());
     }
 }

@@ -70,6 +70,19 @@ final class SharesTest {
     }
 
     @Test
+    void countsAGrantedGangBeforeItGivesTheNextTurn() {
+        weigh(1, 1);
+        for (Job job : List.of(in("a", batch("one", 2, 1)), in("a", batch("two", 2, 1)), in("b", batch("x", 2, 1)))) {
+            world.run(QueueWorld.gang(job));
+        }
+
+        world.register(node("n", 4));
+        world.settle();
+
+        assertEquals(List.of(2, 2), List.of(liveIn("a"), liveIn("b")));
+    }
+
+    @Test
     void servesAHigherPriorityBeforeASmallerShare() {
         weigh(1, 3);
         world.register(node("n", 2));

@@ -6,7 +6,9 @@ import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.planner.NodeAmounts;
 import dev.steppe.planner.QueuePosition;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -16,11 +18,12 @@ final class SizeTreeTest {
     private record Value(Size size, int nodeClass, long age) {}
 
     @Property(tries = 100)
-    void findsTheFirstValueThatFits(@ForAll long seed) {
+    void findsTheFirstValueThatFitsAndIsNotParked(@ForAll long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         SizeTree<Value> tree = new SizeTree<>();
         List<Value> values = new ArrayList<>();
         List<SizeTree.Entry<Value>> entries = new ArrayList<>();
+        Set<Value> parked = new HashSet<>();
         for (int step = 0; step < 200; step++) {
             if (values.isEmpty() || random.nextInt(3) > 0) {
                 Value value = new Value(randomSize(random), random.nextInt(3), random.nextLong(Long.MAX_VALUE));
@@ -31,10 +34,16 @@ final class SizeTreeTest {
                 values.remove(gone);
                 tree.remove(entries.remove(gone));
             }
+            if (!values.isEmpty()) {
+                int changed = random.nextInt(values.size());
+                boolean isParked = parked.add(values.get(changed)) || !parked.remove(values.get(changed));
+                tree.setParked(entries.get(changed), isParked);
+            }
             Size room = randomSize(random);
             int nodeClass = random.nextInt(3);
             long expected = values.stream()
                     .filter(value -> covers(room, value.size()) && value.nodeClass() == nodeClass)
+                    .filter(value -> !parked.contains(value))
                     .mapToLong(Value::age)
                     .reduce(Long.MAX_VALUE, Math::min);
             assertEquals(expected, first(tree, room, nodeClass));
