@@ -24,8 +24,11 @@ public record ReservationConfig(long afterMs, boolean byPriority) {
     /** Jobs hold nodes by priority and by share, but never because they have waited. */
     public static final ReservationConfig BY_PRIORITY = new ReservationConfig(NEVER, true);
 
-    /** What a new region begins with: by priority, and after a day. */
-    public static final ReservationConfig DEFAULT = after(Duration.ofDays(1));
+    /**
+     * What a new region begins with: by priority, and after two hours. On logs of real clusters, a later time makes the
+     * longest waits longer, and helps small jobs little.
+     */
+    public static final ReservationConfig DEFAULT = after(Duration.ofHours(2));
 
     /** Refuses a time out of range. */
     public ReservationConfig {
