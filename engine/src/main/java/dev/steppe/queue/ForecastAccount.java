@@ -6,6 +6,7 @@ import dev.steppe.model.quota.QuotaBudget;
 import dev.steppe.model.quota.QuotaLimit;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** A quota or a limit while a {@link StartForecast} plays the queue. */
@@ -13,6 +14,7 @@ final class ForecastAccount {
     final AccountId id;
     private final QuotaLimit limit;
     private final TreeMap<Long, Usage> freedAt = new TreeMap<>(); // by log time; without what never ends
+    private final Map<String, TreeMap<Long, Usage>> freedByNamespace = new TreeMap<>(); // the same
     private Usage used = Usage.NONE;
     private Usage lasting = Usage.NONE;
     private @Nullable JobKey untimed;
@@ -27,11 +29,18 @@ final class ForecastAccount {
         used = used.plus(part);
         if (endMs == Ending.NEVER) {
             lasting = lasting.plus(part);
-        } else if (freedAt.merge(endMs, part, Usage::plus).equals(Usage.NONE)) {
-            freedAt.remove(endMs);
+        } else {
+            addEnd(freedAt, endMs, part);
+            addEnd(freedByNamespace.computeIfAbsent(job.namespace(), unused -> new TreeMap<>()), endMs, part);
         }
         if (endMs == Ending.SOME_TIME && untimed == null) {
             untimed = job;
+        }
+    }
+
+    private static void addEnd(Map<Long, Usage> ends, long endMs, Usage part) {
+        if (ends.merge(endMs, part, Usage::plus).equals(Usage.NONE)) {
+            ends.remove(endMs);
         }
     }
 
@@ -77,17 +86,11 @@ final class ForecastAccount {
         return admits(need, inUse) ? startMs : Ending.NEVER;
     }
 
-    /**
-     * What is in use when a job that holds {@code held} starts; at an unknown start, only as much has ended as must.
-     */
-    Usage usedAt(long startMs, Usage held) {
-        Usage inUse = used;
-        for (Usage freed : freedAt.headMap(startMs, true).values()) {
-            if (startMs >= Ending.SOME_TIME && admits(held, inUse)) {
-                break;
-            }
-            inUse = inUse.minus(freed);
-        }
-        return inUse;
+    /** What comes free by that time, except from the namespaces that may take it back. */
+    Usage freedBy(long timeMs, Predicate<String> isRival) {
+        return freedByNamespace.entrySet().stream()
+                .filter(ends -> !isRival.test(ends.getKey()))
+                .flatMap(ends -> ends.getValue().headMap(timeMs, true).values().stream())
+                .reduce(Usage.NONE, Usage::plus);
     }
 }

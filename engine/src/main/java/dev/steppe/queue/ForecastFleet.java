@@ -13,7 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
-import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import org.agrona.collections.IntArrayList;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +30,6 @@ final class ForecastFleet {
     private final NodeAmounts[] free;
     private final List<List<Run>> runs = new ArrayList<>(); // by ordinal, then by end
     private final PriorityQueue<Run> timed = new PriorityQueue<>(Comparator.comparingLong(Run::endMs));
-    private final List<Run> granted = new ArrayList<>();
     private final Map<AccountId, ForecastAccount> accounts = new HashMap<>(); // look-up only
     /** The ordinals of the nodes in the order of their changes, which each shape follows at its own pace. */
     private final IntArrayList changes = new IntArrayList();
@@ -53,16 +52,29 @@ final class ForecastFleet {
             Held held,
             Usage usage,
             NamedAmounts limits) {
-        private Run withoutEnd() {
-            return new Run(job, ordinal, count, Ending.NEVER, amounts, held, usage, limits);
+        Run endingAt(long newEndMs) {
+            return new Run(job, ordinal, count, newEndMs, amounts, held, usage, limits);
+        }
+
+        Run of(JobKey otherJob) {
+            return new Run(otherJob, ordinal, count, endMs, amounts, held, usage, limits);
         }
     }
 
-    /** From {@code timeMs} on, when an allocation of {@code ended} is gone, {@code count} more fit on the node. */
+    /**
+     * From {@code timeMs} on, when an allocation of {@code ended} is gone, {@code count} more fit on the node.
+     *
+     * @param followedCount how many runs that are only planned have ended by then
+     */
     record Opening(
-            int ordinal, int count, long timeMs, @Nullable JobKey ended) {
+            int ordinal, int count, long timeMs, @Nullable JobKey ended, int followedCount) {
+        /** Room that is there without any end. */
+        Opening(int ordinal, int count, long timeMs) {
+            this(ordinal, count, timeMs, null, 0);
+        }
+
         Opening atMost(int countMax) {
-            return count <= countMax ? this : new Opening(ordinal, countMax, timeMs, ended);
+            return count <= countMax ? this : new Opening(ordinal, countMax, timeMs, ended, followedCount);
         }
     }
 
@@ -169,35 +181,18 @@ final class ForecastFleet {
         return free[ordinal];
     }
 
-    /** Takes what the run needs. Nobody counts on its end before {@link #startGranted}. */
-    void grant(Run run) {
-        granted.add(run);
-        insert(run.withoutEnd());
-        change(run.withoutEnd(), 1);
+    /** Takes what the run needs, until its end. */
+    void start(Run run) {
+        insert(run);
+        change(run, 1);
+        schedule(run);
     }
 
-    /** Takes back one of the latest grants. */
+    /** Takes a start back. */
     void revoke(Run run) {
-        granted.remove(granted.lastIndexOf(run));
-        remove(run.withoutEnd());
-    }
-
-    boolean hasGrants() {
-        return !granted.isEmpty();
-    }
-
-    /** Gives the granted runs their ends; false if there are none. */
-    boolean startGranted() {
-        boolean hadGrants = hasGrants();
-        for (Run run : granted) {
-            runs.get(run.ordinal).remove(run.withoutEnd());
-            charge(run.withoutEnd(), -1);
-            insert(run);
-            charge(run, 1);
-            schedule(run);
-        }
-        granted.clear();
-        return hadGrants;
+        stepCount += timed.size() / 16;
+        timed.remove(run);
+        remove(run);
     }
 
     private void insert(Run run) {
@@ -261,31 +256,44 @@ final class ForecastFleet {
             NodeAmounts capacity = NodeAmounts.capacityOf(view.nodeAt(ordinal).node());
             int count = fittingCount(need, ordinal, capacity, List.of());
             if (count > 0) {
-                openings.add(new Opening(ordinal, count, 0, null));
+                openings.add(new Opening(ordinal, count, 0));
             }
         });
         return openings;
     }
 
-    /** By time, when room comes free beside what is {@code held} of each node; a node stops at {@code wantedCount}. */
-    List<Opening> openings(Need need, IntFunction<NodeAmounts> held, int wantedCount, long nowMs) {
+    /**
+     * By time, when room comes free; a node stops at {@code wantedCount}.
+     *
+     * @param planned by ordinal; these runs count from now until their ends
+     * @param staying the namespace whose live runs do not end; null = none
+     */
+    List<Opening> openings(
+            Need need, Map<Integer, List<Run>> planned, @Nullable String staying, int wantedCount, long nowMs) {
         List<Opening> openings = new ArrayList<>();
         need.feasible.stream().forEach(ordinal -> {
-            List<Run> onNode = runs.get(ordinal);
-            NodeAmounts room = free[ordinal].minus(held.apply(ordinal));
+            List<Run> ahead = planned.getOrDefault(ordinal, List.of());
+            List<Run> onNode = ahead.isEmpty() && staying == null ? runs.get(ordinal) : merged(ordinal, ahead, staying);
+            NodeAmounts room = free[ordinal];
+            for (Run run : ahead) {
+                room = room.minus(run.amounts.withoutPorts());
+            }
             int count = 0;
+            int followedCount = 0;
             for (int ended = 0; ended <= onNode.size() && count < Math.min(wantedCount, need.perNodeMax); ended++) {
                 Run last = ended == 0 ? null : onNode.get(ended - 1);
                 if (last != null && last.endMs == Ending.NEVER) {
                     break;
+                } else if (last != null) {
+                    room = room.plus(last.amounts.withoutPorts());
+                    followedCount += ahead.contains(last) ? 1 : 0;
                 }
-                room = last == null ? room : room.plus(last.amounts.withoutPorts());
                 int moreCount = fittingCount(need, ordinal, room, onNode.subList(ended, onNode.size())) - count;
                 if (moreCount > 0) {
                     openings.add(
                             last == null
-                                    ? new Opening(ordinal, moreCount, nowMs, null)
-                                    : new Opening(ordinal, moreCount, last.endMs, last.job));
+                                    ? new Opening(ordinal, moreCount, nowMs)
+                                    : new Opening(ordinal, moreCount, last.endMs, last.job, followedCount));
                     count += moreCount;
                 }
             }
@@ -294,14 +302,26 @@ final class ForecastFleet {
         return openings;
     }
 
-    /** What is free when a job that holds {@code held} starts; at an unknown start, only as much has ended as must. */
-    NodeAmounts freeAt(int ordinal, long startMs, NodeAmounts held) {
+    private List<Run> merged(int ordinal, List<Run> planned, @Nullable String staying) {
+        List<Run> all = new ArrayList<>(runs.get(ordinal));
+        all.replaceAll(run -> run.job.namespace().equals(staying) ? run.endingAt(Ending.NEVER) : run);
+        all.addAll(planned);
+        all.sort(Comparator.comparingLong(Run::endMs));
+        stepCount += all.size() / 2;
+        return all;
+    }
+
+    /**
+     * What is sure to be free when a job that holds {@code held} starts. At an unknown start, only as much has ended as
+     * must. Rivals may take back what they free.
+     */
+    NodeAmounts freeAt(int ordinal, long startMs, NodeAmounts held, Predicate<String> isRival) {
         NodeAmounts room = free[ordinal];
         for (Run run : runs.get(ordinal)) {
             if (run.endMs > startMs || (startMs >= Ending.SOME_TIME && room.covers(held))) {
                 break;
             }
-            room = room.plus(run.amounts.withoutPorts());
+            room = isRival.test(run.job.namespace()) ? room : room.plus(run.amounts.withoutPorts());
             stepCount++;
         }
         return room;

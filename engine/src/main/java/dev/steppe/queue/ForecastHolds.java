@@ -2,13 +2,15 @@ package dev.steppe.queue;
 
 import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.model.config.ReservationConfig;
-import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.planner.NodeAmounts;
+import dev.steppe.planner.PlannerConfig;
+import dev.steppe.planner.Precedence;
 import dev.steppe.planner.Promise;
-import dev.steppe.queue.ForecastFleet.Need;
-import dev.steppe.queue.ForecastFleet.Opening;
+import dev.steppe.queue.ForecastFleet.Run;
 import dev.steppe.queue.ForecastJob.Part;
+import dev.steppe.queue.ForecastReservation.Slot;
+import dev.steppe.queue.ForecastReservation.Terms;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -21,79 +23,65 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reservations while a {@link StartForecast} plays the queue, by the rules of
- * {@code engine/docs/jobs/queue.md#reservations}. A job reserves only once a later job could start. A reservation lasts
- * until a job starts that it does not hold against, or until a reservation ahead of it changes.
+ * Which jobs reserve while a {@link StartForecast} plays the queue, and what they leave to others, by the rules of
+ * {@code engine/docs/jobs/queue.md#reservations}. A holder plans again when its start has come, when a job has passed
+ * it, or when a plan ahead of it has changed.
+ *
+ * <p>On the leader it matters when a job has reserved: its promise stays, and with shares so does its turn. So for the
+ * first {@link #EAGER_STEPS} the holders plan in every pass. After that they plan only once a job could start.
  */
 final class ForecastHolds {
+    /** Enough for a short queue on a small fleet. A large fleet needs its steps to look further ahead. */
+    private static final long EAGER_STEPS = StartForecast.STEPS_PER_HALVING / 4;
+
     private final QueueSettings settings;
     private final ForecastFleet fleet;
     private final QueueTurns turns;
-    private final Map<ForecastJob, Reservation> planned = new LinkedHashMap<>();
+    private final ForecastRivals rivals;
+    private final Map<ForecastJob, Holder> holders = new LinkedHashMap<>();
     /** Jobs for which nothing can come free. Services never end here, so that lasts. */
     private final Set<ForecastJob> unplaceable = new HashSet<>(); // look-up only
-    /** Until when later jobs may backfill; see {@link Hold#promised}. */
-    private final Map<ForecastJob, Long> promisedMs = new HashMap<>(); // look-up only
-    /** The refused jobs of this pass whose reservations no later job has needed yet, in the order of their turns. */
+    /** The jobs whose reservations no other job has needed in this pass, in the order of their turns. */
     private final Queue<ForecastJob> unexamined = new ArrayDeque<>();
-    /** The reservations of the refused jobs before those. */
-    private final List<Reservation> standing = new ArrayList<>();
 
-    private final Map<BitSet, Integer> holderCounts = new HashMap<>(); // by feasible nodes; look-up only
-    private final Set<ForecastAccount> awaited = new HashSet<>(); // by the standing reservations; look-up only
-    /** Of the refused jobs of this pass that may reserve. */
-    private int firstPriority;
+    private final Map<BitSet, Integer> holderCounts = new HashMap<>(); // of this pass, by feasible nodes; look-up only
+    /** The jobs of this pass; none once they are lined up. */
+    private List<ForecastJob> waiting = List.of();
 
-    private boolean isAnyDue;
-    private long planCount;
+    private int lowestPriority = Integer.MAX_VALUE;
+    private long eagerStepsLeft = EAGER_STEPS;
+    private long lastTurn;
     private long nowMs;
 
-    /** What a job holds of a node, and when it starts there. */
-    private record Slot(NodeAmounts amounts, long startMs) {}
-
-    /** What one job holds. */
-    static final class Reservation {
-        private final ForecastJob owner;
-        private final long number;
-        /** The number of the last reservation beside which it was planned. */
-        private final long aheadNumber;
-
-        private final Map<Integer, Slot> slots = new HashMap<>(); // by ordinal; the order does not matter
-        private final Map<ForecastAccount, Usage> charges = new LinkedHashMap<>();
-        /** The accounts that lack room, if it holds no node for that reason. */
-        private final List<ForecastAccount> awaited = new ArrayList<>(0);
-
-        private long startMs = Ending.NEVER;
+    /** A job that reserves. */
+    static final class Holder {
+        private final ForecastJob job;
+        private Precedence precedence;
+        private ForecastReservation plan;
+        /** The plans ahead when it made its own. */
+        private List<ForecastReservation> ahead = List.of();
+        /** From when it has to plan again. */
+        private long outdatedMs;
+        /** Until when later jobs may backfill; see {@link Hold#promised}. */
         private long promisedMs = Promise.UNKNOWN;
-        private @Nullable JobKey obstacle;
 
-        private Reservation(ForecastJob owner, long number, long aheadNumber) {
-            this.owner = owner;
-            this.number = number;
-            this.aheadNumber = aheadNumber;
+        private Holder(ForecastJob job, Precedence precedence, ForecastReservation plan) {
+            this.job = job;
+            this.precedence = precedence;
+            this.plan = plan;
         }
 
-        /** The job without a time limit that its owner waits for, if it holds anything that {@code part} could use. */
-        @Nullable
-        JobKey obstacleTo(Part part) {
-            boolean overlaps = slots.keySet().stream().anyMatch(part.shape.roomy()::get)
-                    || !Collections.disjoint(charges.keySet(), part.charges.keySet());
-            return overlaps && startMs == Ending.SOME_TIME ? obstacle : null;
+        ForecastReservation plan() {
+            return plan;
         }
 
-        private boolean isEmpty() {
-            return slots.isEmpty() && charges.isEmpty();
-        }
-
-        /** A gang starts with its last allocation, any other job with its first. */
-        private void startsAt(long timeMs, @Nullable JobKey ended) {
-            if (startMs == Ending.NEVER || (owner.isGang() ? timeMs > startMs : timeMs < startMs)) {
-                startMs = timeMs;
-                obstacle = ended;
-            }
+        /** When its promise passes without a start; Long.MAX_VALUE if it does not. */
+        long overtakenMs(long nowMs) {
+            return Hold.overtaken(promisedMs, plan.startMs, nowMs);
         }
     }
 
@@ -101,63 +89,142 @@ final class ForecastHolds {
         this.settings = settings;
         this.fleet = fleet;
         this.turns = turns;
+        rivals = new ForecastRivals(turns, fleet);
     }
 
-    void beginPass(long newNowMs) {
+    /** Whether the holders still plan in every pass. */
+    boolean isEager() {
+        return eagerStepsLeft > 0;
+    }
+
+    /** Allocations have ended, which changes the shares and so the nodes that raise them. */
+    void onEnds() {
+        if (turns.hasShares() && isEager()) {
+            holders.values().forEach(holder -> holder.outdatedMs = nowMs);
+        }
+    }
+
+    /** {@code jobs} wait, and may be sorted by position until the first start. */
+    void beginPass(List<ForecastJob> jobs, long newNowMs) {
         nowMs = newNowMs;
-        if (planned.values().stream().anyMatch(reservation -> reservation.startMs <= nowMs)) {
-            planned.clear();
+        waiting = jobs;
+        if (isEager()) {
+            long stepMax = fleet.stepCount() + eagerStepsLeft;
+            beginChoice(stepMax);
+            while (!unexamined.isEmpty() && fleet.stepCount() < stepMax) {
+                examine(unexamined.remove());
+            }
+            eagerStepsLeft = stepMax - fleet.stepCount();
         }
-        unexamined.clear();
-        standing.clear();
+    }
+
+    /** Lines up the jobs that may reserve, once in a pass. */
+    private void beginChoice(long stepMax) {
+        List<ForecastJob> jobs = waiting;
+        if (jobs.isEmpty()) {
+            return;
+        }
+        waiting = List.of();
+        fleet.countSteps(jobs.size());
+        jobs.sort(Comparator.comparing(job -> job.entry.positionAt(nowMs)));
+        lowestPriority = Math.min(lowestPriority, fleet.lowestPriority());
+        lowestPriority =
+                Math.min(lowestPriority, jobs.get(jobs.size() - 1).entry.priority());
+        for (int i = 0; i < jobs.size(); i++) {
+            jobs.get(i).moveTo(i);
+        }
+        rivals.read(jobs);
+        holders.values().removeIf(holder -> !mayReserve(holder.job));
+        for (Holder holder : holders.values()) {
+            holder.precedence = precedenceOf(holder.job, holder.plan.isEmpty() ? null : holder.precedence);
+        }
         holderCounts.clear();
-        awaited.clear();
-        isAnyDue = false;
-        firstPriority = Integer.MIN_VALUE;
-    }
-
-    /** The job has had its turn in this pass, and still waits. */
-    void onRefused(ForecastJob job) {
-        boolean isDue = isDue(job);
-        if (isDue || settings.reservationIn(job.entry.pool()).byPriority()) {
-            firstPriority = Math.max(firstPriority, job.entry.priority());
-            unexamined.add(job);
-            isAnyDue |= isDue;
+        unexamined.clear();
+        if (turns.hasShares()) {
+            examineByShare(jobs, stepMax);
+        } else {
+            unexamined.addAll(jobs);
         }
     }
 
-    /** The job has got a grant beside the reservations that are {@code binding} for it. */
-    void onGrant(ForecastJob job, List<Reservation> binding) {
-        promisedMs.remove(job);
-        fleet.countSteps(planned.size());
-        planned.values().removeIf(reservation -> !reservation.isEmpty() && !binding.contains(reservation));
+    /** As in {@link HolderChoice}, what a namespace has reserved counts as used, and a holder has a head start. */
+    private void examineByShare(List<ForecastJob> jobs, long stepMax) {
+        Map<String, NodeAmounts> held = new HashMap<>(); // by namespace; look-up only
+        turns.serve(
+                jobs,
+                job -> job.entry,
+                job -> held.getOrDefault(job.entry.key().namespace(), NodeAmounts.NONE)
+                        .minus(holdsAnything(job) ? job.turnAmounts() : NodeAmounts.NONE),
+                job -> {
+                    if (fleet.stepCount() > stepMax) {
+                        unexamined.add(job);
+                        return false;
+                    }
+                    examine(job);
+                    Holder holder = holders.get(job);
+                    if (holder != null && holder.plan.awaited.isEmpty()) {
+                        NodeAmounts more = job.shareAmounts().times(holder.plan.allocationCount);
+                        held.merge(job.entry.key().namespace(), more, NodeAmounts::plus);
+                    }
+                    return false;
+                });
     }
 
-    /** The reservations that hold against the job whose turn it is; null if planning them exceeds {@code stepMax}. */
+    private boolean holdsAnything(ForecastJob job) {
+        Holder holder = holders.get(job);
+        return holder != null && !holder.plan.isEmpty();
+    }
+
+    /** The job no longer plays. */
+    void remove(ForecastJob job) {
+        holders.remove(job);
+        unplaceable.add(job);
+    }
+
+    /** Whether the job has reserved nodes that these runs do not use. */
+    boolean leavesNodes(ForecastJob job, List<Run> runs) {
+        Holder holder = holders.get(job);
+        BitSet left = holder == null ? new BitSet() : (BitSet) holder.plan.nodes.clone();
+        runs.forEach(run -> left.clear(run.ordinal()));
+        return !left.isEmpty();
+    }
+
+    /** The job has started these runs beside the holders that are {@code binding} for it. */
+    void onStart(ForecastJob job, List<Run> runs, List<Holder> binding) {
+        holders.remove(job);
+        fleet.countSteps((long) holders.size() * (1 + runs.size() / 8));
+        for (Holder holder : holders.values()) {
+            ForecastReservation plan = holder.plan;
+            boolean overlaps = runs.stream().anyMatch(run -> plan.nodes.get(run.ordinal()))
+                    || job.parts.stream().anyMatch(plan::sharesAccountWith);
+            if (overlaps && !binding.contains(holder)) {
+                holder.outdatedMs = nowMs;
+            } else if (runs.stream().anyMatch(run -> run.endMs() <= plan.startMs && !plan.nodes.get(run.ordinal()))) {
+                holder.outdatedMs = Math.min(holder.outdatedMs, plan.idleMs); // It may hold that busy node instead.
+            }
+        }
+    }
+
+    /** The holders that hold against the job, in their order; null if planning for them exceeds {@code stepMax}. */
     @Nullable
-    List<Reservation> against(ForecastJob job, long stepMax) {
-        if (!isAnyDue && !turns.hasShares() && firstPriority <= job.entry.priority()) {
-            return List.of();
-        }
-        while (!unexamined.isEmpty()) {
+    List<Holder> against(ForecastJob job, long stepMax) {
+        beginChoice(stepMax);
+        // With shares, a job whose turn comes later may have reserved earlier.
+        while (!unexamined.isEmpty()
+                && (turns.hasShares() || unexamined.element().position().isBefore(job.position()))) {
             if (fleet.stepCount() > stepMax) {
                 return null;
             }
             examine(unexamined.remove());
         }
-        fleet.countSteps(standing.size());
-        return standing.stream()
-                .filter(reservation -> !reservation.isEmpty() && binds(reservation.owner, job))
+        Holder own = holders.get(job);
+        fleet.countSteps(holders.size());
+        return holders.values().stream()
+                .filter(holder -> !holder.plan.isEmpty()
+                        && holder.precedence.binds(job.entry.key(), job.position())
+                        && (own == null || own.plan.isEmpty() || !holder.precedence.givesWayTo(own.precedence)))
+                .sorted(Comparator.comparing(holder -> holder.precedence, Precedence.ORDER))
                 .toList();
-    }
-
-    private boolean binds(ForecastJob holder, ForecastJob job) {
-        if (holder.entry.priority() != job.entry.priority()) {
-            return true;
-        }
-        String namespace = job.entry.key().namespace();
-        boolean isRival = turns.hasShares() && !holder.entry.key().namespace().equals(namespace);
-        return isRival ? turns.shareOf(holder.entry) < turns.shareOf(job.entry) : isDue(holder);
     }
 
     private boolean isDue(ForecastJob job) {
@@ -165,178 +232,132 @@ final class ForecastHolds {
         return afterMs != ReservationConfig.NEVER && nowMs - job.entry.sinceMs >= afterMs;
     }
 
+    private boolean outranks(ForecastJob job) {
+        return isDue(job) || job.entry.priority() > lowestPriority;
+    }
+
+    private boolean mayReserve(ForecastJob job) {
+        return (isDue(job) || settings.reservationIn(job.entry.pool()).byPriority())
+                && (outranks(job) || rivals.hasTurn(job, holdsAnything(job)));
+    }
+
+    /** {@code before} is null for a job that holds nothing, and so gets the next turn. */
+    private Precedence precedenceOf(ForecastJob job, @Nullable Precedence before) {
+        SortedSet<String> yieldsTo = rivals.yieldsOf(job, before == null ? null : before.yieldsTo());
+        long turn = before != null ? before.turn() : turns.hasShares() ? ++lastTurn : Precedence.NO_TURN;
+        return new Precedence(job.entry.key(), job.position(), isDue(job), yieldsTo, turn);
+    }
+
     private void examine(ForecastJob job) {
         BitSet feasible = job.parts.get(0).shape.need.feasible();
         int countMax = isDue(job) ? HolderChoice.HOLDERS_WHEN_DUE : HolderChoice.HOLDERS;
+        Holder holder = holders.get(job);
         fleet.countSteps(2);
-        if (unplaceable.contains(job) || holderCounts.getOrDefault(feasible, 0) >= countMax || needsAny(job, awaited)) {
+        if (unplaceable.contains(job)
+                || holderCounts.getOrDefault(feasible, 0) >= countMax
+                || (holder == null && !mayReserve(job))) {
+            holders.remove(job);
             return;
         }
-        Reservation reservation = planned.get(job);
-        if (reservation == null || reservation.aheadNumber != lastNumber()) {
-            reservation = plan(job);
-            if (!fleet.hasGrants()) { // A later pass can count on their ends.
-                planned.put(job, reservation);
-            }
+        if (holder == null) {
+            holder = new Holder(job, precedenceOf(job, null), new ForecastReservation(job, fleet));
+        } else if (holder.plan.isEmpty()) {
+            holder.precedence = precedenceOf(job, null);
         }
-        reservation.promisedMs =
-                Hold.promised(promisedMs.getOrDefault(job, Promise.UNKNOWN), reservation.startMs, nowMs);
-        promisedMs.put(job, reservation.promisedMs);
-        if (reservation.isEmpty() && standing.isEmpty() && !fleet.hasGrants()) {
-            unplaceable.add(job);
-        } else {
-            standing.add(reservation);
-            awaited.addAll(reservation.awaited);
-            holderCounts.merge(feasible, reservation.awaited.isEmpty() ? 1 : 0, Integer::sum);
+        List<ForecastReservation> ahead = plansAheadOf(holder.precedence);
+        if (ahead.stream().anyMatch(plan -> needsAny(job, plan.awaited))) {
+            holders.remove(job);
+            return;
         }
+        if (nowMs >= holder.outdatedMs || !ahead.equals(holder.ahead)) {
+            holder.ahead = ahead;
+            holder.plan = plan(holder);
+            holder.outdatedMs = holder.plan.startMs;
+        }
+        if (holder.plan.isEmpty() && ahead.isEmpty()) {
+            remove(job);
+            return;
+        }
+        holder.promisedMs = Hold.promised(holder.promisedMs, holder.plan.startMs, nowMs);
+        holders.put(job, holder);
+        holderCounts.merge(feasible, holder.plan.awaited.isEmpty() ? 1 : 0, Integer::sum);
     }
 
-    private long lastNumber() {
-        return standing.isEmpty() ? 0 : standing.get(standing.size() - 1).number;
+    private List<ForecastReservation> plansAheadOf(Precedence precedence) {
+        fleet.countSteps(holders.size());
+        return holders.values().stream()
+                .filter(other -> !other.plan.isEmpty() && other.precedence.isAheadOf(precedence))
+                .map(Holder::plan)
+                .toList();
     }
 
-    private static boolean needsAny(ForecastJob job, Set<ForecastAccount> accounts) {
+    private static boolean needsAny(ForecastJob job, List<ForecastAccount> accounts) {
         return !accounts.isEmpty()
                 && job.parts.stream().anyMatch(part -> !Collections.disjoint(part.charges.keySet(), accounts));
     }
 
-    /** Beside the standing reservations. A job holds no node while an account has room later than the nodes. */
-    private Reservation plan(ForecastJob job) {
-        Reservation reservation = new Reservation(job, ++planCount, lastNumber());
-        for (Part part : job.parts) {
-            if (!hold(part, reservation) && job.isGang()) {
-                return new Reservation(job, reservation.number, reservation.aheadNumber);
+    /** As {@link HoldPlanner#plan} does: a job below its share first counts only on what other namespaces free. */
+    private ForecastReservation plan(Holder holder) {
+        ForecastJob job = holder.job;
+        ForecastReservation before = holder.plan;
+        int countMax = job.isGang() ? ForecastFleet.MANY : PlannerConfig.DEFAULT.rowsMax();
+        if (rivals.isBelow(job, 0)) {
+            countMax = job.isGang() ? countMax : rivals.turnCount(job, countMax);
+            ForecastReservation gain =
+                    ForecastReservation.plan(new Terms(holder.ahead, before, countMax, outranks(job), true), nowMs);
+            boolean keepsNodes = outranks(job) && !before.nodes.isEmpty();
+            if (!gain.isEmpty() && (!keepsNodes || gain.nodes.intersects(before.nodes))) {
+                return gain;
             }
+        } else if (!job.isGang() && rivals.areSeveral() && job.entry.priority() <= lowestPriority) {
+            countMax = 1;
         }
-        if (job.isGang()) {
-            reservation.slots.replaceAll((ordinal, slot) -> new Slot(slot.amounts, reservation.startMs));
-        }
-        long latestMs = reservation.startMs < Ending.SOME_TIME ? reservation.startMs : nowMs;
-        for (Map.Entry<ForecastAccount, Usage> charge : reservation.charges.entrySet()) {
-            ForecastAccount account = charge.getKey();
-            long freeMs = account.startMs(charge.getValue(), heldOf(account), nowMs);
-            fleet.countSteps(4L * account.endCount());
-            if (freeMs > nowMs) {
-                reservation.awaited.add(account);
-            }
-            if (freeMs > latestMs) {
-                latestMs = freeMs;
-                reservation.slots.clear();
-                reservation.startMs = freeMs;
-                reservation.obstacle = account.untimed();
-            }
-        }
-        if (!reservation.slots.isEmpty()) {
-            reservation.awaited.clear();
-        }
-        return reservation;
-    }
-
-    private Usage heldOf(ForecastAccount account) {
-        return standing.stream()
-                .map(ahead -> ahead.charges.getOrDefault(account, Usage.NONE))
-                .reduce(Usage.NONE, Usage::plus);
-    }
-
-    /** Adds what the accounts admit of the part, or else what it waits for; false if that can never fit. */
-    private boolean hold(Part part, Reservation reservation) {
-        int count = part.leftCount;
-        for (Map.Entry<ForecastAccount, Usage> charge : part.charges.entrySet()) {
-            ForecastAccount account = charge.getKey();
-            Usage taken = heldOf(account).plus(reservation.charges.getOrDefault(account, Usage.NONE));
-            count = account.fittingCount(charge.getValue(), account.lasting().plus(taken), count);
-            int nowCount =
-                    account.fittingCount(charge.getValue(), account.used().plus(taken), count);
-            count = Math.min(count, Math.max(part.neededCount(), nowCount));
-        }
-        if (count == 0 || count < part.neededCount()) {
-            return false;
-        }
-        Map<Integer, NodeAmounts> held = new HashMap<>(); // look-up only
-        for (int i = 0; i <= standing.size(); i++) {
-            Map<Integer, Slot> slots = i < standing.size() ? standing.get(i).slots : reservation.slots;
-            slots.forEach((ordinal, slot) -> held.merge(ordinal, slot.amounts, NodeAmounts::plus));
-            fleet.countSteps(slots.size());
-        }
-        Need need = part.shape.need;
-        List<Opening> all = fleet.openings(need, ordinal -> held.getOrDefault(ordinal, NodeAmounts.NONE), count, nowMs);
-        List<Opening> chosen =
-                reservation.owner.isGang() ? ofGang(reservation.owner, count, all) : ForecastJob.first(count, all);
-        for (Opening opening : chosen) {
-            Slot slot = new Slot(fleet.amountsOn(need, opening.ordinal()).times(opening.count()), opening.timeMs());
-            reservation.slots.merge(
-                    opening.ordinal(),
-                    slot,
-                    (first, more) -> new Slot(first.amounts.plus(more.amounts), first.startMs));
-            reservation.startsAt(opening.timeMs(), opening.ended());
-        }
-        long chosenCount = ForecastJob.countOf(chosen);
-        if (chosenCount > 0) {
-            part.charges.forEach(
-                    (account, each) -> reservation.charges.merge(account, each.times(chosenCount), Usage::plus));
-        }
-        return !chosen.isEmpty();
-    }
-
-    /** For the earliest start; if that is known, the openings that come last before it. Empty if there are too few. */
-    private static List<Opening> ofGang(ForecastJob gang, int count, List<Opening> all) {
-        List<Opening> best = List.of();
-        long bestMs = Ending.NEVER;
-        for (List<Opening> choice : gang.choices(all)) {
-            List<Opening> first = ForecastJob.first(count, choice);
-            long startMs =
-                    first.isEmpty() ? Ending.NEVER : first.get(first.size() - 1).timeMs();
-            if (ForecastJob.countOf(first) == count && startMs < bestMs) {
-                bestMs = startMs;
-                List<Opening> inTime = ForecastJob.first(2 * count, choice);
-                inTime.removeIf(opening -> opening.timeMs() > startMs);
-                inTime.sort(Comparator.comparingLong(opening -> -opening.timeMs()));
-                best = startMs == Ending.SOME_TIME ? first : ForecastJob.first(count, inTime);
-            }
-        }
-        return best;
+        return ForecastReservation.plan(new Terms(holder.ahead, before, countMax, outranks(job), false), nowMs);
     }
 
     /** How many allocations of the part can start on a node of its shape without delaying a {@code binding} job. */
-    int fittingCount(Part part, int ordinal, List<Reservation> binding) {
+    int fittingCount(Part part, int ordinal, List<Holder> binding) {
         int count = part.shape.countOn(ordinal);
-        NodeAmounts held = NodeAmounts.NONE;
+        List<Run> delayed = new ArrayList<>(0);
+        long untilMs = Promise.UNKNOWN;
         fleet.countSteps(1 + binding.size() / 4);
         for (int i = 0; count > 0 && i < binding.size(); i++) {
-            Reservation ahead = binding.get(i);
-            Slot slot = ahead.slots.get(ordinal);
-            if (slot != null && mayDelay(part, ahead.owner.isGang() ? ahead.promisedMs : slot.startMs)) {
-                held = held.plus(slot.amounts);
-                NodeAmounts spare = fleet.freeAt(ordinal, slot.startMs, held).minus(held);
-                count = spare.fittingCount(fleet.amountsOn(part.shape.need, ordinal), count);
-            }
-        }
-        return count;
-    }
-
-    /** The same for its accounts, up to {@code countMax}. */
-    int admittedCount(Part part, int countMax, List<Reservation> binding) {
-        int count = countMax;
-        for (Map.Entry<ForecastAccount, Usage> charge : part.charges.entrySet()) {
-            ForecastAccount account = charge.getKey();
-            count = account.fittingCount(charge.getValue(), account.used(), count);
-            Usage held = Usage.NONE;
-            for (int i = 0; count > 0 && i < binding.size(); i++) {
-                Reservation ahead = binding.get(i);
-                Usage claimed = ahead.charges.get(account);
-                if (claimed != null && mayDelay(part, ahead.promisedMs)) {
-                    held = held.plus(claimed);
-                    Usage inUse = account.usedAt(ahead.startMs, held).plus(held);
-                    count = account.fittingCount(charge.getValue(), inUse, count);
-                    fleet.countSteps(4L + account.endCount());
+            Holder holder = binding.get(i);
+            for (Slot slot : holder.plan.slots.getOrDefault(ordinal, List.of())) {
+                if (slot.startMs() < Ending.SOME_TIME) {
+                    untilMs = holder.job.isGang() ? holder.promisedMs : slot.startMs();
+                } else if (!slot.follows()) { // Else it starts no sooner than the holder that it follows.
+                    untilMs = Promise.UNKNOWN;
+                }
+                if (part.endMs(nowMs) > untilMs) {
+                    NodeAmounts held = slot.run().amounts();
+                    for (Run other : delayed) {
+                        held = slot.follows() && other.endMs() <= slot.startMs() ? held : held.plus(other.amounts());
+                    }
+                    delayed.add(slot.run());
+                    fleet.countSteps(delayed.size());
+                    NodeAmounts spare = fleet.freeAt(ordinal, slot.startMs(), held, rivals.of(holder.job))
+                            .minus(held);
+                    count = spare.fittingCount(fleet.amountsOn(part.shape.need, ordinal), count);
                 }
             }
         }
         return count;
     }
 
-    /** {@code startMs} may also be {@link Promise#UNKNOWN}, before which nothing ends. */
-    private boolean mayDelay(Part part, long startMs) {
-        return startMs >= Ending.SOME_TIME || part.endMs(nowMs) > startMs;
+    /** The same for its accounts, up to {@code countMax}. */
+    int admittedCount(Part part, int countMax, List<Holder> binding) {
+        int count = countMax;
+        for (Map.Entry<ForecastAccount, Usage> charge : part.charges.entrySet()) {
+            ForecastAccount account = charge.getKey();
+            Usage taken = account.used();
+            for (Holder holder : binding) {
+                if (part.endMs(nowMs) > holder.promisedMs) {
+                    taken = taken.plus(holder.plan.claimOn(account, holder.promisedMs, rivals.of(holder.job)));
+                }
+            }
+            count = account.fittingCount(charge.getValue(), taken, count);
+        }
+        return count;
     }
 }

@@ -17,6 +17,7 @@ import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.planner.NodeAmounts;
+import dev.steppe.planner.QueuePosition;
 import dev.steppe.queue.ForecastFleet.Need;
 import dev.steppe.queue.ForecastFleet.Opening;
 import dev.steppe.queue.ForecastFleet.Run;
@@ -43,6 +44,7 @@ final class ForecastJob {
     private final StateView view;
     private @Nullable NodeTarget domain;
     private boolean requiresDomain;
+    private QueuePosition position = QueuePosition.LAST;
 
     /** The waiting allocations of one group. */
     final class Part {
@@ -169,12 +171,37 @@ final class ForecastJob {
         parts.add(new Part(waiting, shape, fleet));
     }
 
+    /** Among the jobs of the present pass, shares aside. */
+    QueuePosition position() {
+        return position;
+    }
+
+    /** {@code rank} jobs come before it now. */
+    void moveTo(int rank) {
+        position = new QueuePosition(entry.priority(), rank);
+    }
+
+    /** About what one allocation adds to the share of its namespace. */
+    NodeAmounts shareAmounts() {
+        Part first = parts.get(0);
+        return first.shape.need.amounts().withoutPorts().plus(NodeAmounts.ofLimits(first.limits));
+    }
+
+    /** The same for what it needs to make any progress. */
+    NodeAmounts turnAmounts() {
+        return shareAmounts().times(parts.get(0).neededCount());
+    }
+
     boolean isGang() {
         return entry.job.isGang();
     }
 
     boolean isPlaced() {
         return parts.stream().allMatch(part -> part.leftCount == 0);
+    }
+
+    boolean hasAccounts() {
+        return parts.stream().anyMatch(part -> !part.charges.isEmpty());
     }
 
     boolean hasTopology() {

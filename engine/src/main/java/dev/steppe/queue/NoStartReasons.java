@@ -7,7 +7,6 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.ExpectedStart;
 import dev.steppe.model.placement.ExpectedStart.Reason;
 import dev.steppe.model.placement.Usage;
-import dev.steppe.planner.NodeAmounts;
 import dev.steppe.queue.ForecastFleet.Opening;
 import dev.steppe.queue.ForecastFleet.Shape;
 import dev.steppe.queue.ForecastJob.Part;
@@ -103,7 +102,7 @@ final class NoStartReasons {
     }
 
     /** For a job that still waits when all work with a time limit has ended; {@code binding} holds against it. */
-    ExpectedStart afterLastEnd(ForecastJob job, List<ForecastHolds.Reservation> binding, long nowMs) {
+    ExpectedStart afterLastEnd(ForecastJob job, List<ForecastHolds.Holder> binding, long nowMs) {
         Job spec = job.entry.job;
         if (view.config().preemption().isAllowedFor(spec.type())
                 && fleet.lowestPriority() <= PreemptionSearch.victimPriorityMax(spec.priority())) {
@@ -116,10 +115,9 @@ final class NoStartReasons {
     }
 
     private @Nullable ExpectedStart afterLastEnd(
-            ForecastJob job, Part part, List<ForecastHolds.Reservation> binding, long nowMs) {
+            ForecastJob job, Part part, List<ForecastHolds.Holder> binding, long nowMs) {
         Room room = roomAfterLastEnd.computeIfAbsent(
-                part.shape,
-                shape -> Room.of(fleet.openings(shape.need, ordinal -> NodeAmounts.NONE, ForecastFleet.MANY, nowMs)));
+                part.shape, shape -> Room.of(fleet.openings(shape.need, Map.of(), null, ForecastFleet.MANY, nowMs)));
         List<Opening> needed = enough(job, part, room);
         if (needed.isEmpty()) {
             return SERVICES;
@@ -133,7 +131,7 @@ final class NoStartReasons {
             obstacle = obstacle == null && startMs > nowMs ? account.untimed() : obstacle;
         }
         for (int i = 0; obstacle == null && i < binding.size(); i++) {
-            obstacle = binding.get(i).obstacleTo(part);
+            obstacle = binding.get(i).plan().obstacleTo(part);
         }
         return obstacle == null ? null : ExpectedStart.behind(obstacle);
     }

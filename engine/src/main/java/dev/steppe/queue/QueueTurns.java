@@ -73,17 +73,16 @@ final class QueueTurns {
         }
     }
 
-    /** 0 if no namespace has a weight. */
-    long shareOf(QueueEntry entry) {
+    /** The share of the namespace in the pool if it also had {@code more}; 0 if no namespace has a weight. */
+    long shareOf(String pool, String namespace, NodeAmounts more) {
         if (shares == null) {
             return 0;
         }
-        String namespace = entry.key().namespace();
         Shares.Arena arena = arenas.computeIfAbsent(
-                entry.pool(),
-                pool -> shares.arenaOf(() -> ordinal -> pool.equals(Job.ALL_POOL)
+                pool,
+                unused -> shares.arenaOf(() -> ordinal -> pool.equals(Job.ALL_POOL)
                         || pool.equals(view.nodeAt(ordinal).node().nodePool())));
-        return arena.share(namespace, tenantOf(entry.pool(), namespace).assumed);
+        return arena.share(namespace, tenantOf(pool, namespace).assumed.plus(more));
     }
 
     /**
@@ -92,6 +91,11 @@ final class QueueTurns {
      * @param visit may {@link #assume} allocations of the job, and returns whether the job wants another turn
      */
     <T> void serve(List<T> jobs, Function<T, QueueEntry> entryOf, Predicate<T> visit) {
+        serve(jobs, entryOf, job -> NodeAmounts.NONE, visit);
+    }
+
+    /** The same if, for the turn of a job, its namespace also had {@code moreOf} that job. */
+    <T> void serve(List<T> jobs, Function<T, QueueEntry> entryOf, Function<T, NodeAmounts> moreOf, Predicate<T> visit) {
         jobs.sort(Comparator.comparing(job -> entryOf.apply(job).positionAt(nowMs)));
         Map<List<String>, ArrayDeque<T>> byTenant = new LinkedHashMap<>();
         for (T job : jobs) {
@@ -103,7 +107,8 @@ final class QueueTurns {
         }
         Function<ArrayDeque<T>, Line<T>> lineOf = waiting -> {
             QueueEntry first = entryOf.apply(waiting.getFirst());
-            return new Line<>(waiting, first.positionAt(nowMs), shareOf(first));
+            long share = shareOf(first.pool(), first.key().namespace(), moreOf.apply(waiting.getFirst()));
+            return new Line<>(waiting, first.positionAt(nowMs), share);
         };
         PriorityQueue<Line<T>> lines = new PriorityQueue<>(
                 Comparator.comparingInt((Line<T> line) -> -line.first().priority())

@@ -11,7 +11,7 @@ import dev.steppe.planner.NodeAmounts;
 import dev.steppe.queue.ForecastFleet.Opening;
 import dev.steppe.queue.ForecastFleet.Run;
 import dev.steppe.queue.ForecastFleet.Shape;
-import dev.steppe.queue.ForecastHolds.Reservation;
+import dev.steppe.queue.ForecastHolds.Holder;
 import dev.steppe.queue.ForecastJob.Part;
 import dev.steppe.rank.preempt.EvictionIndex;
 import dev.steppe.state.StateView;
@@ -29,10 +29,10 @@ import org.jspecify.annotations.Nullable;
  * Finds when waiting jobs start if every allocation runs to its time limit, and nothing else happens
  * ({@code engine/docs/jobs/queue.md#expected-start}). Needs only a view. Used once, by one thread.
  *
- * <p>It plays the queue in rounds, one for each time at which an allocation ends. In a pass of a round every job has
- * its turn: it is granted what fits beside the reservations that hold against it, or else may reserve itself. As on the
- * leader, no reservation counts on the end of a grant. So the granted jobs start after the pass, and another pass
- * follows if reservations have held a job back. When no time limit is left, the jobs that still wait get a reason.
+ * <p>It plays the queue in rounds, one for each time at which an allocation ends or a promise passes. In a pass of a
+ * round every job has its turn, and starts what fits beside the reservations that hold against it. A start may move
+ * reservations, so another pass follows it if these have held a job back, or if the holders are still eager. When no
+ * time limit is left, the jobs that still wait get a reason.
  *
  * <p>Example: two nodes are busy until 10:00 and 12:00. A gang that needs both waits, and behind it a job of three
  * hours and a job of one hour. In the round of 10:00 the gang reserves both nodes for 12:00. The long job would delay
@@ -65,18 +65,22 @@ final class StartForecast {
 
     private final Map<Shape, RoomBound> roomBounds = new HashMap<>(); // of this pass; look-up only
     /** The jobs of this pass that had room and still wait, with the reservations that held against them. */
-    private final Map<ForecastJob, List<Reservation>> heldBack = new HashMap<>(); // look-up only
+    private final Map<ForecastJob, List<Holder>> heldBack = new HashMap<>(); // look-up only
     /** Of the jobs that play. */
     private int unansweredCount;
     /** The step after which the later half of the jobs leaves. */
     private long halvingStep;
 
     private long nowMs;
-    /** When the next job that is held back gets another position. */
-    private long reorderMs;
+    /** When a job that is held back may next start without any end. */
+    private long retryMs = Ending.NEVER;
+
+    private boolean hasStarted; // in this pass
+    /** Whether eager holders follow the starts of this pass before the next job has its turn. */
+    private boolean isPassOver;
 
     /** Beside these reservations, at most {@code count} allocations fit that end at {@code endMs} or later. */
-    private record RoomBound(List<Reservation> binding, long endMs, long count) {}
+    private record RoomBound(List<Holder> binding, long endMs, long count) {}
 
     /** {@code nowMs} is the present log time. */
     StartForecast(StateView view, PluginChecks checks, long nowMs) {
@@ -105,7 +109,7 @@ final class StartForecast {
         List<ForecastJob> byPosition = new ArrayList<>(playing);
         while (unansweredCount > 0 && (wanted == null || !answers.containsKey(wanted))) {
             playRound(byPosition);
-            long nextMs = Math.min(fleet.nextEndMs(), reorderMs);
+            long nextMs = Math.min(fleet.nextEndMs(), retryMs);
             if (nextMs == Ending.NEVER) {
                 playing.forEach(this::giveReason);
                 return;
@@ -171,19 +175,30 @@ final class StartForecast {
 
     private void playRound(List<ForecastJob> byPosition) {
         turns.at(nowMs);
-        fleet.endUntil(nowMs);
+        // The leader acts on the time before it hears of the ends of that time. These get the next round.
+        if (retryMs != nowMs && fleet.nextEndMs() <= nowMs) {
+            fleet.endUntil(nowMs);
+            holds.onEnds();
+        }
         do {
-            holds.beginPass(nowMs);
+            holds.beginPass(byPosition, nowMs);
+            hasStarted = false;
+            isPassOver = false;
             roomBounds.clear();
             heldBack.clear();
-            reorderMs = Ending.NEVER;
+            retryMs = Ending.NEVER;
             turns.serve(byPosition, job -> job.entry, this::takeTurn);
             byPosition.removeIf(job -> !playing.contains(job));
-        } while (fleet.startGranted() && !heldBack.isEmpty());
+        } while (hasStarted && (!heldBack.isEmpty() || holds.isEager()));
     }
 
     /** Returns whether the job wants another turn in this pass. */
     private boolean takeTurn(ForecastJob job) {
+        // The leader grants nodes to many jobs at once. Before it grants an account again, the holders plan.
+        isPassOver |= hasStarted && holds.isEager() && job.hasAccounts() && hasRoom(job);
+        if (isPassOver) {
+            return false;
+        }
         fleet.countSteps(turns.hasShares() ? 4 : 1);
         while (fleet.stepCount() > halvingStep) {
             halvingStep += STEPS_PER_HALVING;
@@ -195,7 +210,7 @@ final class StartForecast {
         // With shares, each allocation may pass the turn on.
         boolean isSingle = turns.hasShares() && !job.isGang();
         boolean hasRoom = hasRoom(job);
-        List<Reservation> binding = hasRoom ? holds.against(job, halvingStep + STEPS_PER_HALVING) : List.of();
+        List<Holder> binding = hasRoom ? holds.against(job, halvingStep + STEPS_PER_HALVING) : List.of();
         if (binding == null) {
             return true; // After the next halving, if it still plays.
         }
@@ -203,6 +218,7 @@ final class StartForecast {
             answer(job, ExpectedStart.at(view.timeline().wallMs(nowMs, view.index())));
             if (job.isPlaced()) {
                 playing.remove(job);
+                holds.remove(job);
                 return false;
             } else if (isSingle) {
                 return true;
@@ -211,9 +227,9 @@ final class StartForecast {
         if (!binding.isEmpty()) {
             heldBack.put(job, binding);
             // It may come before the holders when its size no longer counts.
-            reorderMs = job.entry.byAgeFromMs() > nowMs ? Math.min(reorderMs, job.entry.byAgeFromMs()) : reorderMs;
+            retryMs = job.entry.byAgeFromMs() > nowMs ? Math.min(retryMs, job.entry.byAgeFromMs()) : retryMs;
+            binding.forEach(holder -> retryMs = Math.min(retryMs, holder.overtakenMs(nowMs)));
         }
-        holds.onRefused(job);
         return false;
     }
 
@@ -241,7 +257,7 @@ final class StartForecast {
         return true;
     }
 
-    private boolean start(ForecastJob job, boolean isSingle, List<Reservation> binding) {
+    private boolean start(ForecastJob job, boolean isSingle, List<Holder> binding) {
         List<Run> runs = new ArrayList<>();
         for (Part part : job.parts) {
             int count = holds.admittedCount(part, isSingle ? Math.min(1, part.leftCount) : part.leftCount, binding);
@@ -255,7 +271,7 @@ final class StartForecast {
             }
             for (Opening opening : chosen) {
                 Run run = part.runIn(opening);
-                fleet.grant(run);
+                fleet.start(run);
                 runs.add(run);
                 part.leftCount -= job.isGang() ? 0 : opening.count();
             }
@@ -269,12 +285,14 @@ final class StartForecast {
         if (job.isGang()) {
             job.parts.forEach(part -> part.leftCount = 0);
         }
-        holds.onGrant(job, binding);
+        isPassOver |= holds.isEager() && holds.leavesNodes(job, runs);
+        holds.onStart(job, runs, binding);
+        hasStarted = true;
         return true;
     }
 
     /** The room for up to {@code count} allocations of the part; empty if it is less than they need to start. */
-    private List<Opening> choose(ForecastJob job, Part part, int count, List<Reservation> binding) {
+    private List<Opening> choose(ForecastJob job, Part part, int count, List<Holder> binding) {
         long endMs = part.endMs(nowMs);
         RoomBound known = roomBounds.get(part.shape);
         if (known != null
@@ -288,7 +306,7 @@ final class StartForecast {
         for (int ordinal = roomy.nextSetBit(0); ordinal >= 0; ordinal = roomy.nextSetBit(ordinal + 1)) {
             int fittingCount = holds.fittingCount(part, ordinal, binding);
             if (fittingCount > 0) {
-                open.add(new Opening(ordinal, fittingCount, nowMs, null));
+                open.add(new Opening(ordinal, fittingCount, nowMs));
             }
         }
         long total = ForecastJob.countOf(open);
@@ -325,6 +343,7 @@ final class StartForecast {
 
     private void dismiss(ForecastJob job) {
         playing.remove(job);
+        holds.remove(job);
         answer(job, NoStartReasons.TOO_FAR_BACK);
     }
 

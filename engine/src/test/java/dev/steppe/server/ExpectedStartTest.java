@@ -46,9 +46,7 @@ final class ExpectedStartTest {
     private static final Task SMALL = ManualEngine.task();
 
     @AutoClose
-    private final ManualEngine manual = new ManualEngine(EngineConfig.builder()
-            .inMemory()
-            .check((node, job, group) -> node.datacenter().equals("banned") ? "no" : null));
+    private final ManualEngine manual = new ManualEngine();
 
     private final Engine engine = manual.engine;
     private final Instant begin = manual.now();
@@ -84,9 +82,23 @@ final class ExpectedStartTest {
 
     private void gangBeforeALongAndAShortJob() {
         nodes(2);
-        manual.register(Node.of("idle", "banned", ManualEngine.node("idle").capacity()));
         submit(job("a", 1, WHOLE_NODE, 60), job("b", 1, WHOLE_NODE, 180));
         submit(gang("gang", 2, WHOLE_NODE, 60), job("long", 1, WHOLE_NODE, 190), job("short", 1, WHOLE_NODE, 50));
+    }
+
+    @Test
+    void doesNotCountOnANodeThatACheckRefuses() {
+        try (ManualEngine checked = new ManualEngine(EngineConfig.builder()
+                .inMemory()
+                .check((node, job, group) -> node.datacenter().equals("banned") ? "no" : null))) {
+            checked.register(ManualEngine.node("n"));
+            checked.register(Node.of("idle", "banned", ManualEngine.node("idle").capacity()));
+            checked.submit(job("a", 1, WHOLE_NODE, 60), job("next", 1, WHOLE_NODE, 10));
+
+            assertEquals(
+                    Optional.of(checked.now().plus(Duration.ofMinutes(60))),
+                    checked.engine.queue().jobs().get(0).expectedStart().time());
+        }
     }
 
     @Test
@@ -126,6 +138,7 @@ final class ExpectedStartTest {
 
     @Test
     void givesTheTurnToTheNamespaceThatHasUsedLess() {
+        manual.must(engine.setReservation(ReservationConfig.OFF));
         nodes(1);
         manual.must(engine.setWeight("shop", 1));
         submit(job("a", 1, WHOLE_NODE, 60), job("old", 1, WHOLE_NODE, 10));
@@ -134,6 +147,18 @@ final class ExpectedStartTest {
         }
 
         assertEquals(Map.of("s1", 60L, "s2", 100L, "old", 140L, "s3", 150L), comeTrue());
+    }
+
+    @Test
+    void followsWeightsWhenOnlyOneJobFitsAtOnce() {
+        nodes(1);
+        manual.must(engine.setWeight("shop", 3));
+        submit(job("a", 1, WHOLE_NODE, 10), job("next", 1, WHOLE_NODE, 10));
+        for (int i = 0; i < 7; i++) {
+            submit(in("shop", job("s" + i, 1, WHOLE_NODE, 10)));
+        }
+
+        assertEquals(40L, comeTrue().get("next"));
     }
 
     @Test
@@ -150,13 +175,46 @@ final class ExpectedStartTest {
     }
 
     @Test
-    void startsAHolderBeforeAJobAheadCountsOnTheEndOfAnother() {
+    void startsAGangAfterThePlannedEndOfTheHolderAhead() {
         manual.must(engine.setReservation(AT_ONCE));
         nodes(2);
         submit(gang("a", 2, WHOLE_NODE, 60), job("short", 1, WHOLE_NODE, 10));
         submit(gang("gang", 2, WHOLE_NODE, 30), job("long", 1, WHOLE_NODE, 100));
 
-        assertEquals(Map.of("short", 60L, "long", 60L, "gang", 160L), comeTrue());
+        assertEquals(Map.of("short", 60L, "gang", 70L, "long", 100L), comeTrue());
+    }
+
+    @Test
+    void keepsAnIdleNodeForTheSecondOfTwoImportantGangs() {
+        nodes(3);
+        submit(job("a", 2, WHOLE_NODE, 20), gang("first", 2, WHOLE_NODE, 8).withPriority(90));
+        submit(gang("second", 3, WHOLE_NODE, 8).withPriority(80), job("low", 1, WHOLE_NODE, 200));
+
+        assertEquals(Map.of("first", 20L, "second", 28L, "low", 36L), comeTrue());
+    }
+
+    @Test
+    void backfillsAgainWhenAnOvertakenPromiseHasPassed() {
+        nodes(3);
+        submit(job("a", 1, WHOLE_NODE, 10), job("b", 1, WHOLE_NODE, 20), job("c", 1, WHOLE_NODE, 15));
+        submit(gang("wide", 3, WHOLE_NODE, 10).withPriority(70));
+        submit(job("peer", 1, WHOLE_NODE, 100).withPriority(70), job("low", 1, WHOLE_NODE, 30));
+
+        assertEquals(Map.of("peer", 10L, "low", 20L, "wide", 110L), comeTrue());
+    }
+
+    @Test
+    void startsAGangThatOnlyPrefersARackAsSoonAsItFitsAnywhere() {
+        for (int i = 0; i < 4; i++) {
+            manual.register(ManualEngine.node("n" + i).withMeta("rack", "r" + i / 2));
+            submit(job("a" + i, 1, WHOLE_NODE, List.of(10, 100, 20, 200).get(i)));
+        }
+        submit(gang("gang", 2, WHOLE_NODE, 10).withPriority(90).toBuilder()
+                .topology(Topology.prefer("${meta.rack}"))
+                .build());
+        submit(job("low", 1, WHOLE_NODE, 60));
+
+        assertEquals(Map.of("gang", 20L, "low", 30L), comeTrue());
     }
 
     @Test
@@ -189,7 +247,7 @@ final class ExpectedStartTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {13, 44, 49, 52})
+    @ValueSource(ints = {2, 13, 43, 51})
     void foretellsAMixWithReservations(int seed) {
         foretellMix(AT_ONCE, seed);
     }
@@ -201,10 +259,21 @@ final class ExpectedStartTest {
         foretellMix(AT_ONCE, seed);
     }
 
-    /** Without the mixes in which the leader keeps a plan that a start has outdated, or counts a woken holder twice. */
+    /** Without the mixes in which a holder starts on other nodes, and the leader frees its own nodes too late. */
     static IntStream furtherSeeds() {
-        Set<Integer> departing = Set.of(11, 16, 28, 33, 34, 40, 42, 53);
-        return IntStream.rangeClosed(1, 60).filter(seed -> !departing.contains(seed));
+        return IntStream.rangeClosed(1, 60).filter(seed -> seed != 16 && seed != 60);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {8, 18, 24})
+    void foretellsAMixWithShares(int seed) {
+        Random random = new Random(seed);
+        manual.must(engine.setReservation(ReservationConfig.after(Duration.ofDays(365))));
+        nodes(6);
+        manual.must(engine.setWeight("team", 2));
+        submitMix(random, WHOLE_NODE);
+
+        assertFalse(comeTrue().isEmpty());
     }
 
     private void foretellMix(ReservationConfig reservation, int seed) {
@@ -214,13 +283,18 @@ final class ExpectedStartTest {
         manual.must(engine.putLimit("seats", 4));
         manual.must(engine.putQuota("team", QuotaLimit.of(QuotaLimit.UNLIMITED, 4_000)));
         manual.must(engine.assignQuota("team", "team"));
+        submitMix(random, WHOLE_NODE.withLimit("seats", 1));
+
+        assertFalse(comeTrue().isEmpty());
+    }
+
+    /** Twelve gangs, of which about a third have the {@code special} task, and a third are of the team. */
+    private void submitMix(Random random, Task special) {
         for (int i = 0; i < 12; i++) {
-            Task task = random.nextInt(3) == 0 ? WHOLE_NODE.withLimit("seats", 1) : WHOLE_NODE;
+            Task task = random.nextInt(3) == 0 ? special : WHOLE_NODE;
             Job job = gang("j" + i, 1 + random.nextInt(4), task, 100 + random.nextInt(10_000));
             submit(random.nextInt(3) == 0 ? in("team", job) : job);
         }
-
-        assertFalse(comeTrue().isEmpty());
     }
 
     @Test
