@@ -37,6 +37,7 @@ import dev.steppe.state.table.KeyValueRows;
 import dev.steppe.state.table.NodeColumns;
 import dev.steppe.state.table.NodeRows;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -259,6 +260,12 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
     /** Number of live allocations on the node. */
     public final int liveCountOn(int nodeOrdinal) {
         return nodeRows().pageOf(nodeOrdinal).live(Page.placeOf(nodeOrdinal)).rowCount();
+    }
+
+    /** Whether {@link #liveAllocationsOn} would return these allocations, unchanged. Only embedders call it. */
+    public final boolean areLiveOn(int nodeOrdinal, Allocation[] rows) {
+        return liveCountOn(nodeOrdinal) == rows.length
+                && liveAllocationsOn(nodeOrdinal).equals(Arrays.asList(rows));
     }
 
     /** An object that is another one as soon as the node has other live allocations, or the state was loaded. */
