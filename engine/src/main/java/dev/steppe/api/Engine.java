@@ -173,7 +173,8 @@ public interface Engine extends WorkControl, AutoCloseable {
     /**
      * Plans what {@link #submit(Job)} would do now, without any effect: changes and placements of each group, and for
      * allocations that find no node the reasons and the smallest change that would help. Runs on the calling thread,
-     * once the state is recovered; costs a visit to every node for each group.
+     * once the state is recovered; costs a visit to every node for each group. Only the leader knows what waiting jobs
+     * have reserved: on another member, the plan may place a job that would have to wait.
      */
     default CompletableFuture<DryRun> explain(Job job) {
         return CompletableFuture.completedFuture(DryRun.refused(Refusal.of(RefusalCode.NOT_SUPPORTED)));
@@ -393,7 +394,8 @@ public interface Engine extends WorkControl, AutoCloseable {
 
     /**
      * Whether the job is converged in the newest state, is being planned, or what it waits for; empty if it does not
-     * exist. Reads the rows of the job on the calling thread.
+     * exist. Reads the rows of the job on the calling thread. A member that does not lead cannot tell whether a job
+     * ahead has reserved a quota or a limit, and names what the job lacked when it was last planned.
      */
     default Optional<JobState> state(JobKey job) {
         throw new UnsupportedOperationException(NOT_SUPPORTED);

@@ -1,5 +1,6 @@
 package dev.steppe.planner;
 
+import dev.steppe.feasible.StartOrder;
 import dev.steppe.keyvalue.JobGate;
 import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.job.JobType;
@@ -45,6 +46,8 @@ final class JobWaits {
             new TreeMap<>(Comparator.comparing(Key::reason).thenComparing(Key::group));
     /** The latest deployment of the current version. */
     private @Nullable Deployment current;
+
+    private @Nullable StartOrder startOrder; // created on demand
 
     private record Key(Reason reason, String group) {}
 
@@ -173,6 +176,8 @@ final class JobWaits {
             } else if (client == ClientStatus.UNKNOWN && !row.isServerTerminal()) {
                 Evaluation followUp = followUpOf(row.record());
                 add(Reason.RECONNECTION, row.group(), 1, followUp == null ? 0 : followUp.waitUntilMs());
+            } else if (client == ClientStatus.PENDING && awaitsOtherJob(row)) {
+                add(Reason.START_ORDER, row.group(), 1, 0);
             }
             if (!vacant.isEmpty() && DisconnectTimeouts.hasOutlasted(vacant.get(nameOf(row)), row)) {
                 continue;
@@ -186,6 +191,16 @@ final class JobWaits {
             }
         }
         return vacant;
+    }
+
+    /** The job's own allocations that are shutting down have a wait already. */
+    private boolean awaitsOtherJob(AllocationCursor row) {
+        if (view.shuttingDownCount() == 0) {
+            return false;
+        }
+        startOrder = startOrder == null ? new StartOrder(view) : startOrder;
+        return startOrder.before(row.record()).stream()
+                .anyMatch(id -> !Objects.requireNonNull(view.cursorAt(id)).job().equals(job.key()));
     }
 
     private void addVacancy(Allocation last) {

@@ -23,12 +23,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What quotas and limits mean for waiting jobs in one view. A blocked evaluation does not say that: a job is planned
- * again only when both its accounts and a node have room. Owned by a {@link QueueReport}.
+ * again only when both its accounts and a node have room. Used by one thread.
  */
 final class AccountReport {
     private final StateView view;
@@ -50,19 +51,33 @@ final class AccountReport {
 
     /** For people, the accounts in which live allocations leave too little for a waiting group of the job. */
     Collection<String> usedUp(QueueEntry entry, Evaluation blocked) {
-        return shortages(entry, blocked, this::budgetOf);
+        return shortages(entry, entry.groups(), blocked, this::budgetOf).values();
     }
 
     /** The same if the claims of the jobs ahead count too, as far as they are known. */
     Collection<String> usedUpOrClaimed(QueueEntry entry, Evaluation blocked) {
-        return shortages(entry, blocked, account -> budgetBehindClaims(account, entry));
+        return shortages(entry, entry.groups(), blocked, account -> budgetBehindClaims(account, entry))
+                .values();
     }
 
-    private Collection<String> shortages(
-            QueueEntry entry, Evaluation blocked, Function<AccountId, QuotaBudget> budgetOf) {
+    /** The accounts of {@link #usedUpOrClaimed} that hold up one group. A gang's groups all wait for the same. */
+    Set<AccountId> inTheWayOf(String group, QueueEntry entry, Evaluation blocked) {
+        List<WaitingGroup> groups = entry.groups().stream()
+                .filter(waiting ->
+                        entry.job.allAtOnce() || waiting.group().name().equals(group))
+                .toList();
+        return shortages(entry, groups, blocked, account -> budgetBehindClaims(account, entry))
+                .keySet();
+    }
+
+    private Map<AccountId, String> shortages(
+            QueueEntry entry,
+            List<WaitingGroup> groups,
+            Evaluation blocked,
+            Function<AccountId, QuotaBudget> budgetOf) {
         Map<AccountId, String> reasons = new LinkedHashMap<>();
         Map<AccountId, Usage> totals = new HashMap<>(); // look-up only
-        for (WaitingGroup waiting : entry.groups()) {
+        for (WaitingGroup waiting : groups) {
             partsOf(entry.job, waiting.group()).forEach((account, each) -> {
                 Usage need =
                         entry.job.allAtOnce() ? totals.merge(account, each.times(waiting.count()), Usage::plus) : each;
@@ -80,7 +95,7 @@ final class AccountReport {
                 }
             });
         }
-        return reasons.values();
+        return reasons;
     }
 
     /**

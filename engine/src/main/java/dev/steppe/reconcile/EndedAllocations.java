@@ -55,6 +55,7 @@ public final class EndedAllocations {
         /** The names that get no other allocation. */
         final BitSet names = new BitSet();
 
+        /** Without those of a purged job. */
         int allocationCount;
 
         /** Those of them that were lost too often. */
@@ -70,6 +71,11 @@ public final class EndedAllocations {
     /** Whether a drain has stopped this allocation of {@code job}, and its work is left undone. */
     public static boolean isDrained(JobVersion job, AllocationCursor row) {
         return row.origin().isOf(job) && row.isLeftStopped();
+    }
+
+    /** Whether the allocation is left over from an earlier job with the same key. */
+    static boolean isOfPurgedJob(JobVersion job, Allocation.Origin origin) {
+        return origin.jobCreateIndex() != job.indexes().createIndex();
     }
 
     /** Whether it has the allocation at this position among those of the job. */
@@ -93,7 +99,7 @@ public final class EndedAllocations {
             row.moveTo(at);
             if (row.status().client().isTerminal() && add(job, row, successors.contains(at))) {
                 positions.set(at);
-                of(row.group()).allocationCount++;
+                of(row.group()).allocationCount += isOfPurgedJob(job, row.origin()) ? 0 : 1;
                 continue;
             }
             AllocationId next = row.hasPlainHistory() ? null : row.history().next();

@@ -141,7 +141,7 @@ final class GroupAllocations extends GroupStep {
             untainted.set(position, keepsName);
             if (allocations.ordinal(position) < group.count() && Losses.isGivenUp(job, allocations.row(position))) {
                 givenUp.add(allocations.record(position));
-            } else {
+            } else if (!EndedAllocations.isOfPurgedJob(job, allocations.origin(position))) {
                 count(Change.IGNORE, isBatch && !keepsName ? 1 : 0);
             }
         } else if (isBeyondCount || isUnstartable(position)) {

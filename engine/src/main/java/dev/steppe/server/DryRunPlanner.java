@@ -26,6 +26,7 @@ import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.planner.Claims;
 import dev.steppe.planner.Explanation;
+import dev.steppe.planner.KeptTimeLimits;
 import dev.steppe.planner.NodeVerdict;
 import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
@@ -173,7 +174,9 @@ final class DryRunPlanner {
                 groups.add(new GroupPlan(name, changes, List.of(), null, List.of(), null));
             }
         }
-        boolean waits = !explanation.attempt().waiting().equals(Waiting.NONE);
+        List<GroupFailure> failures = explanation.attempt().failures();
+        boolean lacksNothing = !failures.isEmpty() && failures.stream().allMatch(KeptTimeLimits::isOnlyReasonOf);
+        boolean waits = !lacksNothing && !explanation.attempt().waiting().equals(Waiting.NONE);
         return new DryRun(
                 "", view.index(), row.version(), groups, waits ? QueueReport.placeOf(row.spec(), view) : null);
     }

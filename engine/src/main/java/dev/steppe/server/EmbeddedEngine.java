@@ -761,12 +761,12 @@ final class EmbeddedEngine implements Engine {
 
     @Override
     public CompletableFuture<Placements> settled(JobKey job) {
-        return new JobPlacements(Required.value("job", job), sender, settings).settled(leader);
+        return new JobPlacements(Required.value("job", job), sender, server).settled(leader);
     }
 
     @Override
     public Optional<JobState> state(JobKey job) {
-        return new JobPlacements(Required.value("job", job), sender, settings).state(recovery.view());
+        return new JobPlacements(Required.value("job", job), sender, server).state(recovery.view());
     }
 
     @Override

@@ -1,15 +1,12 @@
 package dev.steppe.server;
 
-import dev.steppe.api.EngineConfig;
 import dev.steppe.api.Placements;
-import dev.steppe.feasible.PluginChecks;
 import dev.steppe.model.acl.Capability;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.JobState;
-import dev.steppe.planner.JobInspection;
 import dev.steppe.state.StateView;
 import java.util.Comparator;
 import java.util.List;
@@ -25,12 +22,12 @@ final class JobPlacements {
 
     private final JobKey job;
     private final EngineSender sender;
-    private final PluginChecks checks;
+    private final RegionServer server;
 
-    JobPlacements(JobKey job, EngineSender sender, EngineConfig settings) {
+    JobPlacements(JobKey job, EngineSender sender, RegionServer server) {
         this.job = job;
         this.sender = sender;
-        checks = ServerWiring.checks(settings.environment());
+        this.server = server;
     }
 
     CompletableFuture<Placements> settled(LeaderClient leader) {
@@ -40,7 +37,7 @@ final class JobPlacements {
     }
 
     Optional<JobState> state(StateView view) {
-        return Optional.ofNullable(JobInspection.stateOf(job, readable(view), checks));
+        return Optional.ofNullable(server.stateOf(job, readable(view)));
     }
 
     private StateView readable(StateView view) {
@@ -50,7 +47,7 @@ final class JobPlacements {
     private Placements of(StateView view) {
         List<Allocation> running = view.cursorOfJob(job).records(allocation -> !allocation.isTerminal());
         running.sort(BY_SLOT);
-        JobState state = Objects.requireNonNullElse(JobInspection.stateOf(job, view, checks), JobState.CONVERGED);
+        JobState state = Objects.requireNonNullElse(server.stateOf(job, view), JobState.CONVERGED);
         return new Placements(running, failures(view.evaluationsOfJob(job)), state);
     }
 

@@ -7,6 +7,7 @@ import dev.steppe.base.Api;
 import dev.steppe.base.Internal;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.base.Required;
+import dev.steppe.feasible.PluginChecks;
 import dev.steppe.gateway.CatalogReader;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
@@ -21,10 +22,12 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.JobState;
 import dev.steppe.model.placement.QueueStatus;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.retention.Retention;
+import dev.steppe.queue.JobStateReport;
 import dev.steppe.queue.QueueReport;
 import dev.steppe.queue.QueueView;
 import dev.steppe.raft.api.RaftServer;
@@ -82,6 +85,7 @@ public final class RegionServer implements AutoCloseable {
     private final FaultReport faultReport;
     private final ServerConfig.Work work;
     private final ServerTuning tuning;
+    private final PluginChecks checks;
     private final int plannerCount;
     private final int maxLevel;
     private final int entryMaxBytes;
@@ -121,6 +125,7 @@ public final class RegionServer implements AutoCloseable {
         faultReport = new FaultReport(shutdown.failStop(), shutdown.faults());
         work = config.work();
         this.tuning = tuning;
+        checks = ServerWiring.checks(tuning.environment());
         plannerCount = config.plannerCount();
         maxLevel = config.maxLevel();
         entryMaxBytes = config.raft().maxEntryBytes();
@@ -286,10 +291,15 @@ public final class RegionServer implements AutoCloseable {
         return QueueReport.ofJob(job, view, queueView(), forecasting(view));
     }
 
+    /** What the job waits for in {@code view}; null if it does not exist. Any thread. */
+    @Internal
+    public @Nullable JobState stateOf(JobKey job, StateView view) {
+        return JobStateReport.of(job, view, checks, queueView());
+    }
+
     private QueueReport.Forecasting forecasting(StateView view) {
         long nowMs = parts.raft().logTimeMs() + view.shift().logTimeMs();
-        return new QueueReport.Forecasting(
-                ServerWiring.checks(tuning.environment()), Math.max(view.logTimeMs(), nowMs));
+        return new QueueReport.Forecasting(checks, Math.max(view.logTimeMs(), nowMs));
     }
 
     @Nullable

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.api.AllocationReport;
 import dev.steppe.api.DryRun;
 import dev.steppe.api.DryRun.Change;
 import dev.steppe.api.Engine;
@@ -71,6 +72,27 @@ final class DryRunTest {
                         .map(row -> row.slot().ordinal() + " on " + row.nodeId())
                         .toList(),
                 nodesOf(run));
+    }
+
+    @Test
+    void countsNoAllocationOfAPurgedJobAsUnchanged() {
+        try (ManualEngine manual = new ManualEngine()) {
+            manual.register(ManualEngine.node("a"));
+            manual.submit(ManualEngine.batch("hello", 3, ManualEngine.task()));
+            manual.start("hello");
+            manual.report(manual.live("hello").subList(1, 3), AllocationReport::complete);
+            manual.must(manual.engine.stop(KEY, true)); // The third is still shutting down.
+            Job again = ManualEngine.batch("hello", 1, ManualEngine.task());
+            assertEquals(
+                    Map.of(Change.PLACE, 1),
+                    manual.done(manual.engine.explain(again)).groups().get(0).changes());
+
+            manual.submit(again);
+
+            assertEquals(
+                    Map.of(Change.IGNORE, 1),
+                    manual.done(manual.engine.explain(again)).groups().get(0).changes());
+        }
     }
 
     @Test

@@ -15,6 +15,7 @@ import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.GroupFailure;
+import dev.steppe.model.placement.JobState.Reason;
 import dev.steppe.model.placement.MovePlan;
 import dev.steppe.model.placement.RebalanceGoal;
 import dev.steppe.model.placement.Restriction;
@@ -164,12 +165,47 @@ final class ScarceKindsTest {
         manual.complete("first");
 
         assertEquals(List.of(account, "its turn"), manual.waitsFor("small"));
+        assertEquals(List.of(kind == Scarce.LIMIT ? Reason.LIMIT : Reason.QUOTA), manual.reasons("small"));
         assertEquals(List.of(), engine.queue().demand(), "more nodes would not help");
         GroupFailure failure =
                 manual.done(engine.explain(small)).groups().get(0).failure();
         assertEquals(
                 Set.of(account, Restriction.Claim.ACCOUNT.reason()),
                 failure.exhaustedBy().keySet());
+    }
+
+    /** {@code small} began to wait for the node, and is not planned again when the node comes free. */
+    @ParameterizedTest
+    @CsvSource({"QUOTA_AMOUNT, QUOTA", "LIMIT, LIMIT"})
+    void theStateBlamesNoNodeForAnAccountThatAJobAheadHasReserved(Scarce kind, Reason reason) {
+        kind.provide(manual, "a");
+        manual.register(ManualEngine.node("b").withAmount("mbit", 100).withAmount("iops", 1));
+        manual.submit(
+                batch("first", 1, kind.needing(1)),
+                batch("disk", 1, ManualEngine.task().withAmount("iops", 1)),
+                batch("small", 1, kind.needing(1).withAmount("iops", 1)));
+        assertEquals(List.of(Reason.CAPACITY), manual.reasons("small"));
+        manual.submit(batch("large", 1, kind.needing(4)).withPriority(90));
+
+        manual.complete("disk");
+
+        assertEquals(List.of(reason), manual.reasons("small"));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MEMORY", "DEVICE", "AMOUNT", "LIMIT"})
+    void aPreemptorSaysThatItAwaitsTheEndOfItsVictims(Scarce kind) {
+        kind.provide(manual, "a");
+        manual.allowPreemption();
+        manual.submit(batch("low", 2, kind.needing(2)).withPriority(10));
+        manual.start("low");
+        List<Allocation> victims = manual.live("low");
+
+        manual.submit(batch("high", 1, kind.needing(4)).withPriority(90));
+        assertEquals(List.of(Reason.START_ORDER), manual.reasons("high"));
+
+        manual.report(victims, AllocationReport::complete);
+        assertEquals(List.of(), manual.reasons("high"));
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.steppe.server;
 import static dev.steppe.server.ManualEngine.batch;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.api.AllocationReport;
@@ -80,6 +81,7 @@ final class TimeExtensionsTest {
                         .get(0)
                         .failure()
                         .restrictions());
+        assertNull(manual.done(manual.engine.explain(raised)).queuePlace());
 
         manual.submit(raised);
 

@@ -70,7 +70,8 @@ import picocli.CommandLine.Spec;
                     + " name ends with its unit: `elapsedMs`, `p99Us`, `conflictPct`.",
             "%nIn these documents, `job`, `allocation`, `node`, `deployment`, `evaluation`, `plan` and"
                     + " `variable`, and lists of them, are objects of the HTTP API. The `outcome` of a change is"
-                    + " `successful`, `failed`, `unplaced`, `accepted` (with -detach), or `held`: every region is"
+                    + " `successful`, `failed`, `unplaced`, `accepted` (with -detach, or while a higher time limit"
+                    + " waits), or `held`: every region is"
                     + " complete or has failed, and the complete regions await release. `durability` is `forced` if"
                     + " every entry was on disk before it was acknowledged. Otherwise, and always on a file system in"
                     + " memory, it is `unforced`. `seed` reproduces the run's random choices."

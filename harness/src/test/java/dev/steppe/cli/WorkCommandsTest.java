@@ -73,6 +73,19 @@ final class WorkCommandsTest {
     }
 
     @Test
+    void theSummaryOfAWaitingGangCountsTheMembersThatWouldFitToo() throws Exception {
+        submit("'ID': 'gang', 'Type': 'batch', 'AllAtOnce': true", 5, "'steppe_amount_mbit': '500'");
+
+        JsonNode summary = agent.api()
+                .await(
+                        "/v1/job/gang/summary",
+                        found -> found.at("/Summary/g/Queued").asInt() > 0);
+
+        assertEquals(5, summary.at("/Summary/g/Queued").asInt());
+        agent.api().done("DELETE", "/v1/job/gang", "");
+    }
+
+    @Test
     void deletesOnlyALimitThatNobodyHolds() throws Exception {
         prints("operator limit keys 2", "keys 0 2");
         submit("'ID': 'holder'", 3, "'steppe_limit_keys': '1'");

@@ -31,6 +31,9 @@ import org.junit.jupiter.api.io.TempDir;
 final class LostQuorumTest {
     private static final String NO_LEADER = "No cluster leader";
     private static final String KEPT = "/v1/namespace/kept";
+    private static final String WAITING = """
+        {"Job": {"ID": "waiting", "Type": "batch", "TaskGroups": [{"Name": "g", "Tasks": [
+          {"Name": "t", "Driver": "exec", "Config": {"command": "true"}}]}]}}""";
 
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -49,6 +52,7 @@ final class LostQuorumTest {
                     List.of(agents.start("s2", server(2, 1, 2, 3)), agents.start("s3", server(3, 1, 2, 3)));
             ApiClient api = LocalAgents.ready(last);
             api.writeRepeatable(KEPT, "{\"Name\": \"kept\"}");
+            assertFollowersPassPlansOn(List.of(last, others.get(0), others.get(1)));
             long index = Eventually.value(() -> api.get("/v1/jobs"), reply -> reply.status() == 200)
                     .index();
             var blocked = http.sendAsync(get(last, "/v1/jobs?wait=5m&index=" + index), BodyHandlers.ofString());
@@ -76,6 +80,26 @@ final class LostQuorumTest {
             ApiClient restored = LocalAgents.ready(agents.start("s1", server(1, 1, 2, 3)));
             assertEquals(200, restored.get(KEPT + "?stale").status());
         }
+    }
+
+    /** While a job waits, a server warns of every plan that it makes without leading. */
+    private static void assertFollowersPassPlansOn(List<AgentProcess> servers) throws Exception {
+        ApiClient api = new ApiClient(servers.get(0).address());
+        api.writeRepeatable("/v1/jobs", WAITING);
+        api.await("/v1/job/waiting/state", state -> state.path("Phase").asText().equals("waiting"));
+        Eventually.equal(List.of(0, 2), () -> List.of(warningCount(servers, ""), warningCount(servers, "?stale")));
+    }
+
+    private static int warningCount(List<AgentProcess> servers, String query) throws Exception {
+        int count = 0;
+        for (AgentProcess server : servers) {
+            Reply plan = new ApiClient(server.address()).send("PUT", "/v1/job/waiting/plan" + query, WAITING);
+            if (plan.status() != 200) {
+                return -1;
+            }
+            count += plan.json().path("Warnings").asText().contains("does not lead") ? 1 : 0;
+        }
+        return count;
     }
 
     private void assertOnlyStaleReadsPass(AgentProcess agent, long index) throws Exception {

@@ -68,7 +68,9 @@ public final class JobState {
         RELEASE("an operator to release it"),
         LOST_TOO_OFTEN("an operator: allocations were lost as often as max_losses allows"),
         /** Running allocations keep their earlier time limit until no reservation is in the way. */
-        TIME_LIMIT("a job ahead in the queue, which its higher time limit would delay");
+        TIME_LIMIT("a job ahead in the queue, which its higher time limit would delay"),
+        /** Placed allocations start when allocations of other jobs, such as their victims, have shut down. */
+        START_ORDER("allocations of other jobs to shut down");
 
         private final String description;
 

@@ -3,6 +3,8 @@ package dev.steppe.agent.remote;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.object.ApiDeployment;
 import dev.steppe.agent.object.ApiJson;
+import dev.steppe.agent.object.PlacementFailure;
+import java.util.Collection;
 import java.util.List;
 
 /**
@@ -22,7 +24,14 @@ public record ChangeEnding(Outcome outcome, JsonNode evaluation, List<RegionDepl
         /** Every region is complete or has failed, and an operator may unblock the complete ones. */
         HELD,
         /** Without a deployment, some allocations found no node. */
-        UNPLACED
+        UNPLACED,
+        /** No allocation is missing, but a higher time limit takes effect only later. */
+        ACCEPTED;
+
+        /** Of an evaluation without a deployment that has at least one failure. */
+        public static Outcome ofFailures(Collection<PlacementFailure> failures) {
+            return failures.stream().allMatch(PlacementFailure::lacksOnlyTime) ? ACCEPTED : UNPLACED;
+        }
     }
 
     /**

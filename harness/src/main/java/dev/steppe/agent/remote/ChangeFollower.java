@@ -62,7 +62,10 @@ public final class ChangeFollower {
             RegionDeployment ended = new RegionDeployment("", deployment(deployment));
             return new ChangeEnding(outcome(List.of(ended)), json, List.of(ended));
         }
-        boolean isUnplaced = status.equals("blocked") || !evaluation.failures().isEmpty();
+        if (!evaluation.failures().isEmpty()) {
+            return new ChangeEnding(Outcome.ofFailures(evaluation.failures().values()), json, List.of());
+        }
+        boolean isUnplaced = status.equals("blocked");
         Outcome outcome =
                 isUnplaced ? Outcome.UNPLACED : status.equals("complete") ? Outcome.SUCCESSFUL : Outcome.FAILED;
         return new ChangeEnding(outcome, json, List.of());

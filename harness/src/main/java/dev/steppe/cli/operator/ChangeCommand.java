@@ -161,12 +161,14 @@ abstract class ChangeCommand extends RemoteCommand {
                     }
                     PlacementFailures.print(failures, text);
                 });
-        return !failures.isEmpty() ? UNPLACED_EXIT_CODE : isDone ? 0 : Console.ERROR_EXIT_CODE;
+        return !failures.isEmpty()
+                ? exitCode(Outcome.ofFailures(failures.values()))
+                : isDone ? 0 : Console.ERROR_EXIT_CODE;
     }
 
     private static int exitCode(Outcome outcome) {
         return switch (outcome) {
-            case SUCCESSFUL -> 0;
+            case SUCCESSFUL, ACCEPTED -> 0;
             case UNPLACED -> UNPLACED_EXIT_CODE;
             case FAILED, HELD -> Console.ERROR_EXIT_CODE;
         };

@@ -47,8 +47,9 @@ record ChangeVerdict(Outcome outcome, String remark) {
             return new ChangeVerdict(Outcome.FAILED, reason);
         } else if (ending.outcome() == Outcome.FAILED) {
             return new ChangeVerdict(Outcome.FAILED, evaluation.stub().statusDescription());
-        } else if (ending.outcome() == Outcome.UNPLACED
-                || !evaluation.failures().isEmpty()) {
+        } else if (!evaluation.failures().isEmpty()) {
+            return new ChangeVerdict(Outcome.ofFailures(evaluation.failures().values()), "");
+        } else if (ending.outcome() == Outcome.UNPLACED) {
             return new ChangeVerdict(Outcome.UNPLACED, "");
         }
         boolean isSameVersion = index > job.state().indexes().jobModifyIndex();

@@ -25,10 +25,7 @@ final class PlacementFailures {
             return List.of(unplaced(failure, dimensions));
         }
         String kept = "running allocations keep their time limit for now: " + Claim.TIME_LIMIT.reason();
-        boolean lacksNothing = failure.nodesEvaluated() == 0
-                && dimensions.isEmpty()
-                && failure.quotaExhausted().isEmpty();
-        return lacksNothing ? List.of(kept) : List.of(unplaced(failure, dimensions), kept);
+        return failure.lacksOnlyTime() ? List.of(kept) : List.of(unplaced(failure, dimensions), kept);
     }
 
     private static String unplaced(PlacementFailure failure, Map<String, Integer> dimensions) {

@@ -8,6 +8,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.dev.ApiClient.Reply;
 import dev.steppe.agent.object.ApiJson;
+import dev.steppe.model.node.Equipment;
+import dev.steppe.model.node.Node;
 import dev.steppe.waiting.Eventually;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -22,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The use of the fleet, reasons by node, pages of lists, and rehearsals; on six nodes, the first with GPUs. */
+/** The use of the fleet, reasons by node, pages of lists, and rehearsals; on six nodes, the first equipped. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("system")
 final class PlacementApiTest {
@@ -39,12 +41,19 @@ final class PlacementApiTest {
     static void start() throws Exception {
         agent = new CheckedAgent(
                 new DevOptions(List.of("global"), false, 6, 0, directory, true),
-                node -> node.name().endsWith("-1") ? GpuNodes.of(node, "default") : node);
+                node -> node.name().endsWith("-1") ? withCores(GpuNodes.of(node, "default")) : node);
         client = agent.api();
         root = Eventually.value(() -> client.send("PUT", "/v1/acl/bootstrap", ""), reply -> reply.status() == 200)
                 .json()
                 .path("SecretID")
                 .asText();
+    }
+
+    private static Node withCores(Node node) {
+        Equipment.Cores cores = new Equipment.Cores(List.of(0, 1, 2, 3), 1_000);
+        return node.toBuilder()
+                .equipment(node.equipment().toBuilder().cores(cores).build())
+                .build();
     }
 
     private static Reply send(String secret, String method, String path, String body) throws Exception {
@@ -104,8 +113,31 @@ final class PlacementApiTest {
         assertEquals(0, read("/v1/job/big/placement").path("Unplaced").size());
     }
 
+    @Test
+    void aRemedyNamesCoresAndDevices() throws Exception {
+        String gpus = "'CPU': 1, 'MemoryMB': 10, 'Devices': [{'Name': 'gpu', 'Count': %d}]";
+        double lessGpus =
+                unplacedWith(gpus.formatted(9)).at("/0/Remedy/LessDevices/gpu").asDouble();
+        assertEquals(0, unplacedWith(gpus.formatted(9 - (int) lessGpus)).size());
+        assertEquals(
+                json("{'gpu':1.0}"),
+                unplacedWith(gpus.formatted(10 - (int) lessGpus))
+                        .at("/0/Remedy/LessDevices")
+                        .toString());
+
+        assertEquals(
+                2,
+                unplacedWith("'MemoryMB': 10, 'Cores': 6")
+                        .at("/0/Remedy/LessCores")
+                        .asInt());
+    }
+
     private static JsonNode unplacedAt(int memoryMb) throws Exception {
-        String body = "{'Explain': true, " + job("big", 1, "'CPU': 10000, 'MemoryMB': " + memoryMb) + "}";
+        return unplacedWith("'CPU': 10000, 'MemoryMB': " + memoryMb);
+    }
+
+    private static JsonNode unplacedWith(String resources) throws Exception {
+        String body = "{'Explain': true, " + job("big", 1, resources) + "}";
         return manage("PUT", "/v1/job/big/plan", body).required("Unplaced");
     }
 

@@ -124,6 +124,24 @@ final class QueueApiTest {
     }
 
     @Test
+    void warnsThatHalfAReservationTurnsTheOtherHalfOff() throws Exception {
+        for (String path : List.of(CONFIG, "/v1/node/pools")) {
+            String name = path.equals(CONFIG) ? "" : "'Name': 'half', ";
+            assertEquals(List.of(), warnings(path, "{" + name + "'Reservation': {'After': '1m', 'ByPriority': true}}"));
+            assertEquals(
+                    List.of("Reservation.ByPriority is missing, so it is turned off: send both fields"),
+                    warnings(path, "{" + name + "'Reservation': {'After': '10m'}}"));
+        }
+        assertEquals(
+                json("{'After':'10m','ByPriority':false}"),
+                client.read(CONFIG).at("/SchedulerConfig/Reservation").toString());
+    }
+
+    private static List<String> warnings(String path, String body) throws Exception {
+        return client.send("PUT", path, json(body)).response().headers().allValues("X-Nomad-Warnings");
+    }
+
+    @Test
     void refusesSettingsOutOfRange() throws Exception {
         assertEquals(
                 400,

@@ -1,6 +1,7 @@
 package dev.steppe.agent.api;
 
 import dev.steppe.agent.object.ApiJob;
+import dev.steppe.feasible.PluginChecks;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
@@ -9,6 +10,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.TaskStatesRow;
+import dev.steppe.planner.Shortfall;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.EvaluationCursor;
 import dev.steppe.state.StateView;
@@ -73,6 +75,9 @@ public record JobProgress(String status, SortedMap<String, Counts> groups, long 
             modifyIndex = Math.max(modifyIndex, evaluation.modifyIndex());
         }
         queued(evaluations, groups);
+        if (row.spec().isGang()) {
+            queuedMembers(view, row, groups);
+        }
         return new JobProgress(status(row, isRunning, isPending), groups, modifyIndex);
     }
 
@@ -142,6 +147,22 @@ public record JobProgress(String status, SortedMap<String, Counts> groups, long 
                     }
                 }
                 return;
+            }
+        }
+    }
+
+    /** An evaluation does not count the members that found a node, and were dropped with the others. */
+    private static void queuedMembers(StateView view, JobVersion gang, SortedMap<String, Counts> groups) {
+        Evaluation blocked = view.blockedEvaluationOf(gang.key());
+        if (blocked == null || groups.values().stream().allMatch(counts -> counts.queued == 0)) {
+            return;
+        }
+        // Without the checks of plugins, so that one which throws does not break the list of jobs.
+        Shortfall missing = Shortfall.recover(blocked, gang, view, new PluginChecks(List.of()));
+        for (Shortfall.Group group : missing.groups()) {
+            Counts counts = groups.get(group.group().name());
+            if (counts != null) {
+                counts.queued = Math.max(counts.queued, group.count());
             }
         }
     }

@@ -7,9 +7,11 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.QueueStatus;
 import dev.steppe.model.placement.QuotaShortage;
+import dev.steppe.model.placement.Restriction.Claim;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,5 +91,12 @@ public record PlacementFailure(
                 requests,
                 List.of(),
                 Math.max(0, failure.unplacedCount() - 1));
+    }
+
+    /** Whether no allocation is missing, and the running ones merely keep their earlier time limit. */
+    public boolean lacksOnlyTime() {
+        return nodesEvaluated == 0
+                && quotaExhausted.isEmpty()
+                && dimensionExhausted.keySet().equals(Set.of(Claim.TIME_LIMIT.reason()));
     }
 }

@@ -17,6 +17,7 @@ import dev.steppe.gateway.IdentityIssuer;
 import dev.steppe.metrics.ServerMeter;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.placement.JobState;
 import dev.steppe.model.placement.QueueStatus;
 import dev.steppe.raft.api.RaftStatus;
 import dev.steppe.raft.node.MemberBuild;
@@ -173,6 +174,11 @@ public final class ServerAccess implements RegionAccess {
     @Override
     public Optional<QueueStatus.WaitingJob> waiting(JobKey job) {
         return server.waiting(job);
+    }
+
+    @Override
+    public @Nullable JobState stateOf(JobKey job, StateView view) {
+        return server.stateOf(job, view);
     }
 
     @Override

@@ -142,11 +142,12 @@ final class NodePoolRoutes {
                 oversubscription.isBoolean() ? (Boolean) oversubscription.booleanValue() : null);
         NodePoolDetails details = new NodePoolDetails(wanted.textMap("Meta"));
         return propose(
-                call.region(),
-                new Command.PutNodePool(pool),
-                NodePoolDetails.TABLE.put(name, details, Command.ANY_INDEX),
-                QueueSettingsJson.ofPool(
-                        name, wanted.json(), call.region().access().view()));
+                        call.region(),
+                        new Command.PutNodePool(pool),
+                        NodePoolDetails.TABLE.put(name, details, Command.ANY_INDEX),
+                        QueueSettingsJson.ofPool(
+                                name, wanted.json(), call.region().access().view()))
+                .thenApply(written -> written.withWarnings(QueueSettingsJson.warningsOf(wanted.json())));
     }
 
     private static CompletionStage<Written> propose(

@@ -307,7 +307,9 @@ final class OperatorRoutes {
         return call.region()
                 .attempt(new Command.WithKeyValues(command, QueueSettingsJson.together(row, ofQueue)))
                 .thenApply(attempt -> updated(
-                        attempt.isWritten(), attempt.isWritten() ? attempt.index() : schedulerIndex(attempt.state())));
+                                attempt.isWritten(),
+                                attempt.isWritten() ? attempt.index() : schedulerIndex(attempt.state()))
+                        .withWarnings(attempt.isWritten() ? QueueSettingsJson.warningsOf(body) : List.of()));
     }
 
     /**

@@ -6,19 +6,16 @@ import static dev.steppe.agent.http.HttpStatus.NOT_FOUND;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.steppe.agent.api.PlacementWriter;
 import dev.steppe.agent.api.RegionRows;
-import dev.steppe.agent.http.Destination;
 import dev.steppe.agent.http.RequestRefused;
-import dev.steppe.agent.http.ServedElsewhere;
 import dev.steppe.agent.object.ApiJobState;
 import dev.steppe.agent.object.ApiPlacement;
 import dev.steppe.agent.object.ApiQueue;
 import dev.steppe.agent.routing.Call;
+import dev.steppe.agent.routing.LeaderForwarding;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Rule;
-import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.RegionAccess;
 import dev.steppe.api.DryRun;
-import dev.steppe.feasible.PluginChecks;
 import dev.steppe.model.acl.Capability;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Interpolation;
@@ -26,8 +23,6 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.JobState;
 import dev.steppe.model.placement.QueueStatus;
-import dev.steppe.planner.JobInspection;
-import dev.steppe.raft.api.RaftStatus;
 import dev.steppe.state.StateView;
 import java.util.List;
 import java.util.Objects;
@@ -109,7 +104,10 @@ final class QueueRoutes {
 
     private static ApiJobState state(Call call) {
         StateView view = call.region().access().view();
-        JobState state = JobInspection.stateOf(call.job(), view, PluginChecks.installed());
+        if (view.blockedEvaluationOf(call.job()) != null) {
+            LeaderForwarding.preferLeader(call, call.region(), ApplyRule.QUEUE_HAS_A_POLICY);
+        }
+        JobState state = call.region().access().stateOf(call.job(), view);
         if (state == null) {
             throw new RequestRefused(NOT_FOUND, "job not found");
         }
@@ -148,14 +146,8 @@ final class QueueRoutes {
     }
 
     private static RegionAccess ofLeader(Call call) {
-        Region region = call.region();
-        RaftStatus raft = region.access().status();
-        boolean isFollower = raft.leaderId() >= 0 && raft.leaderId() != raft.memberId();
-        Destination leader = isFollower && !call.query().flag("stale") ? region.server(raft.leaderId()) : null;
         // A leader of an earlier release has no such route, and no reservations either.
-        if (leader != null && region.access().view().follows(ApplyRule.QUEUE_HAS_SETTINGS)) {
-            throw new ServedElsewhere(leader);
-        }
-        return region.access();
+        LeaderForwarding.preferLeader(call, call.region(), ApplyRule.QUEUE_HAS_SETTINGS);
+        return call.region().access();
     }
 }

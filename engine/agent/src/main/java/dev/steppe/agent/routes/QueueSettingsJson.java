@@ -111,6 +111,18 @@ final class QueueSettingsJson {
                 Stream.concat(Stream.of(first), others.stream()).toList());
     }
 
+    /** Unlike a policy, a reservation is replaced as a whole: released programs turn a half off by omitting it. */
+    static List<String> warningsOf(JsonNode body) {
+        JsonNode reservation = body.path(RESERVATION);
+        if (!reservation.isObject()) {
+            return List.of();
+        }
+        return Stream.of("After", "ByPriority")
+                .filter(field -> !reservation.hasNonNull(field))
+                .map(field -> RESERVATION + "." + field + " is missing, so it is turned off: send both fields")
+                .toList();
+    }
+
     private static ReservationConfig read(JsonNode json) {
         String after = json.path("After").asText("");
         boolean isNever = after.isEmpty() || after.equals(ApiQueue.Reservation.NEVER);

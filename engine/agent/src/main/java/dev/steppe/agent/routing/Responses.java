@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.stream.Stream;
 
 /** Puts results into the form of an HTTP response: JSON for objects, plain text for errors. */
 public final class Responses {
@@ -63,8 +64,12 @@ public final class Responses {
         return new Response(response.status(), response.contentType(), headers, response.body());
     }
 
-    /** The outcome of a change. {@code warnings} go into a header, and into the body if that has a field for them. */
-    public static Response written(Written written, Query query, List<String> warnings) {
+    /** The outcome of a change. All warnings go into a header, and into the body if that has a field for them. */
+    public static Response written(Written written, Query query, List<String> inputWarnings) {
+        List<String> warnings = written.warnings().isEmpty()
+                ? inputWarnings
+                : Stream.concat(inputWarnings.stream(), written.warnings().stream())
+                        .toList();
         Map<String, String> headers = new LinkedHashMap<>();
         if (written.index() != 0) {
             headers.put("X-Nomad-Index", Long.toString(written.index()));

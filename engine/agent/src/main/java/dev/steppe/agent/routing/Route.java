@@ -97,10 +97,19 @@ public record Route(
      * @param status 200, unless the response says more by another one
      * @param index the log entry; 0 if the change is not in the log
      * @param body null = none
+     * @param warnings what the sender may not expect
      */
-    public record Written(int status, long index, @Nullable Object body) {
+    public record Written(int status, long index, @Nullable Object body, List<String> warnings) {
+        public Written(int status, long index, @Nullable Object body) {
+            this(status, index, body, List.of());
+        }
+
         public Written(long index, @Nullable Object body) {
             this(OK, index, body);
+        }
+
+        public Written withWarnings(List<String> newWarnings) {
+            return new Written(status, index, body, newWarnings);
         }
     }
 

@@ -72,7 +72,9 @@ public final class RouteNotes {
             entry(
                     "PUT /v1/job/{job}/plan",
                     "With `\"Explain\": true`, the response has `Unplaced`, as from `/v1/job/{job}/placement`."
-                            + " For a job of several regions, each region's plan has a `CheckIndex`."),
+                            + " For a job of several regions, each region's plan has a `CheckIndex`. While jobs wait,"
+                            + " the leader answers; a server that cannot pass the request on warns that it knows no"
+                            + " reservations."),
             entry("PUT /v1/job/{job}/revert", "Acts on all regions of the job."),
             entry("PUT /v1/job/{job}/dispatch", "The token is remembered until the child is collected."),
             entry("GET /v1/job/{job}/scale", "A group keeps its newest 20 scaling events."),
@@ -209,12 +211,14 @@ public final class RouteNotes {
             entry(
                     "PUT /v1/node/pool/{pool}",
                     "A `Reservation` overrides the region's. `null` removes the override, and omitting the"
-                            + " field changes nothing. `NodeIdentityTTL` only causes a warning."),
+                            + " field changes nothing. `After` or `ByPriority` is turned off if it is omitted, with a"
+                            + " warning. `NodeIdentityTTL` only causes a warning."),
             entry(
                     "PUT /v1/operator/scheduler/configuration",
                     "A reservation is written `\"Reservation\": {\"After\": \"10m\", \"ByPriority\": true}`, and"
                             + " a policy `\"QueuePolicy\": {\"SmallFirst\": \"off\", \"ShareHalfLife\": \"24h\"}`."
-                            + " Omitting either, or a time of the policy, changes nothing."),
+                            + " Omitting either, or a time of the policy, changes nothing. A field that a reservation"
+                            + " omits is turned off, with a warning."),
             entry(
                     "PUT /v1/operator/autopilot/configuration",
                     "An added server votes after `ServerStabilizationTime`. Redundancy zones and upgrade"

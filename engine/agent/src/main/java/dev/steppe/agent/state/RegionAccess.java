@@ -8,6 +8,7 @@ import dev.steppe.agent.object.AgentSelf;
 import dev.steppe.agent.variable.VariableCipher;
 import dev.steppe.api.DryRun;
 import dev.steppe.archive.Archive;
+import dev.steppe.feasible.PluginChecks;
 import dev.steppe.gateway.CatalogReader;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
@@ -21,7 +22,9 @@ import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.JobState;
 import dev.steppe.model.placement.QueueStatus;
+import dev.steppe.queue.JobStateReport;
 import dev.steppe.queue.QueueReport;
 import dev.steppe.raft.api.RaftStatus;
 import dev.steppe.raft.node.MemberBuild;
@@ -102,6 +105,11 @@ public interface RegionAccess {
     default Optional<QueueStatus.WaitingJob> waiting(JobKey job) {
         StateView view = view();
         return QueueReport.ofJob(job, view, null, QueueReport.Forecasting.in(view));
+    }
+
+    /** What the job waits for in {@code view}; null if it does not exist. */
+    default @Nullable JobState stateOf(JobKey job, StateView view) {
+        return JobStateReport.of(job, view, PluginChecks.installed(), null);
     }
 
     /** Encrypts and decrypts the variables of the region. */

@@ -13,6 +13,7 @@ import dev.steppe.agent.object.JobPlan;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Field;
 import dev.steppe.agent.routing.Inputs;
+import dev.steppe.agent.routing.LeaderForwarding;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Written;
 import dev.steppe.agent.routing.Rule;
@@ -65,6 +66,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Routes that submit, plan and change jobs. */
 public final class JobWrites {
+    private static final String NO_CLAIMS = "this server does not lead, so the plan ignores what waiting jobs have"
+            + " reserved: the job may wait although it fits. Send the plan to the leader";
     private static final long START_WAIT_SECONDS = 2;
     private static final int ATTEMPTS_MAX = 16;
 
@@ -485,6 +488,7 @@ public final class JobWrites {
         Submitted submitted = submitted(call, Capability.PLAN_JOB);
         Region region = submitted.region();
         RegionState state = region.feed().state();
+        boolean knowsClaims = LeaderForwarding.plansWithClaims(call, region);
         JsonNode options = call.options();
         Job whole = preserved(submitted.job(), preservation(options), state);
         Job job = whole;
@@ -515,7 +519,8 @@ public final class JobWrites {
                 wallClock.getAsLong(),
                 namespace -> submitted.rights().allows(Capability.READ_JOB, namespace));
         JobPlan plan = new PlanWriter(state.rows()).plan(run, current, job, added);
-        return CompletableFuture.completedFuture(new Written(state.view().index(), plan));
+        return CompletableFuture.completedFuture(
+                new Written(state.view().index(), plan).withWarnings(knowsClaims ? List.of() : List.of(NO_CLAIMS)));
     }
 
     /** What {@code CheckIndexes} of a later submission must have for this region. */
