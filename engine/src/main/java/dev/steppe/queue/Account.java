@@ -65,9 +65,12 @@ final class Account {
      *
      * @param claim less what is sure to come free in time
      * @param need all that the waiter needs of the account
+     * @param rise by how much it raises the most that it and the holders ahead need at one time
+     * @param endMs when the waiter is planned to give it back; see {@link Ending#endMs}
      * @param isAwaited whether the waiter holds no node because the account lacks room
      */
-    record Reserved(Waiter waiter, QuotaClaim claim, Usage need, boolean isAwaited) implements Promise {
+    record Reserved(Waiter waiter, QuotaClaim claim, Usage need, Usage rise, long endMs, boolean isAwaited)
+            implements Promise {
         @Override
         public Precedence precedence() {
             return claim.precedence();
@@ -78,9 +81,12 @@ final class Account {
             return claim.startMs();
         }
 
+        Reserved with(QuotaClaim newClaim) {
+            return new Reserved(waiter, newClaim, need, rise, endMs, isAwaited);
+        }
+
         private Reserved emptied() {
-            return new Reserved(
-                    waiter, new QuotaClaim(claim.quota(), precedence(), Usage.NONE, startMs()), need, isAwaited);
+            return with(new QuotaClaim(claim.quota(), precedence(), Usage.NONE, startMs()));
         }
 
         /** Whether it keeps from the account all that {@code earlier} did. */
@@ -416,6 +422,18 @@ final class Account {
         }
         aheads.put(precedence.job(), new Ahead(precedence, sum));
         return sum;
+    }
+
+    /** The holders ahead of {@code precedence}, the first end first. */
+    List<Reserved> aheadOf(Precedence precedence) {
+        List<Reserved> ahead = new ArrayList<>();
+        for (Reserved other : reserved) {
+            if (other.precedence().isAheadOf(precedence)) {
+                ahead.add(other);
+            }
+        }
+        ahead.sort(Comparator.comparingLong(Reserved::endMs));
+        return ahead;
     }
 
     /** Whether a holder ahead of {@code precedence} waits for room in it. */

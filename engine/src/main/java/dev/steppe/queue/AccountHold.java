@@ -7,9 +7,11 @@ import dev.steppe.planner.Precedence;
 import dev.steppe.planner.Promise;
 import dev.steppe.planner.QuotaClaim;
 import dev.steppe.rank.preempt.PreemptionSearch;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongUnaryOperator;
 
 /** The part of a {@link Hold} that is on quotas and limits. */
 final class AccountHold {
@@ -17,10 +19,22 @@ final class AccountHold {
     private static final int ENDINGS_MAX = 4_096;
 
     private final Waiter waiter;
-    private Map<Account, Usage> needs = Map.of(); // in the order of the waiter's accounts
+    private Map<Account, Part> parts = Map.of(); // in the order of the waiter's accounts
     private boolean isAwaiting;
     private long promisedMs = Promise.UNKNOWN;
     private long overtakenMs = Long.MAX_VALUE;
+
+    /** What it needs of one account. */
+    private static final class Part {
+        private final Account account;
+        private Usage need = Usage.NONE;
+        /** It follows the holders ahead that end by then; 0 = none. */
+        private long afterMs;
+
+        Part(Account account) {
+            this.account = account;
+        }
+    }
 
     AccountHold(Waiter waiter) {
         this.waiter = waiter;
@@ -40,39 +54,41 @@ final class AccountHold {
         promisedMs = Promise.UNKNOWN;
     }
 
-    /** Replaces all claims by those for these slots, whose nodes have room at {@code nodesMs}. */
-    void take(List<FuturePlan.Slot> slots, Precedence precedence, long nodesMs, Horizon horizon) {
-        Map<Account, Usage> former = needs;
-        needs = slots.isEmpty() || waiter.accounts.isEmpty() ? Map.of() : new LinkedHashMap<>();
+    /**
+     * Replaces all claims by those for these slots, whose nodes have room at {@code nodesMs}.
+     *
+     * @param endOf when the waiter ends if it starts at a time
+     */
+    void take(List<FuturePlan.Slot> slots, long nodesMs, LongUnaryOperator endOf, Horizon horizon) {
+        Map<Account, Part> former = parts;
+        parts = slots.isEmpty() || waiter.accounts.isEmpty() ? Map.of() : new LinkedHashMap<>();
         for (Account account : slots.isEmpty() ? List.<Account>of() : waiter.accounts) {
-            Usage sum = Usage.NONE;
-            for (FuturePlan.Slot slot : slots) {
-                sum = sum.plus(slot.growthOf(account.id));
-            }
-            needs.put(account, sum);
+            Part part = new Part(account);
+            slots.forEach(slot -> part.need = part.need.plus(slot.growthOf(account.id)));
+            parts.put(account, part);
         }
         for (Account account : former.keySet()) {
-            if (!needs.containsKey(account)) {
+            if (!parts.containsKey(account)) {
                 account.reserve(waiter, null);
             }
         }
-        long accountsMs = startMs(precedence, horizon);
-        isAwaiting = !needs.isEmpty() && isLater(accountsMs, nodesMs, horizon);
-        write(precedence, isAwaiting ? accountsMs : nodesMs, horizon);
+        long accountsMs = startMs(horizon);
+        isAwaiting = !parts.isEmpty() && isLater(accountsMs, nodesMs, horizon);
+        write(isAwaiting ? accountsMs : nodesMs, endOf, horizon);
     }
 
     /** Writes the claims again after a change of an account; false if the waiter has to plan again. */
-    boolean follow(Precedence precedence, long nodesMs, Horizon horizon) {
-        long accountsMs = startMs(precedence, horizon);
+    boolean follow(long nodesMs, LongUnaryOperator endOf, Horizon horizon) {
+        long accountsMs = startMs(horizon);
         if (accountsMs == Ending.NEVER || isAwaiting != isLater(accountsMs, nodesMs, horizon)) {
             return false;
         }
-        for (Account account : needs.keySet()) {
-            if (isAwaiting && account.isAwaitedBefore(precedence)) {
+        for (Account account : parts.keySet()) {
+            if (isAwaiting && account.isAwaitedBefore(horizon.precedence())) {
                 return false;
             }
         }
-        write(precedence, isAwaiting ? accountsMs : nodesMs, horizon);
+        write(isAwaiting ? accountsMs : nodesMs, endOf, horizon);
         return true;
     }
 
@@ -83,36 +99,52 @@ final class AccountHold {
     }
 
     void setPrecedence(Precedence precedence) {
-        for (Account account : needs.keySet()) {
+        for (Account account : parts.keySet()) {
             Account.Reserved own = account.reservedBy(waiter);
             if (own != null) {
                 QuotaClaim claim = own.claim();
                 QuotaClaim next = new QuotaClaim(claim.quota(), precedence, claim.amounts(), claim.startMs());
-                account.reserve(waiter, new Account.Reserved(waiter, next, own.need(), own.isAwaited()));
+                account.reserve(waiter, own.with(next));
             }
         }
     }
 
     /** The slot is used up or lost. The claims follow with the next {@link #follow}. */
     void drop(FuturePlan.Slot slot) {
-        for (Map.Entry<Account, Usage> need : needs.entrySet()) {
-            need.setValue(need.getValue().minus(slot.growthOf(need.getKey().id)));
-            need.getKey().onHolderChanged();
+        for (Part part : parts.values()) {
+            part.need = part.need.minus(slot.growthOf(part.account.id));
+            part.account.onHolderChanged();
         }
     }
 
-    private void write(Precedence precedence, long startMs, Horizon horizon) {
+    private void write(long startMs, LongUnaryOperator endOf, Horizon horizon) {
+        Precedence precedence = horizon.precedence();
         promisedMs = Hold.promised(promisedMs, startMs, horizon.nowMs());
-        overtakenMs = needs.isEmpty() ? Long.MAX_VALUE : Hold.overtaken(promisedMs, startMs, horizon.nowMs());
-        needs.forEach((account, need) -> {
+        overtakenMs = parts.isEmpty() ? Long.MAX_VALUE : Hold.overtaken(promisedMs, startMs, horizon.nowMs());
+        for (Part part : parts.values()) {
+            Account account = part.account;
+            Usage need = part.need;
             Usage ahead = account.reservedBefore(precedence);
+            Usage rise = part.afterMs == 0 ? need : riseOf(part, precedence);
             // Only the first holder counts on an end, or two would count on the same.
-            Usage claimed = ahead.equals(Usage.NONE) ? beyondAwaited(account, need, horizon) : need;
+            Usage claimed = ahead.equals(Usage.NONE) ? beyondAwaited(account, need, horizon) : rise;
             boolean isAwaited = isAwaiting
                     && !account.budgetBeside(account.used().plus(ahead)).fits(need);
             QuotaClaim claim = new QuotaClaim(account.id.claimName(), precedence, claimed, promisedMs);
-            account.reserve(waiter, new Account.Reserved(waiter, claim, need, isAwaited));
-        });
+            account.reserve(
+                    waiter, new Account.Reserved(waiter, claim, need, rise, endOf.applyAsLong(startMs), isAwaited));
+        }
+    }
+
+    /** Claims add up. After a holder of six licences, a holder of eight therefore claims two. */
+    private static Usage riseOf(Part part, Precedence precedence) {
+        Usage together = part.need;
+        Usage peak = Usage.NONE;
+        for (Account.Reserved other : part.account.aheadOf(precedence)) {
+            together = other.endMs() > part.afterMs ? together.plus(other.need()) : together;
+            peak = peak.plus(other.rise());
+        }
+        return together.beyond(peak);
     }
 
     /** What is left of the need without the allocations that end by its start, and that no later job can evict. */
@@ -137,32 +169,50 @@ final class AccountHold {
         return left;
     }
 
-    /** When all accounts have room beside the holders ahead. */
-    private long startMs(Precedence precedence, Horizon horizon) {
+    /** When all accounts have room. Notes which holders ahead the waiter has to follow for that. */
+    private long startMs(Horizon horizon) {
         long startMs = horizon.nowMs();
-        for (Map.Entry<Account, Usage> need : needs.entrySet()) {
-            Account account = need.getKey();
-            startMs = Math.max(startMs, startMs(account, need.getValue(), account.reservedBefore(precedence), horizon));
+        for (Part part : parts.values()) {
+            part.afterMs = 0;
+            startMs = Math.max(startMs, startMs(part, horizon));
         }
         return startMs;
     }
 
-    private static long startMs(Account account, Usage need, Usage ahead, Horizon horizon) {
-        Usage inUse = account.used().plus(ahead);
-        if (account.budgetBeside(inUse).fits(need)) {
+    /** A holder ahead counts as if it had its part from now until its planned end, as on a node. */
+    private static long startMs(Part part, Horizon horizon) {
+        Account account = part.account;
+        Usage inUse = account.used().plus(account.reservedBefore(horizon.precedence()));
+        if (account.budgetBeside(inUse).fits(part.need)) {
             return horizon.nowMs();
         }
-        if (!account.budgetBeside(horizon.lasting(account.id).plus(ahead)).fits(need)) {
+        if (!account.budgetBeside(horizon.lastingWithHolders(account)).fits(part.need)) {
             return Ending.NEVER;
         }
-        int count = 0;
-        for (Ending ending : horizon.calendar().outlook(account.id).endings()) {
-            if (ending.endMs() >= Ending.SOME_TIME || ++count > ENDINGS_MAX) {
+        Iterator<Ending> endings =
+                horizon.calendar().outlook(account.id).endings().iterator();
+        Iterator<Account.Reserved> holders =
+                account.aheadOf(horizon.precedence()).iterator();
+        Ending ending = endings.hasNext() ? endings.next() : null;
+        Account.Reserved holder = holders.hasNext() ? holders.next() : null;
+        for (int count = 0; count < ENDINGS_MAX; count++) {
+            long endMs = ending == null ? Ending.NEVER : ending.endMs();
+            if (holder != null && holder.endMs() < endMs && horizon.mayFollow(holder.endMs())) {
+                endMs = holder.endMs();
+                part.afterMs = endMs;
+                inUse = inUse.minus(holder.need());
+                holder = holders.hasNext() ? holders.next() : null;
+            } else if (ending != null && endMs < Ending.NEVER) {
+                inUse = inUse.minus(ending.partOf(account.id));
+                ending = endings.hasNext() ? endings.next() : null;
+            } else {
                 break;
             }
-            inUse = inUse.minus(ending.partOf(account.id));
-            if (account.budgetBeside(inUse).fits(need)) {
-                return Math.max(horizon.nowMs() + 1, ending.endMs()); // An overdue allocation still has its part.
+            if (account.budgetBeside(inUse).fits(part.need)) {
+                return Math.max(horizon.nowMs() + 1, endMs); // An overdue allocation still has its part.
+            }
+            if (endMs == Ending.SOME_TIME && holder == null) {
+                break;
             }
         }
         return Ending.SOME_TIME;

@@ -111,8 +111,8 @@ final class CapacityMatcher {
         claims = new ClaimTable(view.index());
         parts = new QueueParts(calendar, claims, accounts, reader, shares);
         index = new WaiterIndex(parts);
-        offers = new Offers(parts, index, wake, this::wakeUpdatesOn);
         reservations = new ReservationTracker(settings, parts);
+        offers = new Offers(parts, index, reservations, wake, this::wakeUpdatesOn);
         waiters.values().forEach(waiter -> waiter.position = positionOf(waiter));
         for (Waiter waiter : waiters.values().stream().sorted(Waiter.ORDER).toList()) {
             waiter.grants.clear();

@@ -65,7 +65,7 @@ final class ForecastAccount {
     }
 
     boolean admits(Usage need, Usage inUse) {
-        return new QuotaBudget(id.name(), limit, inUse).shortage(need) == null;
+        return new QuotaBudget(id.name(), limit, inUse).fits(need);
     }
 
     int fittingCount(Usage each, Usage inUse, int countMax) {
@@ -74,9 +74,16 @@ final class ForecastAccount {
 
     /** When {@code need} fits beside {@code held}, from {@code nowMs} on; {@link Ending#NEVER} if it never does. */
     long startMs(Usage need, Usage held, long nowMs) {
+        return startMs(need, held, Map.of(), nowMs);
+    }
+
+    /** The same if {@code heldEnds} of what is held come free too. */
+    long startMs(Usage need, Usage held, Map<Long, Usage> heldEnds, long nowMs) {
+        TreeMap<Long, Usage> ends = heldEnds.isEmpty() ? freedAt : new TreeMap<>(freedAt);
+        heldEnds.forEach((endMs, part) -> addEnd(ends, endMs, part));
         Usage inUse = used.plus(held);
         long startMs = nowMs;
-        for (Map.Entry<Long, Usage> freed : freedAt.entrySet()) {
+        for (Map.Entry<Long, Usage> freed : ends.entrySet()) {
             if (admits(need, inUse)) {
                 return startMs;
             }

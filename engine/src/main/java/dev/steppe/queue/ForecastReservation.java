@@ -2,17 +2,21 @@ package dev.steppe.queue;
 
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Usage;
+import dev.steppe.planner.QuotaClaim;
 import dev.steppe.queue.ForecastFleet.Opening;
 import dev.steppe.queue.ForecastFleet.Run;
 import dev.steppe.queue.ForecastJob.Part;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +43,8 @@ final class ForecastReservation {
     private final ForecastFleet fleet;
     /** What the holders ahead need of its accounts. */
     private final Map<ForecastAccount, Usage> chargesAhead = new HashMap<>(); // look-up only
+    /** See {@link Account.Reserved#rise}. */
+    private final Map<ForecastAccount, Usage> rises = new HashMap<>(); // look-up only
     /** When its nodes were to have room, as planned when it began to await an account. */
     private long nodesMs;
 
@@ -80,7 +86,7 @@ final class ForecastReservation {
         if (job.isGang()) {
             plan.slots.values().forEach(onNode -> onNode.replaceAll(plan::withOthers));
         }
-        plan.awaitAccounts(terms.before, nowMs);
+        plan.awaitAccounts(terms, nowMs);
         return plan;
     }
 
@@ -104,7 +110,7 @@ final class ForecastReservation {
     Usage claimOn(ForecastAccount account, long untilMs, Predicate<String> isRival) {
         Usage need = charges.getOrDefault(account, Usage.NONE);
         if (need.equals(Usage.NONE) || !aheadOn(account).equals(Usage.NONE)) {
-            return need;
+            return rises.getOrDefault(account, need);
         }
         fleet.countSteps(4L + account.endCount());
         return need.beyond(account.freedBy(untilMs, isRival));
@@ -160,12 +166,38 @@ final class ForecastReservation {
                     .reduce(Usage.NONE, Usage::plus);
             chargesAhead.put(account, ahead);
             Usage taken = ahead.plus(charges.getOrDefault(account, Usage.NONE));
-            count = account.fittingCount(charge.getValue(), account.lasting().plus(taken), count);
+            Usage followed =
+                    terms.mayFollow ? sumOf(endsOn(account, terms.ahead).values()) : Usage.NONE;
+            count = account.fittingCount(
+                    charge.getValue(), account.lasting().plus(taken).minus(followed), count);
             int nowCount =
                     account.fittingCount(charge.getValue(), account.used().plus(taken), count);
             count = Math.min(count, Math.max(part.neededCount(), nowCount));
         }
         return count;
+    }
+
+    /** What the holders give back to the account, by their planned ends. */
+    private static NavigableMap<Long, Usage> endsOn(ForecastAccount account, List<ForecastReservation> holders) {
+        NavigableMap<Long, Usage> ends = new TreeMap<>();
+        for (ForecastReservation holder : holders) {
+            Usage charge = holder.charges.get(account);
+            if (charge != null && holder.owner.entry.job.type().runsToCompletion()) {
+                ends.merge(holder.endMs(), charge, Usage::plus);
+            }
+        }
+        return ends;
+    }
+
+    private long endMs() {
+        int leftCount = owner.parts.stream().mapToInt(part -> part.leftCount).sum();
+        return allocationCount < leftCount
+                ? Ending.SOME_TIME
+                : Ending.after(Math.min(startMs, Ending.SOME_TIME), QuotaClaim.runMsOf(owner.entry.job));
+    }
+
+    private static Usage sumOf(Collection<Usage> all) {
+        return all.stream().reduce(Usage.NONE, Usage::plus);
     }
 
     private void addRunsTo(Map<Integer, List<Run>> planned, boolean haveEnds) {
@@ -212,13 +244,27 @@ final class ForecastReservation {
     }
 
     /** Gives the nodes up if an account has room later than they. A job that awaits one does not compare them again. */
-    private void awaitAccounts(ForecastReservation before, long nowMs) {
+    private void awaitAccounts(Terms terms, long nowMs) {
+        ForecastReservation before = terms.before;
         nodesMs = startMs < Ending.SOME_TIME ? startMs : nowMs;
         nodesMs = before.awaited.isEmpty() ? nodesMs : Math.min(nodesMs, before.nodesMs);
         long latestMs = Math.max(nodesMs, nowMs);
         for (Map.Entry<ForecastAccount, Usage> charge : charges.entrySet()) {
             ForecastAccount account = charge.getKey();
-            long freeMs = account.startMs(charge.getValue(), aheadOn(account), nowMs);
+            NavigableMap<Long, Usage> ends = terms.mayFollow ? endsOn(account, terms.ahead) : new TreeMap<>();
+            long freeMs = account.startMs(charge.getValue(), aheadOn(account), ends, nowMs);
+            Usage peak = sumOf(terms.ahead.stream()
+                    .map(other -> other.rises.getOrDefault(account, Usage.NONE))
+                    .toList());
+            Usage followed = freeMs > nowMs ? sumOf(ends.headMap(freeMs, true).values()) : Usage.NONE;
+            rises.put(
+                    account,
+                    followed.equals(Usage.NONE)
+                            ? charge.getValue()
+                            : charge.getValue()
+                                    .plus(aheadOn(account))
+                                    .minus(followed)
+                                    .beyond(peak));
             fleet.countSteps(4L * account.endCount());
             if (freeMs > nowMs) {
                 awaited.add(account);

@@ -116,8 +116,7 @@ final class FuturePlan {
         if (waiter.replaces() || nowCount >= countMax) {
             return countMax;
         }
-        int laterCount = fittingCount(
-                account, account.budgetBeside(horizon.lasting(account.id).plus(ahead)));
+        int laterCount = fittingCount(account, account.budgetBeside(horizon.lastingWithHolders(account)));
         return takesAllLater() ? laterCount : Math.min(laterCount, Math.max(1, nowCount));
     }
 
@@ -140,7 +139,7 @@ final class FuturePlan {
         if (now.size() == slots.size() || (!now.isEmpty() && !takesAllLater())) {
             return now;
         }
-        List<Slot> later = fitting(slots, account, horizon.lasting(account.id).plus(ahead));
+        List<Slot> later = fitting(slots, account, horizon.lastingWithHolders(account));
         if (waiter.isAllAtOnce()) {
             return later.size() == slots.size() ? later : List.of();
         }

@@ -156,7 +156,7 @@ final class Hold {
         readStarts(horizon);
         count = planned.size();
         plannedCount = count;
-        accounts.take(planned, precedence, firstMs, horizon);
+        accounts.take(planned, firstMs, this::endOfLast, horizon);
         if (awaitsAccount()) {
             byNode = Collections.emptyNavigableMap();
         }
@@ -247,11 +247,18 @@ final class Hold {
             }
         }
         listener.onChange(key);
+        if (key != ordinal) {
+            listener.onRelease(key, precedence);
+        }
     }
 
     /** See {@link AccountHold#follow}. */
     boolean followAccounts(Horizon horizon) {
-        return accounts.follow(precedence, firstMs, horizon);
+        return accounts.follow(firstMs, this::endOfLast, horizon);
+    }
+
+    private long endOfLast(long accountsMs) {
+        return endMsFrom(Math.max(accountsMs, lastMs));
     }
 
     /**

@@ -91,8 +91,7 @@ record Horizon(Candidate holder, boolean gainsShare, Set<String> rivals, QueuePa
         Opening best = null;
         for (int i = 0; i <= ahead.size(); i++) {
             long afterMs = i == ahead.size() ? 0 : ahead.get(i).span().endMs();
-            boolean mayFollow = afterMs == 0 || (afterMs < Ending.NEVER && holder.hasOutranked);
-            if (mayFollow && (best == null || afterMs < best.afterMs)) {
+            if ((afterMs == 0 || mayFollow(afterMs)) && (best == null || afterMs < best.afterMs)) {
                 boolean hasPorts =
                         need.staticPorts().isEmpty() || Collections.disjoint(beside.staticPorts(), need.staticPorts());
                 long startMs = hasPorts ? Math.max(afterMs, outlook.startMs(need.plus(beside), nowMs)) : Ending.NEVER;
@@ -111,11 +110,31 @@ record Horizon(Candidate holder, boolean gainsShare, Set<String> rivals, QueuePa
     }
 
     /** What stays in use of the account. The waiter's own service makes room only for placements that stop it. */
-    Usage lasting(AccountId account) {
+    private Usage lasting(AccountId account) {
         return calendar()
                 .outlook(account)
                 .lasting(
                         reach() == Reach.BATCH ? null : ending -> !ending.job().equals(waiter().job) && mayEnd(ending));
+    }
+
+    /** The same with what the holders ahead keep, as far as the waiter cannot follow them. */
+    Usage lastingWithHolders(Account account) {
+        Usage sum = lasting(account.id);
+        Usage ahead = account.reservedBefore(precedence());
+        if (!holder.hasOutranked || ahead.equals(Usage.NONE)) {
+            return sum.plus(ahead);
+        }
+        for (Account.Reserved other : account.reserved()) {
+            sum = other.endMs() == Ending.NEVER && other.precedence().isAheadOf(precedence())
+                    ? sum.plus(other.need())
+                    : sum;
+        }
+        return sum;
+    }
+
+    /** Whether the waiter may plan to start after a holder ahead that ends then. */
+    boolean mayFollow(long endMs) {
+        return endMs < Ending.NEVER && holder.hasOutranked;
     }
 
     /** Whether a rival may take back what the allocation frees. */

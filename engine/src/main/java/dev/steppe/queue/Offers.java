@@ -39,6 +39,7 @@ final class Offers {
     private final FleetRoom fleet;
     private final LongConsumer wake;
     private final IntConsumer onOffer;
+    private final ReservationTracker reservations;
     /** The accounts whose demands may fit on nodes that are not offered. */
     private final Set<Account> unserved = new HashSet<>(); // look-up only
 
@@ -53,7 +54,13 @@ final class Offers {
     private @Nullable Demand chosen;
 
     /** {@code onOffer} sees each offered node, also one that is not ready. */
-    Offers(QueueParts parts, WaiterIndex index, LongConsumer wake, IntConsumer onOffer) {
+    Offers(
+            QueueParts parts,
+            WaiterIndex index,
+            ReservationTracker reservations,
+            LongConsumer wake,
+            IntConsumer onOffer) {
+        this.reservations = reservations;
         this.parts = parts;
         this.index = index;
         this.wake = wake;
@@ -125,11 +132,15 @@ final class Offers {
                 return detour;
             }
             detourCount = 0;
+            boolean hasOwnNodes = grantOwnNodes(demand, offering);
             // With shares, each allocation may change whose turn it is.
             boolean keepsTurn = parts.shares() == null || demand.isAllAtOnce();
-            do {
+            if (!hasOwnNodes) {
                 grant(offering, demand);
-            } while (demand.ungrantedCount > 0 && keepsTurn && offering.takes(demand));
+            }
+            while (demand.ungrantedCount > 0 && keepsTurn && offering.takes(demand)) {
+                grant(offering, demand);
+            }
             if (demand.ungrantedCount == 0) {
                 index.remove(demand);
             }
@@ -159,18 +170,40 @@ final class Offers {
         }
     }
 
+    /**
+     * A holder that takes its turn whole gets the free nodes of its reservation first, or it would keep these from the
+     * next job as well as its grants. Returns whether it has got any.
+     */
+    private boolean grantOwnNodes(Demand demand, NodeOffering current) {
+        Waiter waiter = demand.waiter;
+        Set<Integer> own = reservations.nodesOf(waiter);
+        boolean isWhole = demand.isAllAtOnce() ? waiter.topology.isNone() : demand.count == 1;
+        if (own.isEmpty() || !isWhole || waiter.replaces() || demand.isOnEveryNode() || demand.needs == null) {
+            return false;
+        }
+        int countBefore = demand.ungrantedCount;
+        own.forEach(ordinal -> grantOn(ordinal, demand, 0, current));
+        return demand.ungrantedCount < countBefore;
+    }
+
     private void grantAnywhere(Demand demand, int priority, NodeOffering current) {
-        StateView view = parts.view();
-        GroupFeasibility feasibility = parts.reader().feasibility(Objects.requireNonNull(demand.needs), view);
+        for (int ordinal = 0; ordinal < parts.view().nodeCount() && demand.ungrantedCount > 0; ordinal++) {
+            grantOn(ordinal, demand, priority, current);
+        }
+    }
+
+    /** As many allocations as fit if the demand evicts with this priority. */
+    private void grantOn(int ordinal, Demand demand, int priority, NodeOffering current) {
         NodeAmounts need = demand.shape.need().amounts();
-        ReclaimRule rule = new ReclaimRule(priority, null);
-        for (int ordinal = 0; ordinal < view.nodeCount() && demand.ungrantedCount > 0; ordinal++) {
-            if (parts.calendar().hasRoom(ordinal, priority, need) && feasibility.meetsRequirements(ordinal)) {
-                NodeOffering offering = ordinal == current.ordinal() ? current : offeringOf(ordinal);
-                offering.countGrantsBefore(demand.waiter);
-                while (demand.ungrantedCount > 0 && offering.room(rule).left().covers(need) && offering.takes(demand)) {
-                    grant(offering, demand);
-                }
+        if (parts.calendar().hasRoom(ordinal, priority, need)
+                && parts.reader()
+                        .feasibility(Objects.requireNonNull(demand.needs), parts.view())
+                        .meetsRequirements(ordinal)) {
+            ReclaimRule rule = new ReclaimRule(priority, null);
+            NodeOffering offering = ordinal == current.ordinal() ? current : offeringOf(ordinal);
+            offering.countGrantsBefore(demand.waiter);
+            while (demand.ungrantedCount > 0 && offering.room(rule).left().covers(need) && offering.takes(demand)) {
+                grant(offering, demand);
             }
         }
     }

@@ -174,6 +174,12 @@ final class ReservationTracker implements Hold.Listener {
         }
     }
 
+    /** The ordinals of the nodes that the waiter holds, ascending; read-only. */
+    Set<Integer> nodesOf(Waiter waiter) {
+        Candidate candidate = candidates.get(waiter.job);
+        return candidate == null ? Set.of() : candidate.hold.nodes();
+    }
+
     /** A job of this priority wants capacity. Nodes are reserved by priority only once there is a job to keep off. */
     void notePriority(int priority) {
         if (priority < lowestPriority) {

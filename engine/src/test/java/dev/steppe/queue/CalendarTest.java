@@ -200,6 +200,21 @@ final class CalendarTest {
     }
 
     @Test
+    void aHolderIsGrantedItsOwnNodeSoThatTheNextJobGetsTheOthers() {
+        world.reserve(ReservationConfig.BY_PRIORITY);
+        world.register(node("a", 1));
+        world.run(hours(9, batch("nine", 1, 1)));
+        world.register(2, 1);
+        world.run(hours(1, batch("one", 2, 1)), batch("urgent", 1, 1).withPriority(90));
+        world.run(gang(batch("gang", 2, 1)), batch("later", 1, 1));
+
+        world.live().forEach(world::end);
+        world.settle();
+
+        assertEquals(Set.of("urgent", "gang"), world.running());
+    }
+
+    @Test
     void aJobMovesToANodeThatIsFreeSooner() {
         world.reserve(new ReservationConfig(0, true));
         world.register(node("held", 2));

@@ -234,4 +234,32 @@ final class LimitQueueTest {
 
         assertEquals(Map.of("n", "large"), world.reservations());
     }
+
+    @Test
+    void aGangReservesBehindAnotherThatHoldsItsSeats() {
+        world.reserve(ReservationConfig.BY_PRIORITY);
+        world.register(3, 1);
+        seats(3);
+        world.run(limited(batch("run", 2, 1), HOUR_MS));
+        world.run(limited(seated(QueueWorld.gang(batch("first", 2, 1)), 1), HOUR_MS)
+                .withPriority(90));
+        world.run(seated(QueueWorld.gang(batch("second", 3, 1)), 1).withPriority(80));
+
+        world.run(batch("long", 1, 1).withPriority(10));
+
+        assertEquals(Set.of("run"), world.running());
+    }
+
+    @Test
+    void laterJobsTakeTheSeatsThatNeitherOfTwoSuccessiveHoldersNeeds() {
+        world.reserve(new ReservationConfig(0, true));
+        world.register(QueueWorld.node("n", 10));
+        seats(10);
+        world.run(limited(batch("run", 1, 8), HOUR_MS), limited(seated(batch("first", 1, 7), 6), HOUR_MS));
+        world.run(seated(batch("second", 1, 7), 8));
+
+        world.run(seated(batch("three", 1, 1), 3), seated(batch("two", 1, 1), 2));
+
+        assertEquals(Set.of("run", "two"), world.running());
+    }
 }

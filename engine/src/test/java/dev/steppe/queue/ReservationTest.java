@@ -148,7 +148,7 @@ final class ReservationTest {
         world.run(batch("small", 1, 1));
 
         assertEquals(Set.of("ahead"), world.running());
-        assertEquals(Map.of("n", "large"), world.reservations());
+        assertEquals(Map.of("n", "large small"), world.reservations());
     }
 
     @Test

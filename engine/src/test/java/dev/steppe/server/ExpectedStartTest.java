@@ -259,9 +259,8 @@ final class ExpectedStartTest {
         foretellMix(AT_ONCE, seed);
     }
 
-    /** Without the mixes in which a holder starts on other nodes, and the leader frees its own nodes too late. */
     static IntStream furtherSeeds() {
-        return IntStream.rangeClosed(1, 60).filter(seed -> seed != 16 && seed != 60);
+        return IntStream.rangeClosed(1, 60);
     }
 
     @ParameterizedTest
