@@ -7,6 +7,7 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.OrderedCopy;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.Topology;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.DesiredStatus;
 import java.util.HashMap;
@@ -65,7 +66,15 @@ public final class SpecDifference extends GroupStep {
         JobVersion old = input.versionOf(allocation.origin());
         return old != null
                 && changesOnlyTimeLimit(old.spec(), job.spec(), group.name())
+                && !requiresNewTopology(old.spec())
                 && input.nodes().node(allocation.nodeId()) != null;
+    }
+
+    private boolean requiresNewTopology(Job old) {
+        Topology topology = Topology.of(job.spec());
+        return topology.isRequired()
+                && !topology.equals(Topology.of(old))
+                && input.rules().test(ApplyRule.GANGS_HAVE_TOPOLOGY);
     }
 
     /**

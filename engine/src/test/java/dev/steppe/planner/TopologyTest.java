@@ -26,6 +26,7 @@ import dev.steppe.model.placement.PlaceColumns;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.rank.Shard;
 import dev.steppe.reconcile.JobFixture;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -222,6 +223,24 @@ final class TopologyTest {
                 after.stream()
                         .filter(row -> row.createIndex() == before.get(0).createIndex())
                         .count());
+    }
+
+    @Test
+    void aNewTimeLimitMovesMembersOnlyTogetherWithANewTopology() {
+        racks(1, 2);
+        region.run(with(Topology.NONE, required(3)));
+        region.world.nodes(inRack("b", 2), inRack("b", 3));
+
+        Job limited = each(required(3), group -> group.withMaxRunDuration(Duration.ofHours(1)));
+        region.run(limited);
+        assertEquals("bbb", racksOf(limited));
+
+        List<Allocation> before = region.live(limited);
+        region.world.nodes(node(before.get(0).nodeId(), 8).withMeta("rack", "c"));
+        List<Allocation> after = region.run(each(limited, group -> group.withMaxRunDuration(Duration.ofHours(2))));
+        assertEquals(
+                before.stream().map(Allocation::id).toList(),
+                after.stream().map(Allocation::id).toList());
     }
 
     @Test

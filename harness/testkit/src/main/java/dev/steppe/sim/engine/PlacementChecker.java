@@ -84,7 +84,8 @@ import java.util.function.LongSupplier;
  *   <li>PL28: The past use of a namespace is stored only after a change, and not again and again. The stored value
  *       follows from the allocations in the log.
  *   <li>PL29: A gang that requires a topology is placed on one value, which is that of a member that stays. The live
- *       members of its current version have one value, unless the node of a member has changed during that version.
+ *       members of its current version have one value, unless the node of a member has changed during that version, or
+ *       during the one before if the time limit differs.
  * </ul>
  */
 final class PlacementChecker {

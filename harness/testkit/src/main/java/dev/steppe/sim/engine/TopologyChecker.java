@@ -3,6 +3,7 @@ package dev.steppe.sim.engine;
 import dev.steppe.command.Command;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.Topology;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
@@ -37,7 +38,10 @@ final class TopologyChecker {
             return;
         }
         SortedSet<JobKey> keys = new TreeSet<>();
-        view.journal().allocationRows().forEach(row -> keys.add(row.slot().job()));
+        for (Allocation row : view.journal().allocationRows()) {
+            keys.add(row.slot().job());
+            followTimeLimit(entry, row);
+        }
         for (JobKey key : keys) {
             JobVersion job = view.job(key);
             if (job != null && GangDomains.isRequired(job.spec())) {
@@ -58,6 +62,29 @@ final class TopologyChecker {
                 torn.put(job.key(), versionOf(job));
             }
         }
+    }
+
+    /** A changed time limit restarts no member, so a gang that was torn under the same topology stays so. */
+    private void followTimeLimit(AppliedEntry entry, Allocation row) {
+        Deployment.Version tornAt = torn.get(row.slot().job());
+        Allocation old = tornAt == null ? null : entry.before().allocation(row.id());
+        JobVersion from = old == null ? null : JobDemand.versionOf(old, entry.before());
+        JobVersion to = from == null ? null : JobDemand.versionOf(row, entry.after());
+        if (tornAt != null
+                && from != null
+                && to != null
+                && tornAt.equals(versionOf(from))
+                && Topology.of(from.spec()).equals(Topology.of(to.spec()))
+                && limitMsOf(row, from) != limitMsOf(row, to)) {
+            torn.put(to.key(), versionOf(to));
+        }
+    }
+
+    private static long limitMsOf(Allocation row, JobVersion job) {
+        return job.spec()
+                .group(row.slot().group())
+                .map(group -> group.policies().maxRunDurationMs())
+                .orElse(0L);
     }
 
     private void checkGang(StateView view, JobVersion job) {
