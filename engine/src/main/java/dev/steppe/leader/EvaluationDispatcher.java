@@ -37,8 +37,6 @@ final class EvaluationDispatcher {
     private static final int DRAIN_MAX = 512;
     /** Conclusions, or new evaluations, in one entry. */
     private static final int ROWS_MAX = 256;
-    /** An entry takes no further conclusion once it has this many placement failures. */
-    private static final int FAILURES_MAX = 512;
 
     private final Proposals proposals;
     private final ViewSink<AppendedView> views;
@@ -404,30 +402,18 @@ final class EvaluationDispatcher {
         // Follow-ups first: an evaluation must not be concluded as failed without its follow-up in the log.
         for (int from = 0; from < followUps.size(); from += ROWS_MAX) {
             int to = Math.min(followUps.size(), from + ROWS_MAX);
-            proposals.proposeRepeatedly(new Command.CreateEvaluations(followUps.subList(from, to)));
+            proposals.proposeInParts(followUps.subList(from, to), Command.CreateEvaluations::new);
             count++;
         }
         followUps.clear();
-        for (int from = 0; from < conclusions.size(); count++) {
-            int to = endOfEntry(from);
-            proposals.proposeRepeatedly(new Command.ConcludeEvaluations(term, conclusions.subList(from, to)));
-            from = to;
+        for (int from = 0; from < conclusions.size(); from += ROWS_MAX) {
+            int to = Math.min(conclusions.size(), from + ROWS_MAX);
+            long ownTerm = term;
+            proposals.proposeInParts(
+                    conclusions.subList(from, to), rows -> new Command.ConcludeEvaluations(ownTerm, rows));
+            count++;
         }
         conclusions.clear();
         return count;
-    }
-
-    /**
-     * Returns where the entry ends that begins with conclusion {@code from}: the conclusions of one duty cycle may be
-     * more than an entry can hold.
-     */
-    private int endOfEntry(int from) {
-        int failureCount = 0;
-        int to = from;
-        while (to < conclusions.size() && to - from < ROWS_MAX && failureCount < FAILURES_MAX) {
-            failureCount += conclusions.get(to).failures().size();
-            to++;
-        }
-        return to;
     }
 }

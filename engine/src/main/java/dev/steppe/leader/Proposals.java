@@ -9,8 +9,11 @@ import dev.steppe.raft.api.ProposeVerdict;
 import dev.steppe.raft.api.RaftServer;
 import dev.steppe.runtime.Mailbox;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.agrona.ExpandableArrayBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -117,7 +120,28 @@ final class Proposals {
     /** The same; {@code onEnd} gets the outcome, or null if there is none, unless the leadership ends first. */
     void proposeRepeatedly(Command command, Consumer<@Nullable CommandOutcome> onEnd) {
         repetitionCount++;
-        propose(command, new Repetition(command, onEnd));
+        propose(command, new Repetition(command, onEnd, List::of));
+    }
+
+    /**
+     * Proposes the command of these rows {@linkplain #proposeRepeatedly(Command) repeatedly}. If it is too long for an
+     * entry, each half of the rows takes its place, and so on. Only the log knows that length: it also depends on the
+     * transport.
+     */
+    <T> void proposeInParts(List<T> rows, Function<List<T>, Command> commandOf) {
+        Repetition all = repetitionOf(List.copyOf(rows), commandOf);
+        repetitionCount++;
+        propose(all.command, all);
+    }
+
+    private <T> Repetition repetitionOf(List<T> rows, Function<List<T>, Command> commandOf) {
+        int middle = rows.size() / 2;
+        Supplier<List<Repetition>> halves = () -> middle == 0
+                ? List.of()
+                : List.of(
+                        repetitionOf(rows.subList(0, middle), commandOf),
+                        repetitionOf(rows.subList(middle, rows.size()), commandOf));
+        return new Repetition(commandOf.apply(rows), outcome -> {}, halves);
     }
 
     /** Whether a command of {@link #proposeRepeatedly} is neither applied nor given up. */
@@ -155,8 +179,7 @@ final class Proposals {
     /** Proposes waiting commands, in order; returns how many need no further attempt. */
     int doWork() {
         int takenCount = 0;
-        while (openCount < openMax && !waiting.isEmpty() && offer(waiting.getFirst())) {
-            waiting.removeFirst();
+        while (openCount < openMax && !waiting.isEmpty() && offerFirst()) {
             takenCount++;
         }
         backlogCount.setOpaque(openCount + waiting.size());
@@ -168,19 +191,25 @@ final class Proposals {
         return backlogCount.getOpaque();
     }
 
-    /** Whether the proposal needs no further attempt: it was accepted, or refused for good. */
-    private boolean offer(Waiting next) {
+    /** Whether the first proposal needs no further attempt: it was accepted, halved, or refused for good. */
+    private boolean offerFirst() {
+        Waiting next = waiting.getFirst();
         int lengthBytes = codec.encode(next.command(), scratch, 0);
         openCount++;
         OutcomeListener listener = new OutcomeListener(next.handler());
         ProposeVerdict verdict = raft.propose(scratch, 0, lengthBytes, listener);
+        if (verdict == ProposeVerdict.BACK_PRESSURED) {
+            openCount--;
+            return false;
+        }
+        waiting.removeFirst();
         if (verdict == ProposeVerdict.ACCEPTED) {
             acceptedCount++;
             return true;
         }
-        if (verdict == ProposeVerdict.BACK_PRESSURED) {
+        if (verdict == ProposeVerdict.TOO_LARGE && next.handler() instanceof Repetition whole && whole.halve()) {
             openCount--;
-            return false;
+            return true;
         }
         // By mailbox like every outcome: the owner may be in the middle of another action.
         if (verdict == ProposeVerdict.TOO_LARGE) {
@@ -208,12 +237,27 @@ final class Proposals {
     private final class Repetition implements OutcomeHandler {
         private final Command command;
         private final Consumer<@Nullable CommandOutcome> onEnd;
+        private final Supplier<List<Repetition>> halves; // none if the command cannot be divided
         private final int leadership = endedLeadershipCount;
         private int count;
 
-        private Repetition(Command command, Consumer<@Nullable CommandOutcome> onEnd) {
+        private Repetition(
+                Command command, Consumer<@Nullable CommandOutcome> onEnd, Supplier<List<Repetition>> halves) {
             this.command = command;
             this.onEnd = onEnd;
+            this.halves = halves;
+        }
+
+        /** Puts its halves ahead of all that waits; false if it has none. */
+        private boolean halve() {
+            List<Repetition> parts = halves.get();
+            if (parts.isEmpty()) {
+                return false;
+            }
+            waiting.addFirst(new Waiting(parts.get(1).command, parts.get(1)));
+            waiting.addFirst(new Waiting(parts.get(0).command, parts.get(0)));
+            repetitionCount++;
+            return true;
         }
 
         @Override

@@ -11,12 +11,11 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Evaluation;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** A leader with two planners. */
 final class EvaluationDispatcherTest {
@@ -120,22 +119,39 @@ final class EvaluationDispatcherTest {
                         .toList());
     }
 
-    @ParameterizedTest
-    @CsvSource({"0, 256", "16, 32"})
-    void boundsTheConclusionsAndFailuresOfOneEntry(int failureCount, int perEntryCount) {
-        Job job = failureCount > 0
-                ? job("web", failureCount, 9_000)
-                : Job.batch("web", TaskGroup.of("g", 0, Task.of("t", "docker", 100, 10)));
-        IntStream.rangeClosed(0, perEntryCount).forEach(i -> log.submit(job.named(JobKey.of("job-" + i), "job")));
+    @Test
+    void boundsTheConclusionsOfOneEntry() {
+        Job job = Job.batch("web", TaskGroup.of("g", 0, Task.of("t", "docker", 100, 10)));
+        IntStream.rangeClosed(0, 256).forEach(i -> log.submit(job.named(JobKey.of("job-" + i), "job")));
 
         server.work();
 
         assertEquals(
-                List.of(perEntryCount, 1),
+                List.of(256, 1),
                 log.open().stream()
                         .map(command -> ((Command.ConcludeEvaluations) command)
                                 .conclusions()
                                 .size())
+                        .toList());
+    }
+
+    @Test
+    void dividesConclusionsThatAreTooLongForOneEntryAndKeepsTheirOrder() {
+        log.entryMaxBytes = 2_000;
+        List<Long> evalIds = new ArrayList<>();
+        for (int i = 0; i < 50; i++) {
+            log.submit(job("job-" + i, 1, 9_000));
+            evalIds.add(log.newestEvaluation(JobKey.of("job-" + i)).id());
+        }
+
+        server.work();
+
+        assertTrue(log.open().size() > 2, log.open().size() + " entries");
+        assertEquals(
+                evalIds,
+                log.open().stream()
+                        .flatMap(command -> ((Command.ConcludeEvaluations) command).conclusions().stream())
+                        .map(conclusion -> conclusion.evalId())
                         .toList());
     }
 

@@ -69,6 +69,7 @@ final class ManualLog implements RaftServer<CommandOutcome> {
     int leaderId = 1;
     long leaseIndex;
     ProposeVerdict verdict = ProposeVerdict.ACCEPTED;
+    int entryMaxBytes = Integer.MAX_VALUE;
     OptionalInt membersLevel = OptionalInt.empty();
     Membership membership = group(1, 0);
     List<ProgressStatus.FollowerProgress> followers = List.of();
@@ -250,6 +251,9 @@ final class ManualLog implements RaftServer<CommandOutcome> {
     @Override
     public ProposeVerdict propose(
             DirectBuffer buffer, int offset, int length, ProposalListener<CommandOutcome> listener) {
+        if (length > entryMaxBytes) {
+            return ProposeVerdict.TOO_LARGE;
+        }
         if (verdict == ProposeVerdict.ACCEPTED) {
             open.add(new Entry(assertDoesNotThrow(() -> new CommandCodec().decode(buffer, offset, length)), listener));
         }
