@@ -40,6 +40,7 @@ final class PlanningBudget {
     private long credit = CREDIT_MAX;
     private long optionalCredit = OPTIONAL_MAX;
     private long choiceCredit = OPTIONAL_MAX;
+    private long retryCredit = OPTIONAL_MAX / 2;
     private long cycleLeft;
     private boolean isFirstCycle = true;
     private long lastMs = Long.MAX_VALUE;
@@ -52,9 +53,7 @@ final class PlanningBudget {
     enum Option {
         /** The first holder of its requirements may find earlier nodes. */
         FIRST_MOVE(-OPTIONAL_MAX),
-        MOVE(0),
-        /** A job that could not fit may fit by now. */
-        RETRY(OPTIONAL_MAX / 2);
+        MOVE(0);
 
         private final long floor;
 
@@ -71,6 +70,7 @@ final class PlanningBudget {
         long optionalUnits = passedMs * OPTIONAL_UNITS_PER_MS + (hasEnds ? OPTIONAL_UNITS_PER_END : 0);
         optionalCredit = Math.min(OPTIONAL_MAX, optionalCredit + optionalUnits);
         choiceCredit = Math.min(OPTIONAL_MAX, choiceCredit + optionalUnits);
+        retryCredit = Math.min(OPTIONAL_MAX / 2, retryCredit + optionalUnits);
         hasEnds = false;
         lastMs = nowMs;
         changedMs = hasRows ? nowMs : changedMs;
@@ -123,6 +123,19 @@ final class PlanningBudget {
     /** Units that were {@linkplain #spend spent} on such a choice. */
     void countAsWideChoice(long units) {
         choiceCredit -= units;
+    }
+
+    /**
+     * Whether jobs that could not fit may try again. They reserve nothing until then, so moves, which never run out in
+     * a busy fleet, must not use up their credit.
+     */
+    boolean allowsRetry() {
+        return retryCredit > 0;
+    }
+
+    /** Units that were {@linkplain #spend spent} on such attempts. */
+    void countAsRetry(long units) {
+        retryCredit -= units;
     }
 
     /** Whether only the end of the duty cycle has stopped the work. */

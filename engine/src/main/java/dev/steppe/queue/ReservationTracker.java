@@ -13,7 +13,6 @@ import dev.steppe.planner.NodeClaim;
 import dev.steppe.planner.Precedence;
 import dev.steppe.queue.Competitors.Cause;
 import dev.steppe.queue.Horizon.Reach;
-import dev.steppe.queue.PlanningBudget.Option;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
@@ -472,7 +471,7 @@ final class ReservationTracker implements Hold.Listener {
     /** Lets the next few unplaceable candidates try again; false if none is due, or there is no credit for it. */
     private boolean retryNext() {
         Retries retries = tooLarge.hasDue() ? tooLarge : ruledOut;
-        if (!retries.hasDue() || !budget.allows(Option.RETRY)) {
+        if (!retries.hasDue() || !budget.allowsRetry()) {
             return false;
         }
         long before = budget.spentUnits();
@@ -482,7 +481,7 @@ final class ReservationTracker implements Hold.Listener {
         while (budget.allowsMore() && chooseNext()) {
             correctClaims();
         }
-        budget.countAsOptional(1 + budget.spentUnits() - before);
+        budget.countAsRetry(1 + budget.spentUnits() - before);
         return true;
     }
 

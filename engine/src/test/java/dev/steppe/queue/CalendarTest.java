@@ -66,6 +66,22 @@ final class CalendarTest {
     }
 
     @Test
+    void aJobThatCouldNotFitReservesOnceItCanThoughAnotherKeepsMoving() {
+        world.reserve(ReservationConfig.BY_PRIORITY);
+        world.register(QueueWorld.node("big", 2));
+        world.run(batch("web", 1, 1).withType(JobType.SERVICE), batch("first", 1, 1));
+        world.register(100, 1);
+        world.run(batch("large", 1, 2).withPriority(90), batch("many", 300, 1).withPriority(70), batch("low", 1, 1));
+        IntStream.range(0, 40).forEach(unused -> world.finish("many"));
+
+        world.apply(new Command.StopJob(JobKey.of("web")));
+        world.settle();
+        world.finish("first");
+
+        assertEquals(1, world.live("large").size());
+    }
+
+    @Test
     void aGangTakesANodeThatComesFreeFirstAndStartsSooner() {
         world.reserve(new ReservationConfig(0, true));
         world.register(3, 1);

@@ -67,7 +67,19 @@ final class PlanningBudgetTest {
         budget.countAsOptional(30_000);
 
         assertEquals(
-                List.of(true, false, false),
+                List.of(true, false),
                 Stream.of(PlanningBudget.Option.values()).map(budget::allows).toList());
+    }
+
+    @Test
+    void letsUnplaceableJobsTryAgainThoughMovesUseUpTheirCredit() {
+        budget.countAsRetry(10_500);
+        long nowMs = 0;
+        for (; !budget.allowsRetry() && nowMs < 10_000; nowMs++) {
+            budget.beginCycle(nowMs, 200);
+            budget.countAsOptional(100);
+        }
+
+        assertEquals(502, nowMs);
     }
 }
