@@ -7,7 +7,6 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
-import dev.steppe.model.job.Topology;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.sim.engine.Outlook.Hold;
@@ -186,9 +185,6 @@ final class OvertakingChecker {
 
         /** Whether time limits give the job a start, which it misses if the allocation ends at {@code endMs}. */
         boolean isDelayedBy(Allocation raised, long endMs) {
-            if (!Topology.of(job.spec()).isNone() && !GangDomains.isRequired(job.spec())) {
-                return false; // It reserves one domain, and has no claim to an earlier start on several.
-            }
             return census.all().stream()
                     .mapToLong(row -> JobDemand.endMs(row, view))
                     .filter(startMs -> startMs > view.logTimeMs())

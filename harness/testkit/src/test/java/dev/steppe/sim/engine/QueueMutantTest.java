@@ -66,7 +66,7 @@ class QueueMutantTest {
         "QM14, PL13, backfill:limit:SEATS backfill:quota:CORES",
         "QM15, PL20, spare:limit:SEATS",
         "QM16, PL28, past-use",
-        "QM17, PL21, raise:limit:SEATS raise:node:BANDWIDTH",
+        "QM17, PL21, raise:limit:SEATS raise:node:BANDWIDTH preference",
         "QM18, PL21, second",
         "QM19, PL29, topology"
     })
@@ -132,6 +132,7 @@ class QueueMutantTest {
                             .topology(Topology.require(RandomJobs.RACK))
                             .build());
                 }
+                case "preference" -> raiseBeforeAGangOnTwoRacks();
                 case "past-use" -> {
                     weigh(2_000);
                     submit(service("web", 1, 100));
@@ -251,6 +252,24 @@ class QueueMutantTest {
             submit(job("large", JobType.BATCH, 1, 3_600, 500).withPriority(55));
             submit(job("small", JobType.BATCH, 30, 1_800, 2_000));
             world.run(8_000);
+        }
+
+        /** The gang prefers one rack, but can start sooner on two, unless the first job gets its higher limit. */
+        private void raiseBeforeAGangOnTwoRacks() {
+            reserve(ReservationConfig.BY_PRIORITY);
+            Job first = job("first", JobType.BATCH, 1, NODE_MHZ, LONG_MS);
+            submit(timed(first, LONG_MS));
+            node("b", NODE_MHZ);
+            submit(timed(job("long", JobType.BATCH, 1, NODE_MHZ, LONG_MS), 3 * LONG_MS));
+            node("c", NODE_MHZ + 100);
+            List.of("a", "b", "c").forEach(id -> run.fleet().client(id).moveTo(id.equals("c") ? "r1" : "r0"));
+            world.run(1_000);
+            submit(job("gang", JobType.BATCH, 2, NODE_MHZ, 500).withPriority(70).toBuilder()
+                    .allAtOnce(true)
+                    .topology(Topology.prefer(RandomJobs.RACK))
+                    .build());
+            submit(service("web", 1, 100));
+            submit(timed(first, 2 * LONG_MS));
         }
 
         /** Jobs need quarters of what the node, a quota or a limit has of one resource. */
