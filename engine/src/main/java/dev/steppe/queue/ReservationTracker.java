@@ -212,10 +212,17 @@ final class ReservationTracker implements Hold.Listener {
         for (NodeClaim.Reservation reservation : parts.claims().reservationsOn(ordinal)) {
             Candidate holder = Objects.requireNonNull(
                     candidates.get(reservation.precedence().job()));
-            if (!holder.waiter.topology.isNone()) {
-                replan(holder); // The node may have left the holder's domain.
+            // With a topology, the node may have left the holder's domain.
+            if (!holder.waiter.topology.isNone() || !suitsAllDemands(ordinal, holder.waiter)) {
+                replan(holder);
             }
         }
+    }
+
+    private boolean suitsAllDemands(int ordinal, Waiter waiter) {
+        return waiter.demands.stream()
+                .allMatch(demand -> demand.needs == null
+                        || parts.reader().feasibility(demand.needs, parts.view()).meetsRequirements(ordinal));
     }
 
     /** There may be more than before when all batch work has ended. */

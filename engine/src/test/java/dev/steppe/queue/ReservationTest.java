@@ -50,6 +50,20 @@ final class ReservationTest {
     }
 
     @Test
+    void givesUpANodeThatNoLongerMeetsItsConstraints() {
+        world.reserve(AT_ONCE);
+        world.register(node("n", 2).withMeta("rack", "a"));
+        Job large = batch("large", 1, 2).withConstraints(List.of(new Constraint("${meta.rack}", "=", "a")));
+        world.run(batch("first", 1, 1), large, batch("small", 1, 1));
+        assertEquals(Set.of("first"), world.running());
+
+        world.register(node("n", 2).withMeta("rack", "b"));
+        world.settle();
+
+        assertEquals(Set.of("first", "small"), world.running());
+    }
+
+    @Test
     void holdsNoNodeForAVersionThatAwaitsItsPromotion() {
         world.reserve(ReservationConfig.BY_PRIORITY);
         world.register(node("n", 8));
