@@ -77,6 +77,10 @@ final class Hold {
         /** Of its claim; null before that is written. */
         private @Nullable Span span;
 
+        boolean followsAnother() {
+            return span != null && span.afterMs() != 0;
+        }
+
         void sum() {
             all = slots.isEmpty() ? NodeAmounts.NONE : slots.get(0).amounts();
             for (int i = 1; i < slots.size(); i++) {
@@ -263,7 +267,7 @@ final class Hold {
 
     /**
      * Writes the claim on the node, without the slots that can no longer come free there. Returns whether the node is
-     * free later than planned.
+     * free later than planned, or may be.
      */
     boolean claim(int ordinal, Horizon horizon) {
         Part part = Objects.requireNonNull(byNode.get(ordinal));
@@ -277,7 +281,10 @@ final class Hold {
         }
         boolean hasSlipped = allMs > Math.max(lastMs, horizon.nowMs());
         lastMs = hasSlipped || byNode.size() == 1 ? allMs : lastMs;
+        boolean hasFollowed = part.followsAnother();
         write(ordinal, part, horizon);
+        // Unknown times do not show that a holder ahead has come in between.
+        hasSlipped |= allMs >= Ending.SOME_TIME && !hasFollowed && part.followsAnother();
         if (byNode.size() == 1 && (isAllAtOnce || count == 1) && firstMs != allMs) {
             firstMs = allMs;
             waiter.accounts.forEach(parts.accounts()::onReservable);

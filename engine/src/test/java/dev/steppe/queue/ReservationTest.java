@@ -64,6 +64,21 @@ final class ReservationTest {
     }
 
     @Test
+    void movesWithoutTimeLimitsWhenAJobAheadReservesItsNode() {
+        world.reserve(AT_ONCE);
+        world.register(node("a", 2).withMeta("rack", "a"));
+        world.run(batch("half", 1, 1));
+        world.register(node("b", 2));
+        world.run(batch("whole", 1, 2), batch("large", 1, 2));
+        assertEquals(Map.of("a", "large"), world.reservations());
+
+        Constraint onA = new Constraint("${meta.rack}", "=", "a");
+        world.run(batch("ahead", 1, 2).withPriority(55).withConstraints(List.of(onA)));
+
+        assertEquals(Map.of("a", "ahead", "b", "large"), world.reservations());
+    }
+
+    @Test
     void holdsNoNodeForAVersionThatAwaitsItsPromotion() {
         world.reserve(ReservationConfig.BY_PRIORITY);
         world.register(node("n", 8));
