@@ -220,9 +220,14 @@ final class ReservationTracker implements Hold.Listener {
     }
 
     private boolean suitsAllDemands(int ordinal, Waiter waiter) {
-        return waiter.demands.stream()
-                .allMatch(demand -> demand.needs == null
-                        || parts.reader().feasibility(demand.needs, parts.view()).meetsRequirements(ordinal));
+        StateView view = parts.view();
+        for (Demand demand : waiter.demands) {
+            Demand.Needs needs = demand.needs;
+            if (needs != null && !parts.reader().feasibility(needs, view).meetsRequirements(ordinal)) {
+                return false;
+            }
+        }
+        return view.nodeAt(ordinal).isReady();
     }
 
     /** There may be more than before when all batch work has ended. */

@@ -20,6 +20,7 @@ import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.Update;
+import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
@@ -61,6 +62,20 @@ final class ReservationTest {
         world.settle();
 
         assertEquals(Set.of("first", "small"), world.running());
+    }
+
+    @Test
+    void movesFromANodeThatIsClosed() {
+        world.reserve(AT_ONCE);
+        world.register(node("a", 2));
+        world.run(batch("half", 1, 1));
+        world.register(node("b", 2));
+        world.run(batch("whole", 1, 2), batch("large", 1, 2));
+
+        world.apply(new Command.SetEligibility(List.of("a"), NodeRow.Eligibility.INELIGIBLE));
+        world.settle();
+
+        assertEquals(Map.of("b", "large"), world.reservations());
     }
 
     @Test
