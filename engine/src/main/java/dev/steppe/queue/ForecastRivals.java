@@ -81,7 +81,7 @@ final class ForecastRivals {
 
     /**
      * The rivals whose turn comes no later than that of the job; null without weights. A rival against which the job
-     * has held {@code before} must be below it by one allocation.
+     * has held {@code before} must be below it by one allocation, unless both use nothing.
      */
     @Nullable
     SortedSet<String> yieldsOf(ForecastJob job, @Nullable SortedSet<String> before) {
@@ -94,7 +94,10 @@ final class ForecastRivals {
         SortedSet<String> yields = new TreeSet<>();
         for (String rival : namespaces) {
             NodeAmounts margin = before == null || before.contains(rival) ? NodeAmounts.NONE : job.shareAmounts();
-            if (!rival.equals(own) && shareOf(pool, rival, margin) <= ownShare) {
+            boolean hasUsedLess = turns.isIdle(pool, own)
+                    && turns.isIdle(pool, rival)
+                    && shareOf(pool, rival, NodeAmounts.NONE) < ownShare;
+            if (!rival.equals(own) && (hasUsedLess || shareOf(pool, rival, margin) <= ownShare)) {
                 yields.add(rival);
             }
         }

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -78,11 +79,20 @@ final class QueueTurns {
         if (shares == null) {
             return 0;
         }
-        Shares.Arena arena = arenas.computeIfAbsent(
+        return arenaOf(pool).share(namespace, tenantOf(pool, namespace).assumed.plus(more));
+    }
+
+    /** Whether the namespace uses nothing of the pool. Only with weights. */
+    boolean isIdle(String pool, String namespace) {
+        return arenaOf(pool).isIdle(namespace, tenantOf(pool, namespace).assumed);
+    }
+
+    private Shares.Arena arenaOf(String pool) {
+        return arenas.computeIfAbsent(
                 pool,
-                unused -> shares.arenaOf(() -> ordinal -> pool.equals(Job.ALL_POOL)
-                        || pool.equals(view.nodeAt(ordinal).node().nodePool())));
-        return arena.share(namespace, tenantOf(pool, namespace).assumed.plus(more));
+                unused -> Objects.requireNonNull(shares)
+                        .arenaOf(() -> ordinal -> pool.equals(Job.ALL_POOL)
+                                || pool.equals(view.nodeAt(ordinal).node().nodePool())));
     }
 
     /**

@@ -186,11 +186,7 @@ final class Rivals {
             boolean yields = arena.share(rival) <= own
                     && (hasYielded
                             || arrived.contains(rival)
-                            || (waiterCounts.containsKey(rival)
-                                    && arena.share(
-                                                    rival,
-                                                    holder.waiter.demands.get(0).shareAmounts())
-                                            <= own));
+                            || (waiterCounts.containsKey(rival) && regainsTurn(rival, holder, arena)));
             if (yields != hasYielded) {
                 after = after == null ? new TreeSet<>(before) : after;
                 if (yields) {
@@ -201,5 +197,13 @@ final class Rivals {
             }
         }
         return after == null ? before : after;
+    }
+
+    /** Between two that use nothing, past use alone decides: where one job fits at once, no margin is ever reached. */
+    private static boolean regainsTurn(String rival, Candidate holder, Shares.Arena arena) {
+        long own = arena.share(holder.namespace());
+        return arena.isIdle(rival, NodeAmounts.NONE) && arena.isIdle(holder.namespace(), NodeAmounts.NONE)
+                ? arena.share(rival) < own
+                : arena.share(rival, holder.waiter.demands.get(0).shareAmounts()) <= own;
     }
 }

@@ -131,6 +131,11 @@ final class Shares {
             return more.isNone() ? tenant.share : shareOf(tenant, more);
         }
 
+        /** Whether the namespace would use nothing of it if it also had {@code more}. */
+        boolean isIdle(String namespace, NodeAmounts more) {
+            return tenantOf(namespace).use.live.plus(more).isNone();
+        }
+
         /** The largest fraction of any dimension, plus the past use, divided by the weight. */
         private long shareOf(Tenant tenant, NodeAmounts more) {
             double present = tenant.use.live.plus(more).dominantFraction(capacity);

@@ -248,4 +248,19 @@ final class QueuePolicyTest {
 
         assertEquals(List.of(), StoredUse.TABLE.keys(world.view()));
     }
+
+    @Test
+    void weightsHoldBetweenTwoJobsOfWhichOneAllocationFitsAtOnce() {
+        remember();
+        world.reserve(ReservationConfig.BY_PRIORITY);
+        world.register(1, 1);
+        world.run(in("a", batch("x", 40, 1)), in("b", batch("x", 40, 1)));
+
+        long countOfB = IntStream.range(0, 40)
+                .mapToObj(hour -> runForAnHour())
+                .filter("b"::equals)
+                .count();
+
+        assertEquals(30, countOfB, 2);
+    }
 }

@@ -138,7 +138,6 @@ final class ExpectedStartTest {
 
     @Test
     void givesTheTurnToTheNamespaceThatHasUsedLess() {
-        manual.must(engine.setReservation(ReservationConfig.OFF));
         nodes(1);
         manual.must(engine.setWeight("shop", 1));
         submit(job("a", 1, WHOLE_NODE, 60), job("old", 1, WHOLE_NODE, 10));
