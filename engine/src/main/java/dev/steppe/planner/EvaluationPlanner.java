@@ -306,9 +306,7 @@ final class EvaluationPlanner implements ReconcileInput.NodeState, PlanDraft.Ter
     /** For a plan that exceeds {@code bytesMax} by the rough count of its draft; null if it fits after all. */
     private @Nullable PlanAttempt reportIfTooLong(Plan plan, @Nullable JobVersion job, long bytesMax) {
         long excessBytes = PlanSize.of(plan) - planner.config().bytesMax();
-        return excessBytes > 0
-                ? FaultReport.tooLong(evaluation, job, view, bytesMax + excessBytes, bytesMax)
-                : null;
+        return excessBytes > 0 ? FaultReport.tooLong(evaluation, job, view, bytesMax + excessBytes, bytesMax) : null;
     }
 
     /** For a draft in which every allocation that was tried has found a node. */

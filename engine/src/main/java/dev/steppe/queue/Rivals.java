@@ -202,7 +202,7 @@ final class Rivals {
     /** Between two that use nothing, past use alone decides: where one job fits at once, no margin is ever reached. */
     private static boolean regainsTurn(String rival, Candidate holder, Shares.Arena arena) {
         long own = arena.share(holder.namespace());
-        return arena.isIdle(rival, NodeAmounts.NONE) && arena.isIdle(holder.namespace(), NodeAmounts.NONE)
+        return (arena.isIdle(rival, NodeAmounts.NONE) && arena.isIdle(holder.namespace(), NodeAmounts.NONE))
                 ? arena.share(rival) < own
                 : arena.share(rival, holder.waiter.demands.get(0).shareAmounts()) <= own;
     }
