@@ -10,6 +10,7 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Plan;
+import dev.steppe.model.placement.PlanSize;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.rank.Charge;
 import dev.steppe.rank.PlacementChoice;
@@ -49,6 +50,7 @@ final class Evictions {
     private final Map<AllocationId, Row> rowsById = new HashMap<>(); // never iterated
     private final List<Unit> units = new ArrayList<>();
     private int firstChangedRow = Integer.MAX_VALUE; // that has lost a victim or has moved
+    private long leftBytes;
 
     /** A placement of the plan. */
     private static final class Row {
@@ -117,8 +119,10 @@ final class Evictions {
      * with their new nodes and parts.
      *
      * @param hasStops whether the plan stops allocations of its own job
+     * @param roomBytes by how much the plan may become longer, as placements get other nodes and parts
      */
-    PlanPlacements spare(PlanPlacements placements, long planVersion, boolean hasStops) {
+    PlanPlacements spare(PlanPlacements placements, long planVersion, boolean hasStops, long roomBytes) {
+        leftBytes = roomBytes;
         // The victims of a placement are needed unless others, or the predecessors of later rows, have freed more.
         boolean hasAccounts = rows.get(0).terms.accounts() != null && view.follows(ApplyRule.EVICTIONS_FREE_AT_ONCE);
         boolean mayHelp = rows.size() > 1 ? units.size() > 1 || hasStops : units.size() > 1 && hasAccounts;
@@ -183,7 +187,13 @@ final class Evictions {
                 placed.add(placeAgain(withdrawn.get(i), choice));
             }
         }
+        long growthBytes = -(long) PlanSize.ROW_BYTES * unit.members().size();
+        for (Withdrawn before : withdrawn) {
+            growthBytes += bytesOf(before.row().choice) - bytesOf(before.choice());
+        }
+        fits &= growthBytes <= leftBytes;
         if (fits) {
+            leftBytes -= growthBytes;
             withdrawn.forEach(this::noteMove);
         } else {
             placed.forEach(this::withdraw);
@@ -191,6 +201,10 @@ final class Evictions {
             withdrawn.forEach(before -> placeAgain(before, before.choice()));
         }
         return fits;
+    }
+
+    private long bytesOf(PlacementChoice choice) {
+        return search.nodeIdBytes(choice.nodeOrdinal()) + PlanSize.ofPlace(choice.held(), false);
     }
 
     /** Withdraws the placements that have parts of {@code members}, and then the latest until they have room. */

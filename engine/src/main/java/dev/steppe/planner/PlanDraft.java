@@ -475,10 +475,11 @@ final class PlanDraft {
         }
     }
 
-    /** Takes back the evictions that later ones have made needless. Placements may move, and so become longer. */
+    /** Takes back the evictions that later ones have made needless. */
     void spareVictims() {
-        if (evictions != null && placements != null && sizeBytes <= limits.bytesMax() / 2) {
-            placements = evictions.spare(placements, planVersion, !stops.isEmpty());
+        if (evictions != null && placements != null) {
+            placements = evictions.spare(
+                    placements, planVersion, !stops.isEmpty(), Math.max(0, limits.bytesMax() - sizeBytes));
         }
     }
 

@@ -24,7 +24,9 @@ import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Plan;
+import dev.steppe.model.placement.PlanSize;
 import dev.steppe.model.quota.QuotaLimit;
+import dev.steppe.rank.Shard;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -65,6 +67,19 @@ final class SparedVictimsTest {
         assertEquals(List.of(victims), victimsOf(attempt));
         assertEquals(nodes, String.join(" ", nodesOf(attempt)));
         region.commit(attempt);
+    }
+
+    @Test
+    void sparesAVictimAlsoInAPlanThatIsNearlyAsLongAsItMayBe() {
+        region.nodes(8);
+        run(SMALL, LARGE);
+        Evaluation evaluation = region.world.submit(HIGH);
+        Plan whole = planOf(region.planner.attempt(evaluation, region.view()));
+        int bytesMax = (int) PlanSize.of(whole) + PlanSize.ROW_BYTES;
+
+        Planner planner = new Planner(new PlannerConfig(Shard.WHOLE, 100, bytesMax, 10));
+
+        assertEquals(List.of("large 0"), victimsOf(planner.attempt(evaluation, region.view())));
     }
 
     private static Job mounting(Job job) {
