@@ -117,6 +117,7 @@ final class CapacityMatcher {
         for (Waiter waiter : waiters.values().stream().sorted(Waiter.ORDER).toList()) {
             waiter.grants.clear();
             waiter.refusedRound = -1;
+            waiter.hasTurn = false;
             read(waiter);
             waiter.demands.forEach(index::add);
         }

@@ -558,6 +558,7 @@ final class ReservationTracker implements Hold.Listener {
     /** The candidate is no holder any more. The caller removes it from the holders of its competitors. */
     private void release(Candidate candidate) {
         candidate.isHolder = false;
+        candidate.waiter.hasTurn = false;
         candidate.needsPlan = true;
         holders.remove(candidate);
         awaiting.remove(candidate);
@@ -612,6 +613,7 @@ final class ReservationTracker implements Hold.Listener {
             return;
         }
         candidate.isHolder = true;
+        candidate.waiter.hasTurn = rivals.hasShares();
         file(candidate);
         followExpiry(candidate);
     }

@@ -46,6 +46,8 @@ final class Waiter {
     /** The number of the last {@link FleetRoom} that was too small for this all-at-once job. */
     long refusedRound = -1;
 
+    /** Whether it has a reservation with a turn, which may free it from claims that hold against the jobs ahead. */
+    boolean hasTurn;
     /** Whether its evaluation is on its way to a planner or back. */
     boolean isWoken;
     /** Whether something that may help it, other than a node, has changed since it was woken. */

@@ -21,9 +21,10 @@ import org.jspecify.annotations.Nullable;
  * their number. Owned by {@link JobQueue}.
  *
  * <p>Demands that have the same feasible nodes and the same accounts form a <em>lane</em>. Demands of a lane that are
- * also of the same size form a <em>shape</em>: if its first demand cannot use a node, none can. A {@link SizeTree}
- * holds the shapes of each lane. Further trees hold the lanes, by the priority with which they may evict, since that
- * decides how much room a node has: once all lanes, and once those of each account.
+ * also of the same size form a <em>shape</em>: if its first demand cannot use a node, none can, except for the holders
+ * right behind it that have {@linkplain Waiter#hasTurn a turn}. A {@link SizeTree} holds the shapes of each lane.
+ * Further trees hold the lanes, by the priority with which they may evict, since that decides how much room a node has:
+ * once all lanes, and once those of each account.
  *
  * <p>A lane of which an account admits nothing is <em>parked</em>: searches skip it until that account grows. Otherwise
  * every node would visit each tenant that is at its quota.
@@ -183,7 +184,11 @@ final class WaiterIndex {
 
         @Override
         public boolean visit(Shape shape) {
-            hasFound = account.admits(shape.demands.first(), null, nowMs);
+            Demand demand = shape.demands.first();
+            do {
+                hasFound = account.admits(demand, null, nowMs);
+                demand = shape.demands.higher(demand);
+            } while (!hasFound && demand != null && demand.waiter.hasTurn);
             return true;
         }
     }
@@ -402,11 +407,15 @@ final class WaiterIndex {
 
             @Override
             public boolean visit(Shape shape) {
-                Demand first = shape.demands.first();
-                if (supply.takes(first)) {
-                    best = first;
-                    byShare = 0;
+                Demand demand = shape.demands.first();
+                while (!supply.takes(demand)) {
+                    demand = shares == null ? null : shape.demands.higher(demand);
+                    if (demand == null || !demand.waiter.hasTurn || !beatsBest(demand.waiter.position, byShare)) {
+                        return true;
+                    }
                 }
+                best = demand;
+                byShare = 0;
                 return true;
             }
         }

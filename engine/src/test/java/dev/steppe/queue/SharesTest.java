@@ -9,6 +9,7 @@ import dev.steppe.command.Command;
 import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
@@ -80,6 +81,40 @@ final class SharesTest {
         world.settle();
 
         assertEquals(List.of(2, 2), List.of(liveIn("a"), liveIn("b")));
+    }
+
+    @Test
+    void aHolderStartsOnItsNodeAlthoughARivalKeepsAnEqualJobAheadFromIt() {
+        weigh(1, 1);
+        world.reserve(new ReservationConfig(60_000, true));
+        world.register(node("n0", 3), node("n1", 6));
+        world.run(in("b", batch("run", 9, 1)));
+        world.register(node("n2", 5));
+        world.run(serviceOfA("web", 5, 1), in("b", batch("rival", 1, 2)));
+        world.pass(30_000);
+        world.run(serviceOfA("first", 2, 3), serviceOfA("second", 1, 3));
+        world.pass(31_000);
+        endOneOn("n1");
+        endOneOn("n1");
+        world.register(node("n3", 3));
+        world.settle(); // The first job places one allocation there, and gets a new turn after the rival's.
+        assertEquals("second rival", world.reservations().get("n1"));
+
+        endOneOn("n1");
+
+        assertEquals(Set.of("run", "web", "first", "second"), world.running());
+    }
+
+    private static Job serviceOfA(String id, int count, int cores) {
+        return in("a", batch(id, count, cores).withType(JobType.SERVICE));
+    }
+
+    private void endOneOn(String nodeId) {
+        world.end(world.live().stream()
+                .filter(row -> row.nodeId().equals(nodeId))
+                .findFirst()
+                .orElseThrow());
+        world.settle();
     }
 
     @Test
