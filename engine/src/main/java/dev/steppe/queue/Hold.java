@@ -281,6 +281,9 @@ final class Hold {
         }
         boolean hasSlipped = allMs > Math.max(lastMs, horizon.nowMs());
         lastMs = hasSlipped || byNode.size() == 1 ? allMs : lastMs;
+        if (isAllAtOnce && byNode.size() == 1) { // On several nodes, only a new plan can change the promise.
+            promisedMs = promised(promisedMs, lastMs, horizon.nowMs());
+        }
         boolean hasFollowed = part.followsAnother();
         write(ordinal, part, horizon);
         // Unknown times do not show that a holder ahead has come in between.

@@ -26,6 +26,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reservations follow the ends of allocations, and cost nothing while nothing changes. */
@@ -173,9 +174,22 @@ final class CalendarTest {
     }
 
     @Test
-    void laterJobsBackfillOnceTheJobInTheWayHasATimeLimit() {
+    void laterJobsBackfillOnlyUntilTheEarlierStartOfAGangOnOneNode() {
         world.reserve(new ReservationConfig(0, true));
-        world.register(2, 1);
+        world.register(1, 4);
+        world.run(hours(1, batch("one", 1, 2)), hours(9, batch("nine", 1, 1)), gang(batch("wide", 4, 1)));
+
+        world.finish("nine");
+        world.run(hours(5, batch("five", 1, 1)));
+
+        assertEquals(Set.of("one"), world.running());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 1", "1, 2"})
+    void laterJobsBackfillOnceTheJobInTheWayHasATimeLimit(int nodeCount, int cores) {
+        world.reserve(new ReservationConfig(0, true));
+        world.register(nodeCount, cores);
         world.run(batch("run", 1, 1), gang(batch("wide", 2, 1)), hours(1, batch("filler", 1, 1)));
         assertEquals(Set.of("run"), world.running());
 
