@@ -33,6 +33,7 @@ final class HolderChoice {
     private final Set<Account> awaited = new LinkedHashSet<>();
     private final List<Candidate> holders = new ArrayList<>();
     private int nodeHolderCount;
+    private int holdingCount;
     private int stepCount;
     private @Nullable Cursor current;
 
@@ -86,7 +87,7 @@ final class HolderChoice {
             pass(current);
             current = null;
         }
-        while (!cursors.isEmpty() && nodeHolderCount < holdersMax) {
+        while (!cursors.isEmpty() && holdingCount < holdersMax) {
             Cursor cursor = cursors.remove();
             Candidate candidate = cursor.candidate;
             if (!cursor.heldThen.equals(heldBy(candidate))) {
@@ -133,6 +134,7 @@ final class HolderChoice {
                 return;
             }
             nodeHolderCount++;
+            holdingCount += candidate.holdsAnything() ? 1 : 0;
             if (rivals.hasShares()) {
                 held.put(candidate.namespace(), heldBy(candidate).plus(candidate.hold.shareAmounts()));
             }
@@ -152,9 +154,9 @@ final class HolderChoice {
         return holders;
     }
 
-    /** How many of the {@link #holders} await no account. */
-    int nodeHolderCount() {
-        return nodeHolderCount;
+    /** How many of the {@link #holders} hold nodes. */
+    int holdingCount() {
+        return holdingCount;
     }
 
     /** The accounts that have kept a candidate from reserving. */

@@ -51,7 +51,7 @@ final class ReservationTracker implements Hold.Listener {
     /** With more lines, a choice of holders costs more than the end of an allocation does otherwise. */
     private static final int WIDE_LINES = 32;
 
-    private static final int AWAITING_MAX = 1_024;
+    private static final int NODELESS_MAX = 1_024;
 
     private final QueueSettings settings;
     private final QueueParts parts;
@@ -68,10 +68,10 @@ final class ReservationTracker implements Hold.Listener {
                     .thenComparingLong(group -> group.number));
     /** Competitors with many lines, whose choice waits for credit. */
     private final Set<Competitors> postponed = new LinkedHashSet<>();
-    /** The holders of nodes among all competitors, including those that the holders ahead have left nothing. */
+    /** The holders of nodes among all competitors. */
     private final TreeSet<Candidate> holders = new TreeSet<>(Candidate.ORDER);
-    /** The holders of accounts alone, which cost only when these change. */
-    private final TreeSet<Candidate> awaiting = new TreeSet<>(Candidate.ORDER);
+    /** The holders of accounts alone, and those that the holders ahead have left nothing. No node costs for them. */
+    private final TreeSet<Candidate> nodeless = new TreeSet<>(Candidate.ORDER);
     /** Holders whose plans no longer hold. */
     private final TreeSet<Candidate> displaced = new TreeSet<>(Candidate.ORDER);
     /** Unplaceable candidates that amounts alone keep out, which the end of batch work does not change. */
@@ -192,7 +192,7 @@ final class ReservationTracker implements Hold.Listener {
     void onView(StateView view) {
         budget.onRows(view.journal().rowCount());
         rivals.forgetExtremes();
-        if (holders.isEmpty() && awaiting.isEmpty()) {
+        if (holders.isEmpty() && nodeless.isEmpty()) {
             return;
         }
         // Only the planner knows what a paused or failed deployment means for the slots of its job.
@@ -313,7 +313,7 @@ final class ReservationTracker implements Hold.Listener {
         if (nowMs >= nextExpiryMs) {
             nextExpiryMs = Long.MAX_VALUE;
             holders.forEach(this::followExpiry);
-            awaiting.forEach(this::followExpiry);
+            nodeless.forEach(this::followExpiry);
         }
     }
 
@@ -332,7 +332,7 @@ final class ReservationTracker implements Hold.Listener {
         holders.forEach(planner::followShares);
         Set<Candidate> concerned = new LinkedHashSet<>();
         for (Account account :
-                awaiting.isEmpty() ? List.<Account>of() : parts.accounts().openTo(rivals.changed())) {
+                nodeless.isEmpty() ? List.<Account>of() : parts.accounts().openTo(rivals.changed())) {
             account.reserved().forEach(each -> concerned.add(candidates.get(each.waiter().job)));
         }
         concerned.removeIf(holder -> !holder.hold.awaitsAccount());
@@ -434,7 +434,7 @@ final class ReservationTracker implements Hold.Listener {
         int roomCount = holdersMax - holders.size() + ownCount;
         HolderChoice choice = new HolderChoice(group, rivals, lowestPriority, holdersMax);
         Candidate next = choice.next();
-        for (; next != null && mayGoOnWith(next, choice.nodeHolderCount() < roomCount); next = choice.next()) {
+        for (; next != null && mayGoOnWith(next, choice.holdingCount() < roomCount); next = choice.next()) {
             if (next.needsPlan) {
                 plan(next);
                 correctClaims();
@@ -544,12 +544,12 @@ final class ReservationTracker implements Hold.Listener {
 
     /** The last holders wait for room again. */
     private void dropSurplusHolders() {
-        while (holders.size() > holdersMax || awaiting.size() > AWAITING_MAX) {
-            Candidate last = holders.size() > holdersMax ? holders.last() : awaiting.last();
+        while (holders.size() > holdersMax || nodeless.size() > NODELESS_MAX) {
+            Candidate last = holders.size() > holdersMax ? holders.last() : nodeless.last();
             last.competitors.holders.remove(last);
-            boolean hasAwaited = last.hold.awaitsAccount();
+            boolean hadNodes = holders.contains(last);
             release(last);
-            if (!hasAwaited) { // Else it would come back at once.
+            if (hadNodes) { // Else it would come back at once.
                 unsettle(last);
             }
         }
@@ -561,7 +561,7 @@ final class ReservationTracker implements Hold.Listener {
         candidate.waiter.hasTurn = false;
         candidate.needsPlan = true;
         holders.remove(candidate);
-        awaiting.remove(candidate);
+        nodeless.remove(candidate);
         displaced.remove(candidate);
         moves.remove(candidate);
         boolean hasHeld = candidate.holdsAnything() || candidate.hold.isSpent();
@@ -589,12 +589,12 @@ final class ReservationTracker implements Hold.Listener {
     }
 
     private void moveEmptyHolders() {
-        for (Candidate holder : holders) {
+        for (Candidate holder : nodeless) {
             if (!holder.holdsAnything() && !holder.needsPlan) {
                 moves.add(holder);
             }
         }
-        budget.spend(holders.size() / 4);
+        budget.spend(nodeless.size() / 4);
     }
 
     private void plan(Candidate candidate) {
@@ -619,8 +619,8 @@ final class ReservationTracker implements Hold.Listener {
     }
 
     private void file(Candidate holder) {
-        boolean awaitsAccount = holder.hold.awaitsAccount();
-        (awaitsAccount ? holders : awaiting).remove(holder);
-        (awaitsAccount ? awaiting : holders).add(holder);
+        boolean hasNodes = !holder.hold.nodes().isEmpty();
+        (hasNodes ? nodeless : holders).remove(holder);
+        (hasNodes ? holders : nodeless).add(holder);
     }
 }

@@ -245,6 +245,23 @@ final class CalendarTest {
     }
 
     @Test
+    void jobsThatCanHoldNothingDoNotTakeThePlacesOfThoseThatCan() {
+        world.reserve(new ReservationConfig(0, true));
+        world.register(node("n", 2));
+        world.run(batch("run", 1, 2), batch("web", 1, 2).withType(JobType.SERVICE));
+        for (int i = 0; i < 260; i++) { // The service never leaves the node, and each job has its own requirements.
+            world.submit(
+                    batch("w" + i, 1, 2).withConstraints(List.of(new Constraint("${meta.a" + i + "}", "!=", "x"))));
+        }
+        world.settle();
+        world.register(node("small", 1));
+
+        world.run(batch("first", 1, 1), batch("next", 1, 1));
+
+        assertEquals(Map.of("n", "web", "small", "next"), world.reservations());
+    }
+
+    @Test
     void aJobMovesToANodeThatIsFreeSooner() {
         world.reserve(new ReservationConfig(0, true));
         world.register(node("held", 2));
