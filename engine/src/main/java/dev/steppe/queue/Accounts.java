@@ -108,7 +108,7 @@ final class Accounts {
         }
     }
 
-    /** The accounts that have grown since they refused a demand. The queue removes those that it has served. */
+    /** The accounts that have grown since they refused a demand. {@link Offers} empties the set. */
     Set<Account> grown() {
         return grown;
     }

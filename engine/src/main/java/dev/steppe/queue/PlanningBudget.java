@@ -2,8 +2,8 @@ package dev.steppe.queue;
 
 /**
  * Bounds the leader's work on reservations. It counts units instead of reading a clock, so that the queue stays
- * deterministic; a unit is about 0.2 µs, and a search of the fleet costs two or three for each node. Owned by
- * {@link ReservationTracker}.
+ * deterministic. The times below assume 0.2 µs for a unit; cold code on a slow processor takes up to 0.7. A search of
+ * the fleet costs two or three for each node. Owned by {@link ReservationTracker}.
  *
  * <p>Planning may take a tenth of the time, and a part of what the leader spends on rows anyway. While the state keeps
  * changing, most plans are soon outdated, so it then gets no more than about ten searches a second. The less credit is

@@ -70,7 +70,10 @@ final class ReservationTracker implements Hold.Listener {
     private final Set<Competitors> postponed = new LinkedHashSet<>();
     /** The holders of nodes among all competitors. */
     private final TreeSet<Candidate> holders = new TreeSet<>(Candidate.ORDER);
-    /** The holders of accounts alone, and those that the holders ahead have left nothing. No node costs for them. */
+    /**
+     * The holders of accounts alone, and those that the holders ahead have left nothing. A change of a node costs
+     * nothing for these holders.
+     */
     private final TreeSet<Candidate> nodeless = new TreeSet<>(Candidate.ORDER);
     /** Holders whose plans no longer hold. */
     private final TreeSet<Candidate> displaced = new TreeSet<>(Candidate.ORDER);
@@ -386,7 +389,7 @@ final class ReservationTracker implements Hold.Listener {
             replan(holder);
         } else {
             empty(holder);
-            file(holder);
+            classify(holder);
         }
     }
 
@@ -614,11 +617,12 @@ final class ReservationTracker implements Hold.Listener {
         }
         candidate.isHolder = true;
         candidate.waiter.hasTurn = rivals.hasShares();
-        file(candidate);
+        classify(candidate);
         followExpiry(candidate);
     }
 
-    private void file(Candidate holder) {
+    /** Puts the holder into {@link #holders} or {@link #nodeless}. */
+    private void classify(Candidate holder) {
         boolean hasNodes = !holder.hold.nodes().isEmpty();
         (hasNodes ? nodeless : holders).remove(holder);
         (hasNodes ? holders : nodeless).add(holder);
