@@ -1,6 +1,7 @@
 package dev.steppe.rebalance;
 
 import dev.steppe.fsm.MoveCommands;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.MemberLoss;
 import dev.steppe.model.job.Topology;
 import dev.steppe.model.job.need.GroupNeeds;
@@ -37,6 +38,9 @@ final class MoveDraft {
     private final Map<Integer, List<Movable>> byNode = new HashMap<>(); // look-up only
     private final List<Movable> moved = new ArrayList<>();
     private long stepCount;
+
+    @Nullable
+    JobKey roomFor;
 
     /** An allocation that may move, once. */
     static final class Movable {
@@ -181,6 +185,6 @@ final class MoveDraft {
                         Objects.requireNonNull(item.successor).nodeId()))
                 .toList();
         String end = lacksMoves ? "; allow more moves to go on" : spend(0) ? "" : "; the search was cut short";
-        return new MovePlan(moves, isReached && end.isEmpty(), result + end);
+        return new MovePlan(moves, isReached && end.isEmpty(), result + end, List.of(), roomFor, List.of());
     }
 }

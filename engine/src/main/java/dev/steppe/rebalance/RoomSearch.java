@@ -38,6 +38,7 @@ final class RoomSearch {
         this.draft = draft;
         this.job = job;
         trial = draft.trial;
+        draft.roomFor = job.key();
         accounts = new AccountTrial(job, draft.view);
     }
 

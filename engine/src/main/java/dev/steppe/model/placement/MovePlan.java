@@ -3,7 +3,11 @@ package dev.steppe.model.placement;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import dev.steppe.base.Internal;
+import dev.steppe.model.job.JobKey;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Moves towards a {@link RebalanceGoal}. Each is valid once those before it are made; none repeats a name. Immutable.
@@ -12,12 +16,30 @@ public final class MovePlan {
     private final List<Move> moves;
     private final boolean isComplete;
     private final String summary;
+    private final List<Move> outages;
+    private final @Nullable JobKey roomFor;
+    private final List<MoveObstacle> obstacles;
 
+    /** A plan without outages and obstacles, for no job. */
     @Internal
     public MovePlan(List<Move> moves, boolean isComplete, String summary) {
+        this(moves, isComplete, summary, List.of(), null, List.of());
+    }
+
+    @Internal
+    public MovePlan(
+            List<Move> moves,
+            boolean isComplete,
+            String summary,
+            List<Move> outages,
+            @Nullable JobKey roomFor,
+            List<MoveObstacle> obstacles) {
         this.moves = List.copyOf(moves);
         this.isComplete = isComplete;
         this.summary = summary;
+        this.outages = List.copyOf(outages);
+        this.roomFor = roomFor;
+        this.obstacles = List.copyOf(obstacles);
     }
 
     /** In the order in which they are to be made. */
@@ -35,20 +57,47 @@ public final class MovePlan {
         return summary;
     }
 
+    /** The moves that leave a group without a serving allocation for a while; none unless the goal allows them. */
+    public List<Move> outages() {
+        return outages;
+    }
+
+    /** The job to which the room that the moves make belongs. */
+    public Optional<JobKey> roomFor() {
+        return Optional.ofNullable(roomFor);
+    }
+
+    /** What prevents a better result, by kind and reason. */
+    public List<MoveObstacle> obstacles() {
+        return obstacles;
+    }
+
     @Override
     public String toString() {
         return moves.size() + (moves.size() == 1 ? " move; " : " moves; ") + summary;
     }
 
-    record Json(List<Move> moves, boolean complete, String summary) {}
+    record Json(
+            List<Move> moves,
+            boolean complete,
+            String summary,
+            @Nullable List<Move> outages,
+            @Nullable JobKey roomFor,
+            @Nullable List<MoveObstacle> obstacles) {}
 
     @JsonValue
     Json toJson() {
-        return new Json(moves, isComplete, summary);
+        return new Json(moves, isComplete, summary, outages, roomFor, obstacles);
     }
 
     @JsonCreator
     static MovePlan fromJson(Json json) {
-        return new MovePlan(json.moves(), json.complete(), json.summary());
+        return new MovePlan(
+                json.moves(),
+                json.complete(),
+                json.summary(),
+                Objects.requireNonNullElse(json.outages(), List.of()),
+                json.roomFor(),
+                Objects.requireNonNullElse(json.obstacles(), List.of()));
     }
 }
