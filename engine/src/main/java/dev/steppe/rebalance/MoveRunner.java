@@ -164,7 +164,7 @@ public final class MoveRunner {
                 PlacementTrial own = trial == null ? new PlacementTrial(view, List.of(), checks) : trial;
                 trial = own;
                 own.reset(view);
-                return Rebalancer.refusal(own, view, row, toNodeId);
+                return MoveRequests.refusal(own, view, row, toNodeId);
             } catch (InvariantBroken e) {
                 throw e;
             } catch (RuntimeException | LinkageError | AssertionError | StackOverflowError e) {

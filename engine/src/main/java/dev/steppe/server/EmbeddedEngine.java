@@ -70,7 +70,7 @@ import dev.steppe.model.rollout.RolloutVerb;
 import dev.steppe.model.volume.Volume;
 import dev.steppe.offline.RunningWork;
 import dev.steppe.raft.api.Member;
-import dev.steppe.rebalance.Rebalancer;
+import dev.steppe.rebalance.MoveRequests;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import dev.steppe.transport.tcp.NettyTraces;
@@ -524,7 +524,7 @@ final class EmbeddedEngine implements Engine {
         return answered(onAllocation(
                 Required.value("allocation", allocation),
                 Capability.ALLOC_LIFECYCLE,
-                (row, view) -> proposeChecked(server.rebalancer().moveNow(view, row, toNodeId))));
+                (row, view) -> proposeChecked(server.moveRequests().moveNow(view, row, toNodeId))));
     }
 
     /** Only a management token learns that an allocation does not exist. */
@@ -630,12 +630,12 @@ final class EmbeddedEngine implements Engine {
     @Override
     public CompletableFuture<EngineAnswer> rebalance(List<Move> moves) {
         List<Move> all = Required.list("moves", moves);
-        return asOperator(view -> proposeChecked(Rebalancer.queue(view, all)));
+        return asOperator(view -> proposeChecked(MoveRequests.queue(view, all)));
     }
 
     @Override
     public CompletableFuture<EngineAnswer> cancelMoves() {
-        return asOperator(view -> proposeChecked(Rebalancer.cancel(view)));
+        return asOperator(view -> proposeChecked(MoveRequests.cancel(view)));
     }
 
     @Override

@@ -33,6 +33,7 @@ import dev.steppe.queue.QueueView;
 import dev.steppe.raft.api.RaftServer;
 import dev.steppe.raft.api.RaftStatus;
 import dev.steppe.raft.node.MemberBuild;
+import dev.steppe.rebalance.MoveRequests;
 import dev.steppe.rebalance.Rebalancer;
 import dev.steppe.region.RolloutRecord;
 import dev.steppe.replication.Authority;
@@ -260,6 +261,10 @@ public final class RegionServer implements AutoCloseable {
     @Internal
     public Rebalancer rebalancer() {
         return ServerWiring.rebalancer(tuning.environment());
+    }
+
+    MoveRequests moveRequests() {
+        return ServerWiring.moveRequests(tuning.environment());
     }
 
     DryRunPlanner.Basis dryRunBasis(StateView view) {

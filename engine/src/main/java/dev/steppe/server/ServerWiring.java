@@ -24,6 +24,7 @@ import dev.steppe.raft.node.flight.EntryWatch;
 import dev.steppe.raft.quorum.Membership;
 import dev.steppe.raft.storage.memory.MemoryDisk;
 import dev.steppe.rank.Scorer;
+import dev.steppe.rebalance.MoveRequests;
 import dev.steppe.rebalance.Rebalancer;
 import dev.steppe.region.FederationState;
 import dev.steppe.region.RegionDirectory;
@@ -376,6 +377,10 @@ final class ServerWiring {
             forward.close();
             throw fault;
         }
+    }
+
+    static MoveRequests moveRequests(EngineEnvironment environment) {
+        return new MoveRequests(scorers(environment), checks(environment));
     }
 
     /** Plans moves by the checks and scorers of the planners. */

@@ -23,6 +23,7 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Move;
 import dev.steppe.model.placement.RebalanceGoal;
+import dev.steppe.rebalance.MoveRequests;
 import dev.steppe.rebalance.Rebalancer;
 import dev.steppe.runtime.HaltSwitch;
 import dev.steppe.runtime.NamedThreads;
@@ -80,7 +81,7 @@ final class RebalanceRoutes {
                                 PATH,
                                 "gives up the moves that have not begun",
                                 void.class,
-                                call -> propose(call, Rebalancer::cancel)))
+                                call -> propose(call, MoveRequests::cancel)))
                 .map(route -> route.needs(Rule.MANAGEMENT))
                 .toList();
     }
@@ -151,7 +152,7 @@ final class RebalanceRoutes {
                 String id = view.nodeAt(ordinal).node().id();
                 nodeIds.put(call.region().ids().nodeText(id), id);
             }
-            return Rebalancer.queue(
+            return MoveRequests.queue(
                     view,
                     moves.valueStream()
                             .map(move -> move(new Description(move), nodeIds))

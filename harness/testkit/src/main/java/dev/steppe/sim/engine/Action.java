@@ -13,7 +13,7 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.RebalanceGoal;
-import dev.steppe.rebalance.Rebalancer;
+import dev.steppe.rebalance.MoveRequests;
 import dev.steppe.sim.Fault;
 import java.util.List;
 
@@ -134,7 +134,7 @@ sealed interface Action {
     record CancelMoves() implements Action {
         @Override
         public void applyTo(EngineRun run) {
-            run.world().propose(Rebalancer.cancel(run.world().view()));
+            run.world().propose(MoveRequests.cancel(run.world().view()));
         }
     }
 

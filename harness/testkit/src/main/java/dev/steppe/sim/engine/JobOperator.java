@@ -19,6 +19,7 @@ import dev.steppe.model.quota.QuotaLimit;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
+import dev.steppe.rebalance.MoveRequests;
 import dev.steppe.rebalance.Rebalancer;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -101,7 +102,7 @@ final class JobOperator {
         List<Move> moves = REBALANCER.plan(world.view(), goal, MOVES_MAX).moves();
         WorkChecker.checkPlan(world.view(), moves, world.findings());
         if (!moves.isEmpty()) {
-            propose(Rebalancer.queue(world.view(), moves));
+            propose(MoveRequests.queue(world.view(), moves));
         }
     }
 
