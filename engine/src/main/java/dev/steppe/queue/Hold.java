@@ -295,6 +295,30 @@ final class Hold {
         return hasSlipped;
     }
 
+    /**
+     * Whether the node now lacks what the calendar does not count: dynamic ports, particular devices, or a place among
+     * its allocations. Only a new plan shows whether they come free.
+     */
+    boolean lacksPartsOn(int ordinal) {
+        Part part = byNode.get(ordinal);
+        if (part == null) {
+            return false;
+        }
+        NodeRoom room = new NodeRoom(parts.calendar(), ordinal, ReclaimRule.NONE);
+        for (Demand demand : waiter.demands) {
+            Demand.Needs needs = Objects.requireNonNull(demand.needs);
+            for (Slot slot : part.slots) {
+                if (slot.group().equals(needs.group().name())) {
+                    if (!room.hasParts(needs)) {
+                        return true;
+                    }
+                    room.take(needs);
+                }
+            }
+        }
+        return false;
+    }
+
     /** Whether its slots on the node can come free within this horizon. */
     boolean canFit(int ordinal, Horizon horizon) {
         Part part = byNode.get(ordinal);

@@ -9,8 +9,9 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the holders that may plan better than they have: on a node that is free sooner, or on a busy node in place of
- * an idle one. Their reservations hold meanwhile. Owned by {@link ReservationTracker}.
+ * Finds the holders that may plan better than they have: on a node that is free sooner, on a busy node in place of an
+ * idle one, or away from a node whose last ports another job has taken. Their reservations hold meanwhile. Owned by
+ * {@link ReservationTracker}.
  */
 final class Moves {
     private final HoldPlanner planner;
@@ -86,8 +87,17 @@ final class Moves {
         Horizon horizon = planner.horizonOf(holder, holder.gainsShare);
         boolean isBehind = firstReleaser != null && Precedence.ORDER.compare(firstReleaser, hold.precedence()) < 0;
         return anyOf(isBehind ? released : sooner, ordinal -> hold.mayGainFrom(ordinal, horizon))
-                || (holder.waiter.isAllAtOnce()
-                        && anyOf(busier, ordinal -> hold.mayLeaveIdleNodeFor(ordinal, horizon)));
+                || (holder.waiter.isAllAtOnce() && anyOf(busier, ordinal -> hold.mayLeaveIdleNodeFor(ordinal, horizon)))
+                || hasLostParts(hold);
+    }
+
+    private boolean hasLostParts(Hold hold) {
+        for (int ordinal = busier.nextSetBit(0); ordinal >= 0; ordinal = busier.nextSetBit(ordinal + 1)) {
+            if (hold.lacksPartsOn(ordinal)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private boolean anyOf(BitSet nodes, IntPredicate test) {

@@ -15,6 +15,11 @@ import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.need.GroupNeeds;
+import dev.steppe.model.job.need.NetworkAsk;
+import dev.steppe.model.node.Equipment;
+import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.planner.NodeAmounts;
 import java.util.ArrayList;
@@ -80,6 +85,39 @@ final class CalendarTest {
         world.finish("first");
 
         assertEquals(1, world.live("large").size());
+    }
+
+    @Test
+    void aHolderLeavesANodeWhoseLastPortsAServiceHasTaken() {
+        world.reserve(ReservationConfig.BY_PRIORITY);
+        Node node = QueueWorld.node("n0", 4);
+        world.register(node.toBuilder()
+                .equipment(node.equipment().toBuilder()
+                        .ports(new Equipment.Ports(20_000, 20_001, List.of()))
+                        .build())
+                .build());
+        world.run(
+                batch("first", 1, 3),
+                withPorts(batch("next", 1, 2), "http", "admin").withPriority(70));
+        world.run(batch("low", 1, 3).withPriority(10));
+        assertEquals(Map.of("n0", "next"), world.reservations());
+
+        world.run(withPorts(batch("web", 1, 0.5), "http")
+                .withType(JobType.SERVICE)
+                .withPriority(90));
+        world.finish("first");
+        assertEquals(Set.of("web", "low"), world.running());
+    }
+
+    private static Job withPorts(Job job, String... labels) {
+        TaskGroup group = job.groups().get(0);
+        NetworkAsk ports = new NetworkAsk(
+                "",
+                Stream.of(labels)
+                        .map(label -> new NetworkAsk.Port(label, 0, 0, "", false))
+                        .toList());
+        return job.withGroups(List.of(
+                group.with(group.preferences(), group.policies(), new GroupNeeds(ports, List.of(), false, false))));
     }
 
     @Test
