@@ -8,6 +8,7 @@ import dev.steppe.planner.Promise;
 import dev.steppe.queue.FuturePlan.Slot;
 import dev.steppe.queue.Horizon.Opening;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -37,6 +38,9 @@ final class Hold {
     private final Listener listener;
     private final AccountHold accounts;
     private NavigableMap<Integer, Part> byNode = Collections.emptyNavigableMap();
+    /** The slots that it would hold if it did not {@linkplain #awaitsAccount await an account}. */
+    private NavigableMap<Integer, Part> deferred = Collections.emptyNavigableMap();
+
     private Precedence precedence;
     private int plannedCount;
     private int count;
@@ -161,9 +165,8 @@ final class Hold {
         count = planned.size();
         plannedCount = count;
         accounts.take(planned, firstMs, this::endOfLast, horizon);
-        if (awaitsAccount()) {
-            byNode = Collections.emptyNavigableMap();
-        }
+        deferred = awaitsAccount() ? byNode : Collections.emptyNavigableMap();
+        byNode = awaitsAccount() ? Collections.emptyNavigableMap() : byNode;
         promisedMs = isAllAtOnce ? promised(promisedMs, lastMs, horizon.nowMs()) : Promise.UNKNOWN;
         overtakenMs =
                 isAllAtOnce && !byNode.isEmpty() ? overtaken(promisedMs, lastMs, horizon.nowMs()) : Long.MAX_VALUE;
@@ -301,9 +304,10 @@ final class Hold {
      */
     boolean lacksPartsOn(int ordinal) {
         Part part = byNode.get(ordinal);
-        if (part == null) {
-            return false;
-        }
+        return part != null && lacksParts(ordinal, part);
+    }
+
+    private boolean lacksParts(int ordinal, Part part) {
         NodeRoom room = new NodeRoom(parts.calendar(), ordinal, ReclaimRule.NONE);
         for (Demand demand : waiter.demands) {
             Demand.Needs needs = Objects.requireNonNull(demand.needs);
@@ -317,6 +321,32 @@ final class Hold {
             }
         }
         return false;
+    }
+
+    /** Whether it awaits an account for slots that one of these nodes may no longer have by then. */
+    boolean hasLostDeferred(BitSet nodes, Horizon horizon) {
+        for (Map.Entry<Integer, Part> node : deferred.entrySet()) {
+            int ordinal = node.getKey();
+            if (nodes.get(ordinal)
+                    && (!isSuitedBy(ordinal)
+                            || horizon.startMs(ordinal, node.getValue().all) == Ending.NEVER
+                            || lacksParts(ordinal, node.getValue()))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Whether a node that has changed is sure to suit the waiter still. With a topology, it may have left the domain.
+     */
+    boolean isSuitedBy(int ordinal) {
+        for (Demand demand : waiter.demands) {
+            if (demand.needs != null && !meetsRequirements(demand.needs, ordinal)) {
+                return false;
+            }
+        }
+        return waiter.topology.isNone() && parts.view().nodeAt(ordinal).isReady();
     }
 
     /** Whether its slots on the node can come free within this horizon. */

@@ -71,8 +71,8 @@ final class ReservationTracker implements Hold.Listener {
     /** The holders of nodes among all competitors. */
     private final TreeSet<Candidate> holders = new TreeSet<>(Candidate.ORDER);
     /**
-     * The holders of accounts alone, and those that the holders ahead have left nothing. A change of a node costs
-     * nothing for these holders.
+     * The holders of accounts alone, and those that the holders ahead have left nothing. The start and end of batch
+     * work on a node cost nothing for these holders.
      */
     private final TreeSet<Candidate> nodeless = new TreeSet<>(Candidate.ORDER);
     /** Holders whose plans no longer hold. */
@@ -85,6 +85,8 @@ final class ReservationTracker implements Hold.Listener {
     private final Map<Account, Set<Competitors>> behindAccounts = new HashMap<>(); // look-up only
     /** Nodes whose claims have to be written again. */
     private final BitSet outdated = new BitSet();
+    /** Nodes that may have less than before when all batch work has ended. */
+    private final BitSet narrowed = new BitSet();
 
     private int lowestPriority = Integer.MAX_VALUE;
     private int holdersMax;
@@ -211,27 +213,16 @@ final class ReservationTracker implements Hold.Listener {
     /** The node is new, or has changed. */
     void onNode(int ordinal) {
         outdated.set(ordinal);
+        narrowed.set(ordinal);
         moves.onSooner(ordinal);
         onGrowth();
         for (NodeClaim.Reservation reservation : parts.claims().reservationsOn(ordinal)) {
             Candidate holder = Objects.requireNonNull(
                     candidates.get(reservation.precedence().job()));
-            // With a topology, the node may have left the holder's domain.
-            if (!holder.waiter.topology.isNone() || !suitsAllDemands(ordinal, holder.waiter)) {
+            if (!holder.hold.isSuitedBy(ordinal)) {
                 replan(holder);
             }
         }
-    }
-
-    private boolean suitsAllDemands(int ordinal, Waiter waiter) {
-        StateView view = parts.view();
-        for (Demand demand : waiter.demands) {
-            Demand.Needs needs = demand.needs;
-            if (needs != null && !parts.reader().feasibility(needs, view).meetsRequirements(ordinal)) {
-                return false;
-            }
-        }
-        return view.nodeAt(ordinal).isReady();
     }
 
     /** There may be more than before when all batch work has ended. */
@@ -249,6 +240,9 @@ final class ReservationTracker implements Hold.Listener {
         }
         if (isNew) {
             moves.onBusier(ordinal);
+            if (!nodeless.isEmpty() && isLasting(now)) {
+                narrowed.set(ordinal);
+            }
         }
         if (hasFreed) {
             moves.onSooner(ordinal);
@@ -262,6 +256,11 @@ final class ReservationTracker implements Hold.Listener {
                 planner.onServiceStop();
             }
         }
+    }
+
+    private boolean isLasting(AllocationCursor allocation) {
+        JobVersion job = parts.view().job(allocation.job());
+        return job != null && !job.spec().type().runsToCompletion();
     }
 
     /** Brings the claims up to date with the view, and lets as many waiters plan as the budget allows. */
@@ -290,6 +289,9 @@ final class ReservationTracker implements Hold.Listener {
             tooLarge.onChange();
             ruledOut.onChange();
             moveEmptyHolders();
+        }
+        if (!narrowed.isEmpty() && budget.allowsMore()) {
+            followNarrowedNodes();
         }
         while (budget.allowsMore()
                 && (replanNext() || chooseNext() || moves.find(holders) || moveNext() || retryNext())) {
@@ -329,6 +331,17 @@ final class ReservationTracker implements Hold.Listener {
         } else {
             nextExpiryMs = Math.min(nextExpiryMs, expiryMs);
         }
+    }
+
+    /** An account must not be kept for a job that no node will take. */
+    private void followNarrowedNodes() {
+        for (Candidate holder : nodeless) {
+            if (!holder.needsPlan && holder.hold.hasLostDeferred(narrowed, planner.horizonOf(holder, false))) {
+                replan(holder);
+            }
+        }
+        budget.spend(nodeless.size());
+        narrowed.clear();
     }
 
     private void followShares() {

@@ -17,6 +17,7 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.node.NodeRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,8 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The queue treats a limit of the region like a quota. */
 final class LimitQueueTest {
@@ -54,6 +57,27 @@ final class LimitQueueTest {
         assertEquals(
                 List.of(1, 6),
                 List.of(world.live("urgent").size(), world.live("sweep").size()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aJobGivesSeatsBackWhenNoNodeWillTakeItAnyMore(boolean isNodeClosed) {
+        world.reserve(ReservationConfig.BY_PRIORITY);
+        seats(2);
+        world.register(QueueWorld.node("small", 2));
+        world.run(seated(batch("sweep", 1, 1.5), 1));
+        world.register(QueueWorld.node("large", 4));
+        world.run(seated(batch("wide", 1, 4), 2).withPriority(70));
+        world.run(seated(batch("low", 1, 0.5), 1).withPriority(10));
+        assertEquals(Set.of("sweep"), world.running());
+
+        if (isNodeClosed) {
+            world.apply(new Command.SetEligibility(List.of("large"), NodeRow.Eligibility.INELIGIBLE));
+            world.settle();
+        } else {
+            world.run(batch("web", 1, 1).withType(JobType.SERVICE).withPriority(90));
+        }
+        assertEquals(1, world.live("low").size());
     }
 
     @Test
