@@ -23,6 +23,7 @@ final class AccountHold {
     private boolean isAwaiting;
     private long promisedMs = Promise.UNKNOWN;
     private long overtakenMs = Long.MAX_VALUE;
+    private long nodesNotBeforeMs = Promise.UNKNOWN;
 
     /** What it needs of one account. */
     private static final class Part {
@@ -30,6 +31,8 @@ final class AccountHold {
         private Usage need = Usage.NONE;
         /** It follows the holders ahead that end by then; 0 = none. */
         private long afterMs;
+        /** Until when the last holder that it follows lets others backfill. */
+        private long notBeforeMs = Promise.UNKNOWN;
 
         Part(Account account) {
             this.account = account;
@@ -52,6 +55,11 @@ final class AccountHold {
 
     void forgetPromise() {
         promisedMs = Promise.UNKNOWN;
+    }
+
+    /** Until when its nodes let others backfill while its start is unknown. */
+    void setNodesNotBefore(long timeMs) {
+        nodesNotBeforeMs = timeMs;
     }
 
     /**
@@ -121,6 +129,7 @@ final class AccountHold {
         Precedence precedence = horizon.precedence();
         promisedMs = Hold.promised(promisedMs, startMs, horizon.nowMs());
         overtakenMs = parts.isEmpty() ? Long.MAX_VALUE : Hold.overtaken(promisedMs, startMs, horizon.nowMs());
+        long backfillMs = promisedMs == Promise.UNKNOWN ? notBeforeMs() : promisedMs;
         for (Part part : parts.values()) {
             Account account = part.account;
             Usage need = part.need;
@@ -130,10 +139,19 @@ final class AccountHold {
             Usage claimed = ahead.equals(Usage.NONE) ? beyondAwaited(account, need, horizon) : rise;
             boolean isAwaited = isAwaiting
                     && !account.budgetBeside(account.used().plus(ahead)).fits(need);
-            QuotaClaim claim = new QuotaClaim(account.id.claimName(), precedence, claimed, promisedMs);
+            QuotaClaim claim = new QuotaClaim(account.id.claimName(), precedence, claimed, backfillMs);
             account.reserve(
                     waiter, new Account.Reserved(waiter, claim, need, rise, endOf.applyAsLong(startMs), isAwaited));
         }
+    }
+
+    /** A waiter whose start is unknown still starts no sooner than the holders that it follows. */
+    private long notBeforeMs() {
+        long timeMs = nodesNotBeforeMs;
+        for (Part part : parts.values()) {
+            timeMs = Math.max(timeMs, part.notBeforeMs);
+        }
+        return timeMs;
     }
 
     /** Claims add up. After a holder of six licences, a holder of eight therefore claims two. */
@@ -174,6 +192,7 @@ final class AccountHold {
         long startMs = horizon.nowMs();
         for (Part part : parts.values()) {
             part.afterMs = 0;
+            part.notBeforeMs = Promise.UNKNOWN;
             startMs = Math.max(startMs, startMs(part, horizon));
         }
         return startMs;
@@ -200,6 +219,7 @@ final class AccountHold {
             if (holder != null && holder.endMs() < endMs && horizon.mayFollow(holder.endMs())) {
                 endMs = holder.endMs();
                 part.afterMs = endMs;
+                part.notBeforeMs = holder.startMs();
                 inUse = inUse.minus(holder.need());
                 holder = holders.hasNext() ? holders.next() : null;
             } else if (ending != null && endMs < Ending.NEVER) {

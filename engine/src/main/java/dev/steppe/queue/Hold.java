@@ -17,6 +17,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -164,6 +165,8 @@ final class Hold {
         readStarts(horizon);
         count = planned.size();
         plannedCount = count;
+        boolean isOpenEnded = firstMs >= Ending.SOME_TIME && !waiter.accounts.isEmpty();
+        accounts.setNodesNotBefore(isOpenEnded ? notBeforeMs(horizon) : Promise.UNKNOWN);
         accounts.take(planned, firstMs, this::endOfLast, horizon);
         deferred = awaitsAccount() ? byNode : Collections.emptyNavigableMap();
         byNode = awaitsAccount() ? Collections.emptyNavigableMap() : byNode;
@@ -226,6 +229,14 @@ final class Hold {
             lastMs = Math.max(lastMs, allMs);
         });
         firstMs = isAllAtOnce ? lastMs : firstMs;
+    }
+
+    /** See {@link Opening#notBeforeMs}. A gang needs all its nodes, and another job one of them. */
+    private long notBeforeMs(Horizon horizon) {
+        LongStream times = byNode.entrySet().stream()
+                .mapToLong(node ->
+                        horizon.opening(node.getKey(), firstOf(node.getValue())).notBeforeMs());
+        return (isAllAtOnce ? times.max() : times.min()).orElse(Promise.UNKNOWN);
     }
 
     void setPrecedence(Precedence newPrecedence) {

@@ -116,6 +116,22 @@ final class LimitQueueTest {
         assertEquals(Set.of("urgent"), world.running());
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aShortJobBackfillsTheSeatsOfAJobThatFollowsOneWithoutAnEnd(boolean followsOnNode) {
+        world.reserve(ReservationConfig.BY_PRIORITY);
+        world.register(1, 4.5);
+        seats(4);
+        world.run(limited(seated(batch("run", 1, 3), 1), HOUR_MS));
+        world.run(seated(batch("first", 1, 3), 1).withPriority(90));
+        Job second = followsOnNode ? seated(batch("second", 1, 4), 2) : seated(batch("second", 1, 0.5), 4);
+        world.run(second.withPriority(80));
+
+        world.run(limited(seated(batch("long", 1, 0.5), 3), 2 * HOUR_MS).withPriority(10));
+        world.run(limited(seated(batch("short", 1, 0.5), 3), HOUR_MS / 2).withPriority(10));
+        assertEquals(Set.of("run", "short"), world.running());
+    }
+
     @Test
     void onlyJobsThatEndInTimeBackfillReservedSeats() {
         world.reserve(new ReservationConfig(0, true));
