@@ -46,7 +46,7 @@ final class ArchitectureTest extends ArchitectureContract {
                 reconcile        | DETERMINISTIC | model.* state
                 keyvalue         | DETERMINISTIC | model.* codec command reconcile state
                 state.proposal   | DETERMINISTIC | model.* state
-                feasible         | DETERMINISTIC | pattern model.* capacity keyvalue state state.proposal state.table
+                feasible         | DETERMINISTIC | pattern model.* capacity keyvalue reconcile state state.proposal state.table
                 verify           | DETERMINISTIC | model.* capacity feasible keyvalue reconcile state state.proposal
                 fsm              | DETERMINISTIC | model.* capacity codec command keyvalue feasible raft.api.machine reconcile state state.table verify
                 applier          | DETERMINISTIC | model.* command state
@@ -59,7 +59,7 @@ final class ArchitectureTest extends ArchitectureContract {
                 rank.preempt     | DETERMINISTIC | model.* capacity rank rank.score state state.proposal state.table
                 planner          | DETERMINISTIC | model.* capacity feasible keyvalue rank rank.preempt rank.score reconcile state state.proposal state.table
                 queue            | DETERMINISTIC | model.* capacity command feasible keyvalue planner rank.preempt rank.score state state.table
-                rebalance        | DETERMINISTIC | model.* capacity command feasible fsm keyvalue planner rank state
+                rebalance        | DETERMINISTIC | model.* capacity command feasible fsm keyvalue planner rank reconcile state
                 offline          | DETERMINISTIC | model.* capacity command feasible fsm keyvalue planner rank rank.score state
                 api              | IO            | model.* feasible offline rank raft.api rebalance runtime transport.tls
                 region.spi       | API           | model.job model.rollout

@@ -54,7 +54,8 @@ public interface WorkControl {
     }
 
     /**
-     * Stops a live allocation now, and places its successor on the best other node; refused if there is none. Plans on
+     * Stops a live allocation now, and places its successor on the best other node; refused if there is none. If other
+     * work takes or reserves that node first, the allocation stays, and {@link EngineView#moves()} says why. Plans on
      * the calling thread, like {@link Engine#explain}.
      */
     default CompletableFuture<EngineAnswer> move(AllocationId allocation) {
@@ -134,10 +135,17 @@ public interface WorkControl {
     }
 
     /**
-     * Carries out up to 10,000 moves in order, within the {@code migrate} limits of their groups, whichever server
-     * leads ({@code engine/docs/operate/rebalancing.md}). The answer comes when they are stored;
-     * {@link EngineView#moves()} shows how far they are. Refused while earlier moves are waiting.
+     * Carries out up to 10,000 moves within the budgets of their jobs, whichever server leads
+     * ({@code engine/docs/operate/rebalancing.md}). It allows the {@linkplain MovePlan#outages() outages} that the plan
+     * names, and keeps the freed room for the job that the plan is {@linkplain MovePlan#roomFor() for}. The answer
+     * comes when the moves are stored; {@link EngineView#moves()} shows how far they are. Refused while earlier moves
+     * wait.
      */
+    default CompletableFuture<EngineAnswer> rebalance(MovePlan plan) {
+        throw notSupported();
+    }
+
+    /** The same for moves alone: one that would be an outage is skipped, and the freed room goes to the queue. */
     default CompletableFuture<EngineAnswer> rebalance(List<Move> moves) {
         throw notSupported();
     }

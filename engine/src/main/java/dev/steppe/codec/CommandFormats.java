@@ -571,6 +571,9 @@ public final class CommandFormats {
     public static final CommandFormat<Command.ChangeMoves> CHANGE_MOVES =
             rare(64, Command.ChangeMoves.class, WorkCodecs.MOVES::put, WorkCodecs.MOVES::take);
 
+    public static final CommandFormat<Command.QueueMoves> QUEUE_MOVES =
+            rare(93, Command.QueueMoves.class, WorkCodecs.QUEUE_MOVES::put, WorkCodecs.QUEUE_MOVES::take);
+
     private static final ValueCodec<List<AllocationId>> SESSION_IDS = BasicCodecs.ALLOCATION_ID.rows();
 
     public static final CommandFormat<Command.OpenSession> OPEN_SESSION = rare(

@@ -205,8 +205,15 @@ public final class EnumCodec<E extends Enum<E>> implements ValueCodec<E> {
             ChangeVariable.Operation.ACQUIRE_AND_PUT,
             ChangeVariable.Operation.RENEW,
             ChangeVariable.Operation.RELEASE));
-    static final EnumCodec<ChangeMoves.Step> MOVE_OPERATION = new EnumCodec<>(
-            List.of(ChangeMoves.Step.QUEUE, ChangeMoves.Step.FORCE, ChangeMoves.Step.BEGIN, ChangeMoves.Step.SKIP));
+    static final EnumCodec<ChangeMoves.Step> MOVE_OPERATION = new EnumCodec<>(List.of(
+            ChangeMoves.Step.QUEUE,
+            ChangeMoves.Step.FORCE,
+            ChangeMoves.Step.BEGIN,
+            ChangeMoves.Step.SKIP,
+            ChangeMoves.Step.HOLD,
+            ChangeMoves.Step.RELEASE,
+            ChangeMoves.Step.WAIT,
+            ChangeMoves.Step.FAIL));
     static final EnumCodec<Volume.Kind> VOLUME_KIND = new EnumCodec<>(List.of(Volume.Kind.HOST, Volume.Kind.CSI));
 
     private final List<E> byCode;

@@ -5,6 +5,7 @@ import dev.steppe.command.Command.AdoptJobs;
 import dev.steppe.command.Command.AdoptWork;
 import dev.steppe.command.Command.ChangeMoves;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.placement.AllocationId;
 import java.util.List;
 
 /** Codecs of the commands that hold, adopt and move work. */
@@ -94,6 +95,16 @@ final class WorkCodecs {
                 CHANGES.put(command.changes(), out);
             },
             in -> new ChangeMoves(EnumCodec.MOVE_OPERATION.take(in), CHANGES.take(in)));
+
+    private static final ValueCodec<List<AllocationId>> OUTAGES = BasicCodecs.ALLOCATION_ID.rows();
+
+    static final ValueCodec<Command.QueueMoves> QUEUE_MOVES = ValueCodec.of(
+            (command, out) -> {
+                CHANGES.put(command.moves(), out);
+                OUTAGES.put(command.outages(), out);
+                BasicCodecs.JOB_KEY.putOptional(command.roomFor(), out);
+            },
+            in -> new Command.QueueMoves(CHANGES.take(in), OUTAGES.take(in), BasicCodecs.JOB_KEY.takeOptional(in)));
 
     private WorkCodecs() {}
 }

@@ -945,13 +945,8 @@ public sealed interface Command {
         /** {@code text} is how the log spells the argument of the step. */
         @Internal
         public record Change(AllocationId id, String text) {
-            /** The target, in every step but {@link Step#SKIP}. */
+            /** The target, in the steps up to {@link Step#BEGIN}. In the others, the text is a reason or empty. */
             public String toNodeId() {
-                return text;
-            }
-
-            /** In {@link Step#SKIP}: why, for people. */
-            public String skipReason() {
                 return text;
             }
         }
@@ -965,8 +960,28 @@ public sealed interface Command {
             FORCE,
             /** Waiting moves begin, as far as their groups can spare the allocations. */
             BEGIN,
-            /** Waiting moves are given up. */
-            SKIP
+            /** Moves without a successor are given up. */
+            SKIP,
+            /** Waiting moves hold their room. */
+            HOLD,
+            /** Moves that wait or are over give their room back. */
+            RELEASE,
+            /** Moves without a successor wait, for this reason. */
+            WAIT,
+            /** Moves whose successors are not healthy fail. */
+            FAIL
         }
     }
+
+    /**
+     * Like {@link ChangeMoves.Step#QUEUE}.
+     *
+     * @param outages the allocations whose moves may leave their groups without a serving allocation
+     * @param roomFor the job that gets the room which the moves free; null if none
+     */
+    @Internal
+    record QueueMoves(
+            List<ChangeMoves.Change> moves,
+            List<AllocationId> outages,
+            @Nullable JobKey roomFor) implements OfOperator {}
 }

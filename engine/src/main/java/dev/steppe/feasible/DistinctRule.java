@@ -5,6 +5,7 @@ import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import org.agrona.collections.Int2IntCounterMap;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,11 @@ import org.jspecify.annotations.Nullable;
 interface DistinctRule {
     /** Adds {@code by} (1 or -1) to the number of live allocations on the node. */
     void count(NodeRow node, int by);
+
+    /** Whether allocations on these two nodes count towards the same limit. */
+    default boolean joins(NodeRow node, NodeRow other) {
+        return false;
+    }
 
     /** Forgets all allocations. */
     void clear();
@@ -84,6 +90,11 @@ interface DistinctRule {
         @Override
         public Constraint written() {
             return written;
+        }
+
+        @Override
+        public boolean joins(NodeRow node, NodeRow other) {
+            return Objects.equals(property.valueOn(node.node()), property.valueOn(other.node()));
         }
 
         /** 1 if the text is empty; -1 if it is not a number. */

@@ -1,11 +1,13 @@
 package dev.steppe.feasible;
 
+import dev.steppe.keyvalue.MovesUnderWay;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.condition.Constraint.Operator;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.reconcile.JobMoves;
 import dev.steppe.state.proposal.LiveVisitor;
 import dev.steppe.state.proposal.ProposedRows;
 import dev.steppe.state.proposal.ProposedState;
@@ -135,9 +137,25 @@ final class DistinctRules implements LiveVisitor {
         } else {
             inOrder.forEach(DistinctRule::clear);
             now.visitLive(job.key(), this);
+            discountPairs(now);
             tracker = now instanceof ProposedState state ? state.track(job.key()) : null;
         }
         isCounted = true;
+    }
+
+    /** Either allocation of a move may be the one that stays, so each value of theirs is used, but only once. */
+    private void discountPairs(ProposedRows now) {
+        List<JobMoves.Pair> pairs = MovesUnderWay.ofJob(now.view(), job.key()).pairs();
+        for (int i = 0; i < pairs.size(); i++) {
+            JobMoves.Pair pair = pairs.get(i);
+            NodeRow from = now.view().node(pair.fromNodeId());
+            NodeRow to = now.view().node(pair.toNodeId());
+            for (DistinctRule rule : pair.group().equals(group) ? inOrder : ofJob) {
+                if (from != null && to != null && rule.joins(from, to)) {
+                    rule.count(to, -1);
+                }
+            }
+        }
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.steppe.fsm;
 
 import dev.steppe.base.Invariant;
+import dev.steppe.keyvalue.MovesUnderWay;
 import dev.steppe.keyvalue.StoredMove;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobVersion;
@@ -40,6 +41,9 @@ final class AllocationRows {
     static void write(EntryTx entry, AllocationEdit row) {
         boolean usedVolumes = VolumeClaims.usesVolumes(entry, row);
         row.write();
+        if (entry.state().hasMoves()) {
+            entry.noteMoves(row.job());
+        }
         if (usedVolumes && !VolumeClaims.usesVolumes(entry, row)) {
             VolumeClaims.release(entry, row);
         }
@@ -101,6 +105,20 @@ final class AllocationRows {
         write(entry, row);
     }
 
+    /** Stops the successor of a move whose predecessor goes on. No loss is counted, as nothing replaces it. */
+    static void giveUp(EntryTx entry, AllocationEdit row, boolean isLost) {
+        Allocation.Status before = row.status();
+        History history = row.history();
+        AllocationDraft draft = row.draft(entry.index());
+        if (isLost) {
+            draft.history(history.withStates(withServerState(entry, history, ClientStatus.LOST), 0));
+        }
+        ClientStatus client = isLost ? ClientStatus.LOST : before.client();
+        draft.modifyTimeMs(entry.nowMs())
+                .status(Allocation.Status.of(DesiredStatus.STOP, client, before.health(), StopCause.MOVE_GIVEN_UP));
+        write(entry, row);
+    }
+
     /** The history of a live allocation, with the loss counted that it is about to suffer. */
     private static History withLoss(EntryTx entry, AllocationEdit row) {
         History history = row.history();
@@ -118,7 +136,8 @@ final class AllocationRows {
         Drains drains = node == null ? Drains.NONE : node.drains();
         if (node != null && node.eligibility() == NodeRow.Eligibility.DRAINING) {
             return StopCause.DRAINED;
-        } else if (StoredMove.of(entry.state(), row.id()) != null) {
+        } else if (MovesUnderWay.of(entry.state(), row.id()) != null
+                || StoredMove.untrackedOf(entry.state(), row.id()) != null) {
             return StopCause.MOVED;
         }
         Drains.Ended last = drains.last();

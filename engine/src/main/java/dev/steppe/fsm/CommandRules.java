@@ -68,6 +68,12 @@ public final class CommandRules {
         if (refusal == null && !ApplyRule.AMOUNTS_STAY_KNOWN.holdsAt(level) && writes(command, KnownAmounts.TABLE)) {
             return Refusal.of(RefusalCode.LEVEL_TOO_LOW, "declare or delete amounts");
         }
+        if (refusal == null
+                && !ApplyRule.MOVES_SECURE_SUCCESSORS.holdsAt(level)
+                && command instanceof Command.ChangeMoves moves
+                && MoveCommands.isOfTrackedMoves(moves)) {
+            return Refusal.of(RefusalCode.LEVEL_TOO_LOW, "track moves");
+        }
         if (refusal == null && !ApplyRule.LOSSES_ARE_BOUNDED.holdsAt(level) && boundsLosses(command, state)) {
             return Refusal.of(RefusalCode.LEVEL_TOO_LOW, "bound losses");
         }

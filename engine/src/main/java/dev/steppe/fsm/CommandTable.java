@@ -174,6 +174,9 @@ public final class CommandTable {
             row(CommandFormats.CHANGE_MOVES, Role.OPERATOR)
                     .since(ApplyRule.ADOPTS_AND_MOVES, "move allocations")
                     .appliedBy(MoveCommands::apply),
+            row(CommandFormats.QUEUE_MOVES, Role.OPERATOR)
+                    .since(ApplyRule.MOVES_SECURE_SUCCESSORS, "move allocations")
+                    .appliedBy(MoveCommands::apply),
             // Deployments and rollouts
             row(CommandFormats.PROMOTE_DEPLOYMENT, Role.JOB_OWNER)
                     .grantedBy(TokenRules::promote)

@@ -2,15 +2,29 @@ package dev.steppe.fsm;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.keyvalue.MovesUnderWay;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.node.Drain;
 import dev.steppe.model.node.DrainSpec;
 import dev.steppe.model.node.Drains;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeRow.Eligibility;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.reconcile.DisruptionBudget;
 import dev.steppe.state.AllocationCursor;
+import dev.steppe.state.StateTx;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** Begins and ends the drains of nodes ({@code engine/docs/operate/nodes.md#draining}). */
 final class DrainCommands {
@@ -67,6 +81,52 @@ final class DrainCommands {
             }
         }
         return entry.done();
+    }
+
+    /**
+     * The allocations of the command that may be marked. A drainer and the planner of an update decide on different
+     * states, so during an update the budget is checked again, and plans that have not seen the marks are refused.
+     */
+    static List<AllocationId> spared(EntryTx entry, Command.MarkAllocations command) {
+        StateTx state = entry.state();
+        if (command.trigger() != Evaluation.Trigger.NODE_DRAIN || !state.follows(ApplyRule.MOVES_SECURE_SUCCESSORS)) {
+            return command.ids();
+        }
+        SortedMap<JobKey, Optional<DisruptionBudget>> budgets = new TreeMap<>();
+        List<AllocationId> spared = new ArrayList<>();
+        for (AllocationId id : command.ids()) {
+            Allocation row = state.allocation(id);
+            Optional<DisruptionBudget> budget = row == null || !isPaced(entry, row)
+                    ? Optional.empty()
+                    : budgets.computeIfAbsent(row.slot().job(), key -> budgetOfUpdate(state, key));
+            if (budget.isEmpty() || budget.get().takeForDrain(Objects.requireNonNull(state.cursorAt(id)))) {
+                spared.add(id);
+            }
+        }
+        budgets.forEach((key, budget) -> budget.ifPresent(unused -> state.putPlacementIndex(key, entry.index())));
+        return spared;
+    }
+
+    /** Whether the allocation is still to leave a draining node whose deadline has not come. */
+    private static boolean isPaced(EntryTx entry, Allocation row) {
+        NodeRow node = entry.state().node(row.nodeId());
+        Drain drain = node == null ? null : node.drains().current();
+        return drain != null
+                && drain.forceTimeMs() > entry.nowMs()
+                && !row.isTerminal()
+                && !row.history().transition().migrate();
+    }
+
+    /** Empty unless the job is a service that is being updated. */
+    private static Optional<DisruptionBudget> budgetOfUpdate(StateTx state, JobKey key) {
+        JobVersion job = state.job(key);
+        return job != null
+                        && job.spec().type() == JobType.SERVICE
+                        && (state.activeDeployment(job) != null
+                                || state.cursorOfJob(key)
+                                        .hasLive(row -> !row.origin().isOf(job)))
+                ? Optional.of(new DisruptionBudget(state, job, MovesUnderWay.ofJob(state, key)))
+                : Optional.empty();
     }
 
     /** The drains of a node after an operator set its eligibility. */

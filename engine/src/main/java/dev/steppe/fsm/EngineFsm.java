@@ -111,6 +111,7 @@ public final class EngineFsm implements StateMachine<CommandOutcome> {
             store.putShift(shift.unfenced());
         }
         CommandOutcome outcome = CommandTable.of(command).apply(handlers, entry, command);
+        MoveProgress.settle(entry);
         RunEnds.settle(entry);
         store.tx().endEntry(at.index() + store.tx().shift().index()); // A restore has changed the shift.
         audit.onEntry(at.index(), command, outcome, store.tx());

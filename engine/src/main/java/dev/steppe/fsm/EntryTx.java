@@ -21,6 +21,8 @@ import dev.steppe.state.StateTx;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +43,7 @@ final class EntryTx {
     private int deploymentCount;
     private boolean isSnapshotRequested;
     private List<JobKey> withdrawn = List.of();
+    private @Nullable SortedSet<JobKey> notedMoves; // null while there are none
 
     /** @param specHash see {@link JobCommands} */
     EntryTx(StateTx state, EntryPosition at, ToLongFunction<Job> specHash) {
@@ -60,6 +63,21 @@ final class EntryTx {
     /** The jobs of {@link #noteWithdrawal}. */
     List<JobKey> withdrawn() {
         return withdrawn;
+    }
+
+    /** Notes that the entry may concern a move of the job; see {@link MoveProgress}. */
+    void noteMoves(JobKey job) {
+        if (state.hasMoves()) {
+            notedMoves = notedMoves == null ? new TreeSet<>() : notedMoves;
+            notedMoves.add(job);
+        }
+    }
+
+    /** The jobs of {@link #noteMoves} since the last call. */
+    List<JobKey> takeNotedMoves() {
+        List<JobKey> jobs = notedMoves == null ? List.of() : List.copyOf(notedMoves);
+        notedMoves = null;
+        return jobs;
     }
 
     /** What an evaluation is created for; the job may no longer exist. */
@@ -165,6 +183,7 @@ final class EntryTx {
                 request.nodeId(),
                 Blockage.NONE);
         state.putEvaluation(row);
+        noteMoves(request.job());
         return row;
     }
 

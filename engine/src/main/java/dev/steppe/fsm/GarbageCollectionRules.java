@@ -4,6 +4,7 @@ import dev.steppe.feasible.StartOrder;
 import dev.steppe.keyvalue.BatchRun;
 import dev.steppe.keyvalue.DependencyRows;
 import dev.steppe.keyvalue.JobGate;
+import dev.steppe.keyvalue.MovesUnderWay;
 import dev.steppe.keyvalue.ProgressReader;
 import dev.steppe.keyvalue.WorkerSessions;
 import dev.steppe.model.config.ApplyRule;
@@ -88,7 +89,8 @@ public final class GarbageCollectionRules {
         long cutoffIndex = runsToCompletion ? cutoffs.batchIndex() : cutoffs.evaluationIndex();
         if (!row.isTerminal()
                 || row.modifyIndex() > cutoffIndex
-                || isStillRun(state, row.status(), row.isShuttingDown(), row.nodeId())) {
+                || isStillRun(state, row.status(), row.isShuttingDown(), row.nodeId())
+                || MovesUnderWay.of(state, row.id()) != null) {
             return false;
         }
         if (job == null) {

@@ -4,57 +4,84 @@ import dev.steppe.command.Command;
 import dev.steppe.command.Command.ChangeMoves.Change;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.keyvalue.JobGate;
+import dev.steppe.keyvalue.MoveReport;
+import dev.steppe.keyvalue.MovesUnderWay;
 import dev.steppe.keyvalue.StoredMove;
+import dev.steppe.keyvalue.StoredMove.Phase;
+import dev.steppe.keyvalue.StoredMove.Terms;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.job.TaskGroup;
-import dev.steppe.model.node.NodeRow;
-import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
-import dev.steppe.model.placement.Evaluation;
-import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.MoveStatus;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
-import dev.steppe.state.AllocationCursor;
+import dev.steppe.reconcile.DisruptionBudget;
 import dev.steppe.state.StateReads;
-import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Queues, begins and skips moves ({@code engine/docs/operate/rebalancing.md}). A move begins with a mark to migrate.
- *
- * <p>A move begins when the earlier moves of its job, and those from or to its target, have their successors; all but
- * {@code migrate.max_parallel} allocations of its group would stay healthy; its job has no open deployment; and none of
- * its group is on a draining node.
+ * Stores moves, and applies what the leader decides about them ({@code engine/docs/internals/moves.md}). The leader
+ * decides on an earlier state, so a change that no longer suits its move is ignored. Below apply level 4,
+ * {@link UntrackedMoves} begins and skips moves.
  */
 public final class MoveCommands {
-    private static final History.Transition MIGRATE = new History.Transition(true, false, false, false);
-
     private MoveCommands() {}
+
+    /** Whether the servers of releases before apply level 4 do not know the step. */
+    static boolean isOfTrackedMoves(Command.ChangeMoves command) {
+        return switch (command.operation()) {
+            case QUEUE, FORCE, BEGIN, SKIP -> false;
+            case HOLD, RELEASE, WAIT, FAIL -> true;
+        };
+    }
 
     static CommandOutcome apply(EntryTx entry, Command.ChangeMoves command) {
         List<Change> changes = command.changes();
         if (changes.size() > StoredMove.MOVES_MAX) {
-            return entry.refused(RefusalCode.TOO_MANY_ROWS, changes.size(), "moves", StoredMove.MOVES_MAX);
+            return tooMany(entry, changes);
+        } else if (command.operation() == Command.ChangeMoves.Step.QUEUE) {
+            return queue(entry, changes, id -> Terms.PLAIN);
+        } else if (command.operation() == Command.ChangeMoves.Step.FORCE) {
+            return force(entry, changes);
         }
-        return switch (command.operation()) {
-            case QUEUE -> queue(entry, changes);
-            case FORCE -> force(entry, changes);
-            case BEGIN -> begin(entry, changes, row -> canSpare(entry.state(), row));
-            case SKIP -> skip(entry, changes);
-        };
+        for (Change change : changes) {
+            if (isTracking(entry.state())) {
+                change(entry, command.operation(), change);
+            } else {
+                UntrackedMoves.change(entry, command.operation(), change);
+            }
+        }
+        return entry.done();
     }
 
-    private static CommandOutcome queue(EntryTx entry, List<Change> moves) {
-        Map<AllocationId, MoveStatus> earlier = StoredMove.statusIn(entry.state());
+    static CommandOutcome apply(EntryTx entry, Command.QueueMoves command) {
+        if (!isTracking(entry.state())) {
+            return entry.refused(RefusalCode.LEVEL_TOO_LOW, "move allocations");
+        }
+        Set<AllocationId> outages = Set.copyOf(command.outages()); // look-up only
+        return command.moves().size() > StoredMove.MOVES_MAX
+                ? tooMany(entry, command.moves())
+                : queue(entry, command.moves(), id -> new Terms(outages.contains(id), false, command.roomFor()));
+    }
+
+    private static boolean isTracking(StateReads state) {
+        return state.follows(ApplyRule.MOVES_SECURE_SUCCESSORS);
+    }
+
+    private static CommandOutcome tooMany(EntryTx entry, List<Change> changes) {
+        return entry.refused(RefusalCode.TOO_MANY_ROWS, changes.size(), "moves", StoredMove.MOVES_MAX);
+    }
+
+    private static CommandOutcome queue(EntryTx entry, List<Change> moves, Function<AllocationId, Terms> terms) {
+        Map<AllocationId, MoveStatus> earlier = MoveReport.of(entry.state());
         long waitingCount = earlier.values().stream()
                 .filter(move -> move.state() == MoveStatus.State.WAITING)
                 .count();
@@ -69,7 +96,7 @@ public final class MoveCommands {
                 entry.state().dropKeyValue(StoredMove.TABLE.storedKey(id), entry.index());
             }
         });
-        store(entry, moves);
+        store(entry, moves, terms);
         return entry.done();
     }
 
@@ -78,8 +105,17 @@ public final class MoveCommands {
         if (refusal != null) {
             return entry.refused(refusal);
         }
-        store(entry, moves);
-        return begin(entry, moves, row -> true);
+        store(entry, moves, id -> Terms.FORCED);
+        for (Change move : moves) {
+            Allocation row = Objects.requireNonNull(entry.state().allocation(move.id()));
+            if (isTracking(entry.state())) {
+                StoredMove stored = Objects.requireNonNull(StoredMove.of(entry.state(), row.id()));
+                new MoveProgress(entry, row.slot().job()).put(row.id(), stored.in(Phase.PLACING_INSTEAD, ""));
+            } else {
+                UntrackedMoves.begin(entry, row);
+            }
+        }
+        return entry.done();
     }
 
     private static @Nullable Refusal check(StateReads state, List<Change> moves, boolean isPaced) {
@@ -108,6 +144,13 @@ public final class MoveCommands {
      * limits.
      */
     public static @Nullable String obstacle(StateReads state, Allocation row, boolean isPaced) {
+        boolean isMoving =
+                MovesUnderWay.of(state, row.id()) != null || MovesUnderWay.isIn(Phase.PAIRED, state, row.previous());
+        return isMoving && !row.isTerminal() ? "it is being moved" : obstacleOfJob(state, row, isPaced);
+    }
+
+    /** The same, whatever moves are under way. */
+    static @Nullable String obstacleOfJob(StateReads state, Allocation row, boolean isPaced) {
         JobVersion job = state.job(row.slot().job());
         if (row.isTerminal()
                 || job == null
@@ -132,80 +175,75 @@ public final class MoveCommands {
         return isPaced && isPinned ? "only services whose migrate limits allow it are rebalanced" : null;
     }
 
-    /**
-     * Whether enough other allocations of its group are healthy and stay. Deployments and drains have their own counts,
-     * so a job that is in either spares nothing.
-     */
-    public static boolean canSpare(StateReads state, Allocation leaving) {
-        JobVersion job = state.job(leaving.slot().job());
-        if (job == null || obstacle(state, leaving, true) != null || state.activeDeployment(job) != null) {
-            return false;
-        }
-        TaskGroup group = job.spec().group(leaving.slot().group()).orElseThrow();
-        BitSet serving = new BitSet();
-        for (AllocationCursor row = state.cursorOfJob(job.key());
-                row.hasLive(live -> live.group().equals(group.name())); ) {
-            NodeRow node = Objects.requireNonNull(state.node(row.nodeId()));
-            if (node.eligibility() == NodeRow.Eligibility.DRAINING) {
-                return false;
-            }
-            if (row.status().health() == Allocation.Health.HEALTHY
-                    && row.status().client() == Allocation.ClientStatus.RUNNING
-                    && node.status() == NodeStatus.READY
-                    && !row.transition().migrate()
-                    && !row.id().equals(leaving.id())) {
-                serving.set(row.ordinal());
-            }
-        }
-        return serving.cardinality()
-                >= group.count() - group.policies().migrate().maxParallel();
+    /** Whether the job can spare the movable allocation now, and no outage follows that the request does not allow. */
+    static boolean mayBegin(StateReads state, Allocation row, StoredMove move, boolean startsFirst) {
+        JobVersion job = Objects.requireNonNull(state.job(row.slot().job()));
+        DisruptionBudget budget = new DisruptionBudget(state, job, MovesUnderWay.ofJob(state, job.key()));
+        return budget.refusalOfMove(row) == null
+                && (startsFirst || move.terms().allowsOutage() || budget.servingCountBeside(row) > 0);
     }
 
-    private static void store(EntryTx entry, List<Change> moves) {
+    private static void store(EntryTx entry, List<Change> moves, Function<AllocationId, Terms> terms) {
         for (int i = 0; i < moves.size(); i++) {
+            Change move = moves.get(i);
+            long position = entry.index() * StoredMove.MOVES_MAX + i;
             put(
                     entry,
-                    moves.get(i).id(),
-                    new StoredMove(
-                            entry.index() * StoredMove.MOVES_MAX + i,
-                            moves.get(i).toNodeId(),
-                            ""));
+                    move.id(),
+                    isTracking(entry.state())
+                            ? new StoredMove(
+                                    position, move.toNodeId(), terms.apply(move.id()), Phase.WAITING, "", false)
+                            : StoredMove.untracked(position, move.toNodeId(), ""));
         }
     }
 
-    private static CommandOutcome begin(EntryTx entry, List<Change> moves, Predicate<Allocation> mayLeave) {
-        for (Change move : moves) {
-            Allocation row = entry.state().allocation(move.id());
-            StoredMove stored = waiting(entry.state(), move.id());
-            if (row != null && stored != null && stored.toNodeId().equals(move.toNodeId()) && mayLeave.test(row)) {
-                AllocationRows.request(entry, AllocationRows.named(entry, row.id()), MIGRATE);
-                entry.createEvaluation(
-                        Objects.requireNonNull(entry.state().job(row.slot().job())),
-                        Evaluation.Trigger.ALLOC_STOP,
-                        0,
-                        0);
-            }
+    private static void change(EntryTx entry, Command.ChangeMoves.Step step, Change change) {
+        StateReads state = entry.state();
+        StoredMove stored = StoredMove.of(state, change.id());
+        Allocation row = state.allocation(change.id());
+        if (stored == null) {
+            return;
+        } else if (row == null) {
+            entry.state().dropKeyValue(StoredMove.TABLE.storedKey(change.id()), entry.index());
+            return;
         }
-        return entry.done();
-    }
-
-    private static CommandOutcome skip(EntryTx entry, List<Change> moves) {
-        for (Change move : moves) {
-            StoredMove stored = waiting(entry.state(), move.id());
-            if (stored != null) {
-                put(entry, move.id(), new StoredMove(stored.position(), stored.toNodeId(), move.skipReason()));
-            }
+        boolean isWaiting = stored.isWaiting(state.cursorAt(row.id()));
+        StoredMove move = isWaiting ? stored.in(Phase.WAITING, stored.reason()) : stored;
+        boolean isUnplaced = isWaiting || move.phase().isPlacing();
+        MoveProgress progress = new MoveProgress(entry, row.slot().job());
+        StoredMove after = switch (step) {
+            case BEGIN -> isWaiting && move.toNodeId().equals(change.toNodeId()) ? begun(state, row, move) : stored;
+            // A cancellation also ends the wait for the job that was to get the room.
+            case SKIP -> isUnplaced ? move.in(Phase.SKIPPED, change.text()) : withoutRoom(stored, false);
+            case HOLD -> isWaiting ? move.holdingRoom(true) : stored;
+            case RELEASE -> withoutRoom(move, isWaiting);
+            case WAIT -> isUnplaced && !move.terms().isForced() ? move.in(Phase.WAITING, change.text()) : stored;
+            case FAIL, QUEUE, FORCE -> stored;
+        };
+        if (step == Command.ChangeMoves.Step.FAIL) {
+            progress.fail(row, stored, change.text());
+        } else if (!after.equals(stored)) {
+            progress.put(row.id(), after);
         }
-        return entry.done();
     }
 
-    /** The move of the allocation if it has not begun; otherwise null. */
-    private static @Nullable StoredMove waiting(StateReads state, AllocationId id) {
-        AllocationCursor row = state.cursorAt(id);
-        return row == null || row.isTerminal() || row.transition().migrate() ? null : StoredMove.of(state, id);
+    private static StoredMove withoutRoom(StoredMove move, boolean isWaiting) {
+        return isWaiting || move.phase().isOver() ? move.holdingRoom(false) : move;
     }
 
-    private static void put(EntryTx entry, AllocationId id, StoredMove move) {
+    /** The waiting move after its begin, or as it is if it cannot begin. */
+    private static StoredMove begun(StateReads state, Allocation row, StoredMove move) {
+        if (obstacle(state, row, true) != null) {
+            return move;
+        }
+        boolean startsFirst = Disruption.startsFirst(state, row);
+        return mayBegin(state, row, move, startsFirst)
+                ? move.in(startsFirst ? Phase.PLACING_BESIDE : Phase.PLACING_INSTEAD, "")
+                        .holdingRoom(true)
+                : move;
+    }
+
+    static void put(EntryTx entry, AllocationId id, StoredMove move) {
         entry.state()
                 .putKeyValue(
                         StoredMove.TABLE.storedKey(id),

@@ -81,6 +81,7 @@ final class PlanEffect {
             DeploymentTransitions.complete(entry, deployment(deploymentId));
         }
         if (hasChangedAllocations) {
+            entry.noteMoves(plan.job());
             updatePlacementIndex(plan.job());
         }
         if (!plan.evictions().isEmpty()) {

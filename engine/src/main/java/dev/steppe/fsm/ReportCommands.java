@@ -172,7 +172,7 @@ final class ReportCommands {
     /** Transitions accumulate: a request never cancels an earlier one. */
     static CommandOutcome mark(EntryTx entry, Command.MarkAllocations command) {
         ReportCommands marks = new ReportCommands(entry);
-        for (AllocationId id : command.ids()) {
+        for (AllocationId id : DrainCommands.spared(entry, command)) {
             AllocationEdit row = entry.state().editAllocation(id);
             if (row != null) {
                 AllocationRows.request(entry, row, command.transition());

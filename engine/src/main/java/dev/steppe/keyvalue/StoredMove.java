@@ -1,49 +1,131 @@
 package dev.steppe.keyvalue;
 
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.keyvalue.KeyValue;
-import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
-import dev.steppe.model.placement.Move;
-import dev.steppe.model.placement.MoveStatus;
 import dev.steppe.model.placement.TaskStateKeys;
-import dev.steppe.state.StateReads;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import dev.steppe.state.AllocationCursor;
+import dev.steppe.state.VerifyView;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A move that was asked for. Whether it has begun or ended, the allocation shows.
+ * A move that was asked for, and how far it is ({@code engine/docs/internals/moves.md}).
  *
  * @param position in the order of all moves
- * @param skipReason empty unless the move was given up before it began
+ * @param reason why it waits for its target, was skipped or has failed; otherwise empty
+ * @param holdsRoom whether the queue keeps other jobs from the room that it needs and frees
  */
-public record StoredMove(long position, String toNodeId, String skipReason) {
+public record StoredMove(long position, String toNodeId, Terms terms, Phase phase, String reason, boolean holdsRoom) {
     /** The most moves of one request, which is one entry of the log. */
     public static final int MOVES_MAX = 10_000;
+
+    /** So many moves are under way to one node at a time: a node that starts nothing is found out by few of them. */
+    public static final int PER_TARGET_MAX = 3;
+
+    /** Why a move is skipped whose allocation no longer runs. */
+    public static final String ENDED = "the allocation has ended";
 
     /** By the allocation that moves, which owns the row. */
     public static final KeyValueTable<AllocationId, StoredMove> TABLE = new KeyValueTable<>(
             "move/",
-            new KeyCodec<>(AllocationId::toString, text -> TaskStateKeys.allocationOf(TaskStateKeys.PREFIX + text)),
-            RowCodec.json(
-                    1,
-                    move -> new JsonFields()
-                            .put("Position", move.position)
-                            .put("To", move.toNodeId)
-                            .put("Skipped", move.skipReason),
-                    fields -> new StoredMove(fields.number("Position"), fields.text("To"), fields.text("Skipped"))),
+            new KeyCodec<>(AllocationId::toString, StoredMove::idOf),
+            RowCodec.json(1, StoredMove::toFields, StoredMove::ofFields),
             (state, id, row) -> state.allocation(id) == null);
 
-    /** The move of the allocation, unless it was skipped; null also if its row cannot be read. */
-    public static @Nullable StoredMove of(StateReads state, AllocationId id) {
-        StoredMove move = read(state, id);
-        return move == null || !move.skipReason.isEmpty() ? null : move;
+    /**
+     * What the request allows.
+     *
+     * @param allowsOutage whether the move may leave its group without a serving allocation
+     * @param isForced whether it ignores the budget of its job and the pace of its target
+     * @param roomFor the job that gets the room which it frees; null if none
+     */
+    public record Terms(
+            boolean allowsOutage,
+            boolean isForced,
+            @Nullable JobKey roomFor) {
+        /** Of a request that names only its moves. */
+        public static final Terms PLAIN = new Terms(false, false, null);
+
+        /** Of the move of a single allocation. */
+        public static final Terms FORCED = new Terms(true, true, null);
+
+        /** Of a request below apply level 4, which was made when every move stopped its allocation first. */
+        static final Terms EARLIER = new Terms(true, false, null);
     }
 
-    private static @Nullable StoredMove read(StateReads state, AllocationId id) {
-        KeyValue row = TABLE.stored(state, id);
+    /** Stored by name. */
+    public enum Phase {
+        /**
+         * Stored below apply level 4: it begins with a mark to migrate, and only the allocation shows how far it is.
+         */
+        UNTRACKED,
+        WAITING,
+        /** The next plan of the job places the successor, and stops nothing. */
+        PLACING_BESIDE,
+        /** The next plan of the job stops the allocation and places the successor, or does neither. */
+        PLACING_INSTEAD,
+        /** Both are live, and the successor is on trial: the allocation still counts for its group. */
+        PAIRED,
+        /** The allocation was stopped, and the successor, which counts for the group, is not healthy yet. */
+        STARTING,
+        DONE,
+        FAILED,
+        SKIPPED;
+
+        /** Whether the move has begun, and has no successor yet. */
+        public boolean isPlacing() {
+            return this == PLACING_BESIDE || this == PLACING_INSTEAD;
+        }
+
+        /** Whether the move has begun, and is not over. */
+        public boolean isUnderWay() {
+            return isPlacing() || this == PAIRED || this == STARTING;
+        }
+
+        public boolean isOver() {
+            return this == DONE || this == FAILED || this == SKIPPED;
+        }
+    }
+
+    /** A move as a region below apply level 4 stores it. */
+    public static StoredMove untracked(long position, String toNodeId, String skipReason) {
+        return new StoredMove(position, toNodeId, Terms.EARLIER, Phase.UNTRACKED, skipReason, false);
+    }
+
+    private JsonFields toFields() {
+        JsonFields fields = new JsonFields().put("Position", position).put("To", toNodeId);
+        if (phase == Phase.UNTRACKED) {
+            return fields.put("Skipped", reason);
+        }
+        JobKey roomFor = terms.roomFor();
+        return fields.put("Phase", phase.name())
+                .put("Reason", reason)
+                .put("HoldsRoom", holdsRoom)
+                .put("AllowsOutage", terms.allowsOutage())
+                .put("Forced", terms.isForced())
+                .put("RoomFor", roomFor == null ? "" : KeyCodec.ofJob(roomFor));
+    }
+
+    private static StoredMove ofFields(JsonFields fields) {
+        if (fields.text("Phase").isEmpty()) {
+            return untracked(fields.number("Position"), fields.text("To"), fields.text("Skipped"));
+        }
+        return new StoredMove(
+                fields.number("Position"),
+                fields.text("To"),
+                new Terms(fields.flag("AllowsOutage"), fields.flag("Forced"), KeyCodec.jobOf(fields.text("RoomFor"))),
+                Phase.valueOf(fields.text("Phase")),
+                fields.text("Reason"),
+                fields.flag("HoldsRoom"));
+    }
+
+    static @Nullable AllocationId idOf(String text) {
+        return TaskStateKeys.allocationOf(TaskStateKeys.PREFIX + text);
+    }
+
+    /** The move of the allocation; null if it has none, or the row cannot be read. */
+    public static @Nullable StoredMove of(VerifyView state, AllocationId id) {
+        KeyValue row = state.keyValue(TABLE.storedKey(id));
         try {
             return row == null ? null : TABLE.decode(row);
         } catch (UnreadableRow unreadable) {
@@ -51,38 +133,35 @@ public record StoredMove(long position, String toNodeId, String skipReason) {
         }
     }
 
-    /** All moves whose allocations exist, in their order. */
-    public static Map<AllocationId, MoveStatus> statusIn(StateReads state) {
-        SortedMap<Long, Map.Entry<AllocationId, MoveStatus>> ordered = new TreeMap<>();
-        for (AllocationId id : TABLE.keys(state)) {
-            StoredMove move = read(state, id);
-            Allocation row = state.allocation(id);
-            if (move != null && row != null) {
-                ordered.put(move.position, Map.entry(id, move.statusOf(row, state)));
-            }
-        }
-        Map<AllocationId, MoveStatus> all = new LinkedHashMap<>();
-        ordered.values().forEach(entry -> all.put(entry.getKey(), entry.getValue()));
-        return all;
+    /** The same if it is {@linkplain Phase#UNTRACKED untracked}, and was not skipped. */
+    public static @Nullable StoredMove untrackedOf(VerifyView state, AllocationId id) {
+        StoredMove move = of(state, id);
+        return move != null && move.phase == Phase.UNTRACKED && move.reason.isEmpty() ? move : null;
     }
 
-    private MoveStatus statusOf(Allocation row, StateReads state) {
-        Move move = new Move(row.slot(), row.nodeId(), toNodeId);
-        boolean hasBegun = row.history().transition().migrate();
-        if (!skipReason.isEmpty()) {
-            return new MoveStatus(move, MoveStatus.State.SKIPPED, skipReason);
-        } else if (!row.isTerminal()) {
-            return new MoveStatus(move, hasBegun ? MoveStatus.State.MOVING : MoveStatus.State.WAITING, "");
-        }
-        AllocationId nextId = hasBegun ? row.history().next() : null;
-        Allocation next = nextId == null ? null : state.allocation(nextId);
-        if (next == null) {
-            return new MoveStatus(move, MoveStatus.State.SKIPPED, "the allocation has ended");
-        }
-        boolean isStarting = !next.isTerminal() && next.status().client() == Allocation.ClientStatus.PENDING;
-        return new MoveStatus(
-                move,
-                isStarting ? MoveStatus.State.MOVING : MoveStatus.State.DONE,
-                next.nodeId().equals(toNodeId) ? "" : "it went to node " + next.nodeId() + " instead");
+    /** The index of the entry that has stored it. */
+    public long requestIndex() {
+        return position / MOVES_MAX;
+    }
+
+    /** Whether it has neither begun nor ended; {@code row} is its allocation, null if that was collected. */
+    public boolean isWaiting(@Nullable AllocationCursor row) {
+        return phase == Phase.WAITING
+                || (phase == Phase.UNTRACKED
+                        && reason.isEmpty()
+                        && row != null
+                        && !row.isTerminal()
+                        && !row.transition().migrate());
+    }
+
+    /** The same move in another phase. One that is over holds no room, unless it has made room for a job. */
+    public StoredMove in(Phase newPhase, String newReason) {
+        boolean mayHold = !newPhase.isOver() || (newPhase == Phase.DONE && terms.roomFor() != null);
+        return new StoredMove(position, toNodeId, terms, newPhase, newReason, holdsRoom && mayHold);
+    }
+
+    /** The same move with or without its room. */
+    public StoredMove holdingRoom(boolean holds) {
+        return new StoredMove(position, toNodeId, terms, phase, reason, holds);
     }
 }

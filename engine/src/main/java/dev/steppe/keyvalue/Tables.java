@@ -38,6 +38,7 @@ import java.util.TreeMap;
  *   <li>{@code amount/NAME}: empty; the amount was declared, or a node has had it.
  *   <li>{@code limit/NAME}: the amount of a limit of the region.
  *   <li>{@code move/ALLOCATION}: {@code StoredMove}. Owned by the allocation.
+ *   <li>{@code moving/NAMESPACE/JOB/}: see {@link MovesUnderWay}. Deleted by apply.
  *   <li>{@code report-message/ALLOCATION}: the message of a worker's report. Owned by the allocation.
  *   <li>{@code worker-session/NODE}: the id of its worker's session. Owned by the node.
  *   <li>{@code worker-removed}: empty; has the index of the last removal of a node with a session.
@@ -157,6 +158,7 @@ public final class Tables {
             DependencyRows.TABLE,
             SkippedLaunch.TABLE,
             StoredMove.TABLE,
+            MovesUnderWay.TABLE,
             KnownAmounts.TABLE,
             RegionLimits.TABLE,
             REPORT_MESSAGES,

@@ -9,8 +9,10 @@ import dev.steppe.leader.broker.EvalBroker;
 import dev.steppe.leader.broker.Lease;
 import dev.steppe.metrics.ServerMeter;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.planner.Claims;
+import dev.steppe.planner.NodeClaim;
 import dev.steppe.planner.Shortfall;
 import dev.steppe.queue.PastUseCleaner;
 import dev.steppe.queue.QueueView;
@@ -203,6 +205,14 @@ final class EvaluationDispatcher {
     @Nullable
     QueueView queueView() {
         return committedQueue;
+    }
+
+    /** What waiting jobs have reserved of the node, in the newest view. */
+    List<NodeClaim.Reservation> reservationsOn(String nodeId) {
+        QueueView queue = plannersQueue;
+        NodeRow node = queue == null ? null : queue.view().node(nodeId);
+        NodeClaim claim = queue == null || node == null ? null : queue.claims().on(node.ordinal());
+        return claim == null ? List.of() : claim.reservations();
     }
 
     /** Runs one duty cycle at log time {@code newNowMs}; returns the amount of work. */

@@ -62,7 +62,7 @@ final class LeaderTasks {
         garbageCollector = new GarbageCollector(retention, budget::bytes);
         admission = new BudgetAdmission(budget, dispatcher::unplannedCount);
         this.dispatcher = dispatcher;
-        moves = new MoveRunner(dispatcher.checks());
+        moves = new MoveRunner(dispatcher.checks(), dispatcher::reservationsOn);
     }
 
     void lead(long term, StateView newView, long newNowMs) {
@@ -224,7 +224,6 @@ final class LeaderTasks {
         }
         if (view != null) {
             dependencies.doWork(view, nowMs, proposer);
-            moves.doWork(view, nowMs, proposer);
             timeLimits.doWork(view, nowMs, proposer);
         }
         periodic.doWork(launcher);
@@ -232,7 +231,9 @@ final class LeaderTasks {
         if (nowMs >= garbageCollector.nextDeadlineMs()) {
             garbageCollector.onTime(nowMs, proposer);
         }
-        return dispatcher.doWork(nowMs);
+        int workCount = dispatcher.doWork(nowMs);
+        // After the dispatcher, whose queue answers new moves with the reservations that they must not delay.
+        return view == null ? workCount : workCount + moves.doWork(view, nowMs, proposer);
     }
 
     /** The watcher reacts to a change of health only once. It repeats its verdicts itself, while they hold. */

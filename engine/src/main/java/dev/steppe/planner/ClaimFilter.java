@@ -140,16 +140,21 @@ final class ClaimFilter {
         if (claim != null && outstaysPredecessors(ordinal, claim, group)) {
             return Claim.RESERVED;
         }
+        NodeAmounts held = ordinal == replacedOn ? NodeAmounts.NONE : heldOn(ordinal);
+        if (!leaves(held, ordinal, group)) {
+            hasSpared |= sparesLaterJobs && outranks(Objects.requireNonNull(claims.holdOn(ordinal)));
+            return Claim.MOVES;
+        }
         if (claim == null
                 || ordinal == replacedOn
                 || (shareLeft > 0 && placedCounts.get(ordinal) < claim.grantedTo(job))) {
             return null;
         }
-        NodeAmounts ahead = granted(claim, false);
+        NodeAmounts ahead = granted(claim, false).plus(held);
         if (!leaves(ahead, ordinal, group)) {
             return Claim.GRANTED;
         }
-        if (sparesLaterJobs && !leaves(granted(claim, true), ordinal, group)) {
+        if (sparesLaterJobs && !leaves(granted(claim, true).plus(held), ordinal, group)) {
             hasSpared = true;
             return Claim.GRANTED;
         }
@@ -164,6 +169,19 @@ final class ClaimFilter {
                         .covers(need)
                 ? null
                 : Claim.RESERVED;
+    }
+
+    /** What the job must leave to moves. It takes their room only if it finds no other, and could evict them. */
+    private NodeAmounts heldOn(int ordinal) {
+        MoveHold hold = claims.holdOn(ordinal);
+        return hold == null || (!sparesLaterJobs && outranks(hold)) ? NodeAmounts.NONE : hold.against(job);
+    }
+
+    private boolean outranks(MoveHold hold) {
+        Job spec = version.spec();
+        StateView view = proposal.view();
+        return hold.yieldsTo(spec.priority())
+                && view.config().in(view.pool(spec.nodePool())).preemption().isAllowedFor(spec.type());
     }
 
     /** Whether the allocation would keep what a reservation expects back from allocations that the plan stops. */
@@ -200,9 +218,9 @@ final class ClaimFilter {
         FutureView future = claims.future();
         NodeClaim claim = claims.on(ordinal);
         if (claim == null) {
-            return future == null ? free : free.minus(future.claimedOn(ordinal));
+            return free.minus(future == null ? heldOn(ordinal) : future.claimedOn(ordinal));
         }
-        NodeAmounts left = free.minus(granted(claim, false));
+        NodeAmounts left = free.minus(granted(claim, false)).minus(heldOn(ordinal));
         return left.min(NodeClaim.spare(left, claim.reservations(), bindsOn(claim), Long.MAX_VALUE));
     }
 

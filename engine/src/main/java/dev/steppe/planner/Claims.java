@@ -9,13 +9,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What waiting jobs claim of the nodes and quotas in one view, and what planners keep other jobs from
+ * What waiting jobs and queued moves claim of the nodes and quotas in one view, and what planners keep other jobs from
  * ({@code engine/docs/jobs/queue.md#claims}). Immutable; the leader publishes it with that view.
  *
  * <p>A claim holds amounts of a node (CPU, memory, disk, cores, devices, static ports) and of a quota; the rest is open
  * to all. An allocation passes its part of a quota on to its replacement, except that lost batch work yields to claims.
  */
 public final class Claims {
+    private static final MoveHold[] NO_HOLDS = new MoveHold[0];
+
     /** No job waits. */
     public static final Claims NONE = none(0);
 
@@ -26,6 +28,7 @@ public final class Claims {
     private final List<QuotaClaim> quotaClaims;
     private final @Nullable FutureView future;
     private final QueueOrder order;
+    private final @Nullable MoveHold[] holds; // by ordinal
 
     /**
      * Claims in the view at {@code viewIndex}, at log time {@code nowMs}.
@@ -45,10 +48,12 @@ public final class Claims {
         this.hasShares = hasShares;
         this.quotaClaims = quotaClaims;
         future = null;
+        holds = NO_HOLDS;
         order = QueueOrder.BY_AGE;
     }
 
-    private Claims(Claims other, QueueOrder order) {
+    private Claims(Claims other, QueueOrder order, @Nullable MoveHold[] holds) {
+        this.holds = holds;
         viewIndex = other.viewIndex;
         nowMs = other.nowMs;
         byOrdinal = other.byOrdinal;
@@ -66,6 +71,7 @@ public final class Claims {
         hasShares = false;
         quotaClaims = List.of();
         this.future = future;
+        holds = NO_HOLDS;
         order = QueueOrder.BY_AGE;
     }
 
@@ -76,7 +82,17 @@ public final class Claims {
 
     /** The same claims in a queue with this order. */
     public Claims inOrder(QueueOrder newOrder) {
-        return new Claims(this, newOrder);
+        return new Claims(this, newOrder, holds);
+    }
+
+    /** The same claims beside the holds of moves: by ordinal, empty if there are none, and not written any more. */
+    public Claims beside(@Nullable MoveHold[] newHolds) {
+        return newHolds.length == 0 ? this : new Claims(this, order, newHolds);
+    }
+
+    /** What moves hold of the node; null if nothing. */
+    public @Nullable MoveHold holdOn(int ordinal) {
+        return ordinal < holds.length ? holds[ordinal] : null;
     }
 
     /** The position of {@code job}, which waits since log time {@code sinceMs}; Long.MAX_VALUE = not yet. */
@@ -121,7 +137,7 @@ public final class Claims {
 
     /** Whether nothing is claimed. */
     public boolean isEmpty() {
-        return byOrdinal.length == 0 && quotaClaims.isEmpty() && future == null;
+        return byOrdinal.length == 0 && quotaClaims.isEmpty() && future == null && holds.length == 0;
     }
 
     /** No node from this ordinal on is claimed. */

@@ -3,6 +3,7 @@ package dev.steppe.planner;
 import dev.steppe.feasible.GroupFeasibility;
 import dev.steppe.keyvalue.BatchRun;
 import dev.steppe.keyvalue.JobGate;
+import dev.steppe.keyvalue.MovesUnderWay;
 import dev.steppe.keyvalue.Quota;
 import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.config.ApplyRule;
@@ -29,6 +30,7 @@ import dev.steppe.planner.Explanation.Counts;
 import dev.steppe.rank.Wish;
 import dev.steppe.reconcile.AllocationColumns;
 import dev.steppe.reconcile.EndedAllocations;
+import dev.steppe.reconcile.JobMoves;
 import dev.steppe.reconcile.ReconcileInput;
 import dev.steppe.reconcile.ReconcileResult;
 import dev.steppe.reconcile.Reconciler;
@@ -71,6 +73,7 @@ final class EvaluationPlanner implements ReconcileInput.NodeState, PlanDraft.Ter
     private @Nullable JobVersion extending; // the job, if reservations may count on the ends of its allocations
     private @Nullable TimeExtensions extensions; // null until it is needed
     private List<AllocationId> heldBack = List.of();
+    private JobMoves moves;
 
     private @Nullable GroupContext inPlaceTerms; // of the last allocation that was checked for an update in place
     private boolean hasRefusedUpdate; // in place, for a reason that plans in flight may have caused
@@ -82,6 +85,7 @@ final class EvaluationPlanner implements ReconcileInput.NodeState, PlanDraft.Ter
         this.proposal = proposal;
         view = proposal.view();
         nowMs = view.logTimeMs();
+        moves = MovesUnderWay.ofJob(view, evaluation.job());
         readQuota();
     }
 
@@ -118,6 +122,7 @@ final class EvaluationPlanner implements ReconcileInput.NodeState, PlanDraft.Ter
 
     /** See {@link Planner#wanted}. */
     ReconcileResult wanted(JobVersion job) {
+        moves = moves.withoutNext();
         return job.spec().type().isOnEveryNode()
                 ? onEveryNode(job).reconcileResult()
                 : GangReconciler.reconcile(job, evaluation, view, rows -> reconcileInput(job, rows));
@@ -137,8 +142,34 @@ final class EvaluationPlanner implements ReconcileInput.NodeState, PlanDraft.Ter
                 .of(attempt, counts);
     }
 
-    /** See {@link Planner#attempt}. */
+    /** See {@link Planner#attempt}. If the successor of a move is not placed, the job is planned without the move. */
     PlanAttempt attempt() {
+        moves = submitted == null && allClaims.future() == null ? moves : moves.withoutNext();
+        PlanAttempt attempt = attemptOnce();
+        JobMoves.Next next = moves.next();
+        if (next == null || !attempt.isSure() || places(attempt.plan(), next)) {
+            return attempt;
+        }
+        moves = moves.withoutNext();
+        topology = null;
+        inPlaceTerms = null;
+        restart(view.job(evaluation.job()));
+        return attemptOnce();
+    }
+
+    private static boolean places(@Nullable Plan plan, JobMoves.Next move) {
+        return plan != null
+                && plan.places().stream()
+                        .anyMatch(place -> move.allocation().id().equals(place.previous())
+                                && place.nodeId().equals(move.toNodeId()));
+    }
+
+    @Override
+    public JobMoves.@Nullable Next nextMove() {
+        return moves.next();
+    }
+
+    private PlanAttempt attemptOnce() {
         if (!SupportedTriggers.isSupported(evaluation)) {
             return PlanAttempt.unknownTrigger(view.index());
         }
@@ -415,7 +446,8 @@ final class EvaluationPlanner implements ReconcileInput.NodeState, PlanDraft.Ter
                 view::evaluation,
                 new KeptVersions(view, key, submitted),
                 this,
-                view::follows);
+                view::follows,
+                moves);
     }
 
     @Override

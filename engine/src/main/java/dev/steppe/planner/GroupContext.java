@@ -51,6 +51,17 @@ record GroupContext(
         return accounts == null ? this : new GroupContext(version, group, config, feasibility, claims, null);
     }
 
+    /** For the successor of a move, which preempts nothing. If the move holds its room, no claim is in its way. */
+    GroupContext forMove(boolean holdsRoom) {
+        SchedulerConfig peaceful = new SchedulerConfig(
+                config.algorithm(),
+                new SchedulerConfig.Preemption(false, false, false, false),
+                config.memoryOversubscription(),
+                false,
+                false);
+        return new GroupContext(version, group, peaceful, feasibility, holdsRoom ? null : claims, accounts);
+    }
+
     /** Why the queue keeps the group from the node; null if it does not. */
     @Nullable
     Claim claimOn(int ordinal) {

@@ -2,6 +2,7 @@ package dev.steppe.planner;
 
 import dev.steppe.feasible.StartOrder;
 import dev.steppe.keyvalue.JobGate;
+import dev.steppe.keyvalue.MovesUnderWay;
 import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
@@ -179,7 +180,8 @@ final class JobWaits {
             } else if (client == ClientStatus.PENDING && awaitsOtherJob(row)) {
                 add(Reason.START_ORDER, row.group(), 1, 0);
             }
-            if (!vacant.isEmpty() && DisconnectTimeouts.hasOutlasted(vacant.get(nameOf(row)), row)) {
+            if (MovesUnderWay.isSpare(view, row)
+                    || (!vacant.isEmpty() && DisconnectTimeouts.hasOutlasted(vacant.get(nameOf(row)), row))) {
                 continue;
             }
             boolean isDone = row.hasSucceeded() && job.spec().type().runsToCompletion();

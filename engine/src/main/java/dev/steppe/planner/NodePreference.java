@@ -42,11 +42,12 @@ final class NodePreference {
     }
 
     /**
-     * The target of a move; else the node with the predecessor's data, if the group wants to keep the data and the job
-     * its datacenters and pool.
+     * The target of an untracked move; else the node with the predecessor's data, if the group wants to keep the data
+     * and the job its datacenters and pool.
      */
     private static String preferred(Allocation previous, GroupContext now, StateView view) {
-        StoredMove move = previous.history().transition().migrate() ? StoredMove.of(view, previous.id()) : null;
+        StoredMove move =
+                previous.history().transition().migrate() ? StoredMove.untrackedOf(view, previous.id()) : null;
         if (move != null) {
             return move.toNodeId();
         }

@@ -19,6 +19,7 @@ import dev.steppe.rank.Charge;
 import dev.steppe.rank.PlacementChoice;
 import dev.steppe.rank.PlacementSearch;
 import dev.steppe.rank.Wish;
+import dev.steppe.reconcile.JobMoves;
 import dev.steppe.reconcile.ReconcileResult.Placement;
 import dev.steppe.state.StateView;
 import dev.steppe.state.proposal.PlanPlacements;
@@ -75,6 +76,9 @@ final class PlanDraft {
 
         /** False if a reservation counts on what the live allocation has of the accounts. Ask once for each. */
         boolean mayPassOn(Allocation own);
+
+        /** The move whose successor the plan is to place; null if there is none. */
+        JobMoves.@Nullable Next nextMove();
     }
 
     /**
@@ -198,7 +202,20 @@ final class PlanDraft {
     }
 
     private boolean place(Placement wanted, int ordinal) {
-        GroupContext now = termsOf(wanted);
+        JobMoves.Next move = source.nextMove();
+        if (move == null || !move.allocation().id().equals(wanted.previous())) {
+            return place(wanted, ordinal, termsOf(wanted));
+        }
+        // The constraints count the successor in place of its predecessor, also if that keeps running.
+        boolean isSetAside = move.startsFirst() && free(move.allocation());
+        boolean isPlaced = place(wanted, ordinal, termsOf(wanted).forMove(move.holdsRoom()));
+        if (isSetAside) {
+            search.keep(move.allocation());
+        }
+        return isPlaced;
+    }
+
+    private boolean place(Placement wanted, int ordinal, GroupContext now) {
         Plan.Stop stop = wanted.stop();
         Allocation stopped = stop == null ? null : existing(stop.id());
         Allocation freed = stopped != null && free(stopped) ? stopped : null;

@@ -3,6 +3,7 @@ package dev.steppe.queue;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.planner.MoveHold;
 import dev.steppe.planner.NodeAmounts;
 import dev.steppe.rank.preempt.EvictionIndex;
 import dev.steppe.rank.preempt.PreemptionSearch;
@@ -34,6 +35,7 @@ final class Calendar {
     private @Nullable NodeEntry[] nodes = new NodeEntry[0];
     private final Map<JobKey, BitSet> nodesOfJobs = new HashMap<>(); // look-up only
     private StateView view;
+    private @Nullable MoveHold[] holds = new MoveHold[0]; // by ordinal
     private int endingCount;
     private long readCount;
 
@@ -126,11 +128,22 @@ final class Calendar {
         nodesOfJobs.remove(job);
     }
 
-    /** What no live allocation of the node has. */
+    /** Moves hold this of the nodes from now on, by ordinal. Report the nodes that have changed next. */
+    void hold(@Nullable MoveHold[] newHolds) {
+        holds = newHolds;
+    }
+
+    /** What moves hold of the node against a job that preempts with this priority; 0 = it does not preempt. */
+    NodeAmounts held(int ordinal, int priority) {
+        MoveHold hold = ordinal < holds.length ? holds[ordinal] : null;
+        return hold == null || (priority != 0 && hold.yieldsTo(priority)) ? NodeAmounts.NONE : hold.all();
+    }
+
+    /** What no live allocation of the node has, and no move holds. */
     NodeAmounts free(int ordinal) {
         NodeEntry entry = entryOf(ordinal);
         if (entry.free == null) {
-            entry.free = NodeAmounts.freeOn(ordinal, view);
+            entry.free = NodeAmounts.freeOn(ordinal, view).minus(held(ordinal, 0));
         }
         return entry.free;
     }
@@ -146,7 +159,7 @@ final class Calendar {
         }
         NodeAmounts room = entry.roomByPriority.get(priority);
         if (room == null) {
-            room = free(ordinal);
+            room = held(ordinal, priority).equals(held(ordinal, 0)) ? free(ordinal) : NodeAmounts.freeOn(ordinal, view);
             for (AllocationCursor live = view.liveCursorOn(ordinal); live.next(); ) {
                 if (PreemptionSearch.isEvictable(live, priority, view)) {
                     room = room.plus(NodeAmounts.of(live.resources(), live.held()));

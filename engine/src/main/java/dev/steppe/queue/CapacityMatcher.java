@@ -11,6 +11,7 @@ import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.planner.Claims;
+import dev.steppe.planner.MoveHold;
 import dev.steppe.planner.NodeAmounts;
 import dev.steppe.planner.QueueOrder;
 import dev.steppe.planner.QueuePosition;
@@ -174,6 +175,22 @@ final class CapacityMatcher {
             claims.freed(ordinal, parts.view().index());
             reservations.onNode(ordinal);
         }
+    }
+
+    /** Moves hold this of the nodes from now on; {@code changed} are the ordinals for which that is new. */
+    void onHolds(@Nullable MoveHold[] holds, BitSet changed) {
+        parts.calendar().hold(holds);
+        changed.stream().filter(ordinal -> ordinal < parts.view().nodeCount()).forEach(ordinal -> {
+            parts.calendar().onNode(ordinal);
+            claims.freed(ordinal, parts.view().index());
+            reservations.onNode(ordinal);
+            // The calendar shows no job the room that is made for it, so its planner has to look.
+            MoveHold hold = ordinal < holds.length ? holds[ordinal] : null;
+            Waiter owner = hold == null ? null : waiters.get(hold.roomFor());
+            if (owner != null) {
+                toWake.add(owner);
+            }
+        });
     }
 
     private void followLimits(StateView view) {

@@ -15,6 +15,7 @@ import dev.steppe.planner.QueueOrder;
 import dev.steppe.planner.QueuePosition;
 import dev.steppe.planner.Shortfall;
 import dev.steppe.state.StateView;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,7 @@ public final class JobQueue {
     private final PluginChecks checks;
     private final Map<JobKey, Waiter> waiters = new LinkedHashMap<>();
     private final ExtensionWaits extensions = new ExtensionWaits();
+    private final MoveHolds holds = new MoveHolds();
     private @Nullable StateView view;
     private @Nullable CapacityMatcher matcher;
     private CapacityMatcher.@Nullable Indexes indexes;
@@ -67,6 +69,8 @@ public final class JobQueue {
         indexes = null;
         matcher = null;
         pastUse = null;
+        published = null;
+        holds.reset(newView);
         if (newView != null) {
             readSettings(newView);
         }
@@ -106,6 +110,7 @@ public final class JobQueue {
         if (pastUse != null && !isPastUseRead) {
             pastUse.onView(before, after, haveLimitsChanged);
         }
+        BitSet changedHolds = holds.onView(before, after);
         if (matcher == null) {
             return;
         }
@@ -119,6 +124,9 @@ public final class JobQueue {
             matcher = null;
         } else {
             matcher.onView(before, after);
+            if (!changedHolds.isEmpty()) {
+                matcher.onHolds(holds.byOrdinal(), changedHolds);
+            }
         }
     }
 
@@ -229,20 +237,24 @@ public final class JobQueue {
         if (waiters.isEmpty()) {
             indexes = matcher == null ? null : indexes;
             lowestArrival = Integer.MAX_VALUE;
-            published = null;
+            published = holds.viewOfTheirOwn();
             wakeExtensions(Claims.NONE, nowMs);
-            return null;
+            return published;
         }
         StateView current = Objects.requireNonNull(view);
         if (matcher == null) {
             indexes = indexes == null ? new CapacityMatcher.Indexes() : indexes;
             matcher = new CapacityMatcher(
                     current, new CapacityMatcher.Context(waiters, wake, checks, indexes, pastUse), nowMs);
+            matcher.onHolds(holds.byOrdinal(), holds.ordinals());
             published = null;
         }
-        matcher.match(Math.min(lowestArrival, extensions.lowestPriority()), nowMs);
-        if (published == null || published.view().index() != current.index() || matcher.haveClaimsChanged()) {
-            published = new QueueView(current, matcher.claims(nowMs));
+        matcher.match(Math.min(lowestArrival, Math.min(extensions.lowestPriority(), holds.lowestPriority())), nowMs);
+        if (published == null
+                || holds.isOwnView(published)
+                || published.view().index() != current.index()
+                || matcher.haveClaimsChanged()) {
+            published = new QueueView(current, matcher.claims(nowMs).beside(holds.byOrdinal()));
         }
         if (!extensions.isEmpty() && !matcher.hasBacklog()) { // Else a reservation may be missing that is due.
             wakeExtensions(published.claims(), nowMs);

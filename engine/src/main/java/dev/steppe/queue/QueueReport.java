@@ -283,6 +283,9 @@ public final class QueueReport {
                 || failure.restrictions().contains(Claim.RESERVED)) {
             reasons.add(TURN);
         }
+        if (failure.restrictions().contains(Claim.MOVES)) {
+            reasons.add("room that queued moves hold");
+        }
         return reasons;
     }
 

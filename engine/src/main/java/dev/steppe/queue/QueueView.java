@@ -4,7 +4,7 @@ import dev.steppe.planner.Claims;
 import dev.steppe.state.StateView;
 
 /**
- * What planners work on while jobs wait: the newest view whose freed capacity the queue has handed out, and the claims
- * in it. On a newer view a planner could give capacity away before the queue has seen it.
+ * What planners work on while jobs wait or moves hold room: the newest view whose freed capacity the queue has handed
+ * out, and the claims in it. On a newer view a planner could give capacity away before the queue has seen it.
  */
 public record QueueView(StateView view, Claims claims) {}

@@ -28,6 +28,7 @@ import dev.steppe.rank.score.SpreadTerm;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.NodePartitions;
 import dev.steppe.state.StateView;
+import dev.steppe.state.proposal.LiveVisitor;
 import dev.steppe.state.proposal.ProposedState;
 import java.util.BitSet;
 import java.util.List;
@@ -250,8 +251,9 @@ final class GroupTerms implements NodeSearch.Judge {
             countExisting(spread);
         }
         JobKey job = version.key();
-        attempt.proposal()
-                .visitLive(job, (name, origin, node, more) -> change(job, name, origin, node.ordinal(), more));
+        LiveVisitor counter = (name, origin, node, more) -> change(job, name, origin, node.ordinal(), more);
+        attempt.proposal().visitLive(job, counter);
+        attempt.proposal().discountMoving(job, counter);
     }
 
     private void countExisting(SpreadTerm shares) {

@@ -5,10 +5,12 @@ import dev.steppe.command.Command.ChangeMoves;
 import dev.steppe.feasible.PluginChecks;
 import dev.steppe.fsm.MoveCommands;
 import dev.steppe.keyvalue.StoredMove;
+import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Move;
-import dev.steppe.model.placement.MoveStatus;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.refusal.RefusedArgument;
 import dev.steppe.planner.PlacementTrial;
@@ -18,6 +20,7 @@ import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Turns what an operator requests of moves into commands, by the scorers and checks of the planners. Any thread. */
@@ -60,13 +63,17 @@ public record MoveRequests(List<Scorer> scorers, PluginChecks checks) {
     /**
      * The command that queues the moves.
      *
+     * @param outages those of the moves that may leave a group without a serving allocation
+     * @param roomFor the job that gets the room which they free; null if none
      * @throws IllegalArgumentException if an allocation is not where its move begins
      */
-    public static Command queue(StateView view, List<Move> moves) {
+    public static Command queue(StateView view, List<Move> moves, List<Move> outages, @Nullable JobKey roomFor) {
         if (moves.size() > StoredMove.MOVES_MAX) {
             throw RefusedArgument.of(RefusalCode.TOO_MANY_ROWS, moves.size(), "moves", StoredMove.MOVES_MAX);
         }
         List<ChangeMoves.Change> changes = new ArrayList<>();
+        Set<Move> allowed = Set.copyOf(outages); // look-up only
+        List<AllocationId> outageIds = new ArrayList<>();
         for (Move move : moves) {
             NodeRow node = view.node(move.fromNodeId());
             Allocation.Slot slot = move.slot();
@@ -78,18 +85,31 @@ public record MoveRequests(List<Scorer> scorers, PluginChecks checks) {
                 throw notMovable(slot, "it is not on node " + move.fromNodeId() + "; plan again");
             }
             changes.add(new ChangeMoves.Change(live.id(), move.toNodeId()));
+            if (allowed.contains(move)) {
+                outageIds.add(live.id());
+            }
         }
-        return new ChangeMoves(ChangeMoves.Step.QUEUE, changes);
+        // Below that level every move may be an outage, and none holds room.
+        return view.follows(ApplyRule.MOVES_SECURE_SUCCESSORS)
+                ? new Command.QueueMoves(changes, outageIds, roomFor)
+                : new ChangeMoves(ChangeMoves.Step.QUEUE, changes);
     }
 
-    /** The command that gives up the moves that have not begun. */
+    /** The command that gives up the moves that have not begun, and the room that was made for a job. */
     public static Command cancel(StateView view) {
         return new ChangeMoves(
                 ChangeMoves.Step.SKIP,
-                StoredMove.statusIn(view).entrySet().stream()
-                        .filter(move -> move.getValue().state() == MoveStatus.State.WAITING)
-                        .map(move -> new ChangeMoves.Change(move.getKey(), "it was canceled"))
+                StoredMove.TABLE.keys(view).stream()
+                        .filter(id -> isCancelable(view, id))
+                        .limit(StoredMove.MOVES_MAX)
+                        .map(id -> new ChangeMoves.Change(id, "it was canceled"))
                         .toList());
+    }
+
+    private static boolean isCancelable(StateView view, AllocationId id) {
+        StoredMove move = StoredMove.of(view, id);
+        return move != null
+                && (move.isWaiting(view.cursorAt(id)) || (move.phase().isOver() && move.holdsRoom()));
     }
 
     private static IllegalArgumentException notMovable(Allocation.Slot slot, String reason) {

@@ -1,181 +1,522 @@
 package dev.steppe.rebalance;
 
-import dev.steppe.base.InvariantBroken;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ChangeMoves;
+import dev.steppe.command.Command.ChangeMoves.Step;
 import dev.steppe.feasible.PluginChecks;
+import dev.steppe.fsm.Disruption;
 import dev.steppe.fsm.MoveCommands;
+import dev.steppe.keyvalue.JobGate;
+import dev.steppe.keyvalue.MovesUnderWay;
 import dev.steppe.keyvalue.StoredMove;
+import dev.steppe.keyvalue.StoredMove.Phase;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
-import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
-import dev.steppe.planner.PlacementTrial;
+import dev.steppe.model.placement.Evaluation;
+import dev.steppe.planner.NodeClaim;
+import dev.steppe.rebalance.OpenMoves.Item;
+import dev.steppe.rebalance.OpenMoves.Party;
+import dev.steppe.reconcile.DisruptionBudget;
 import dev.steppe.state.AllocationCursor;
+import dev.steppe.state.Journal;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
 
 /**
- * Begins the queued moves of its region when their turns have come, and skips those that are no longer valid. It is a
- * move's turn when the earlier moves of its job, and from or to its target, have their successors. Everything that it
- * needs is in the state, so a new leader goes on. Time is log time. Owned by the leader agent.
+ * Decides when the stored moves hold room, begin, and are given up ({@code engine/docs/internals/moves.md}). Apply
+ * takes a move that has begun to its end. Everything that the runner needs is in the state, so a new leader goes on.
+ * Time is log time. Owned by the leader agent.
+ *
+ * <p>A move that cannot begin waits in the line of its cause: its job, the pace of its target, the room there, or the
+ * accounts. A view resumes only the lines of the jobs and nodes that it has changed, each until a move has to stay in
+ * it. For example, of 3,000 moves to one node three begin; when one is done, the runner looks at the fourth, which
+ * begins, and at the fifth, which stays. A sweep of all moves notices what no row shows, such as the end of a
+ * reservation.
  */
 public final class MoveRunner {
-    /** Bounds the work of a round, and the number of allocations that start at once. */
-    private static final int WINDOW = 256;
-    /** A proposal that no view shows after this long is repeated, and changes of nodes are noticed. */
+    /** So many failures in a row halt the moves to a node. Fewer may well be the fault of their jobs. */
+    static final int FAILURES_MAX = 3;
+    /** Room is held for so long without progress: twice the default time in which a successor must be healthy. */
+    static final long HOLD_MS = 600_000;
+
+    private static final long SWEEP_MS = 5_000;
+    /** A proposal that no view shows after this long is decided again. */
     private static final long REPEAT_MS = 1_000;
+    /** Bounds the work of a duty cycle for new moves and the sweep, and the moves of one entry. */
+    private static final int DUE_MAX = 1_024;
+    /** Bounds the work for a change of one job or node; the sweep reaches the rest of its line. */
+    private static final int RESUMED_MAX = 64;
+    /** A smaller successor may fit where the first ones of a line do not. */
+    private static final int ROOM_TRIALS_MAX = 8;
 
-    private final PluginChecks checks;
-    private final TreeMap<Long, AllocationId> open = new TreeMap<>(); // by position
-    private final Set<JobKey> jobs = new HashSet<>(); // of the last round; look-up only
-    private final Set<AllocationId> proposed = new HashSet<>(); // look-up only
-    /** The jobs that could spare nothing, and have not changed since. */
-    private final Set<JobKey> strained = new HashSet<>(); // look-up only
+    private final UntrackedMoveRunner untracked;
+    private final TargetCheck targets;
+    private final OpenMoves moves = new OpenMoves();
+    private final NavigableSet<Item> due = OpenMoves.newSet();
+    /** The line of the moves that could start first once other moves have given back their part of an account. */
+    private final NavigableSet<Item> forAccounts = OpenMoves.newSet();
 
-    private @Nullable PlacementTrial trial;
-    private boolean isConcerned;
-    private long repeatMs;
+    private final Set<Party> changed = new LinkedHashSet<>();
+    /** When each move was changed that no view shows yet, the earliest first. */
+    private final Map<Item, Long> proposedMs = new LinkedHashMap<>();
 
-    /** {@code checks} are those of the planners. */
-    public MoveRunner(PluginChecks checks) {
-        this.checks = checks;
+    private boolean isTracking;
+    private boolean mayKeptRoomBeUsed;
+    private long sweepMs;
+    private long examinedCount;
+
+    /** {@code checks} are those of the planners; {@code reservations} are those of waiting jobs, by node id. */
+    public MoveRunner(PluginChecks checks, Function<String, List<NodeClaim.Reservation>> reservations) {
+        untracked = new UntrackedMoveRunner(checks);
+        targets = new TargetCheck(checks, reservations);
     }
 
     /** This server leads, or has missed views. */
     public void start(StateView view) {
         stop();
+        isTracking = view.follows(ApplyRule.MOVES_SECURE_SUCCESSORS);
+        if (!isTracking) {
+            untracked.start(view);
+            return;
+        }
         StoredMove.TABLE.keys(view).forEach(id -> read(id, view));
+        // Such a move may wait for a reservation, which the queue has yet to plan again.
+        due.removeIf(item -> !item.move().holdsRoom() && !item.move().reason().isEmpty());
     }
 
     /** Forgets everything. */
     public void stop() {
-        open.clear();
-        trial = null;
-        repeatMs = 0;
+        untracked.stop();
+        moves.clear();
+        due.clear();
+        forAccounts.clear();
+        changed.clear();
+        proposedMs.clear();
+        targets.clear();
+        sweepMs = 0;
     }
 
     /** Follows the view that comes directly after the last one. */
     public void published(StateView view) {
+        if (isTracking != view.follows(ApplyRule.MOVES_SECURE_SUCCESSORS)) {
+            start(view);
+            return;
+        } else if (!isTracking) {
+            untracked.published(view);
+            return;
+        }
         List<String> keys = view.journal().keys();
         for (int i = 0; i < keys.size(); i++) {
             AllocationId id = StoredMove.TABLE.keyOf(keys.get(i));
+            JobKey gated = moves.isEmpty() ? null : JobGate.TABLE.keyOf(keys.get(i));
             if (id != null) {
                 read(id, view);
+            } else if (gated != null) {
+                onJob(gated);
             }
         }
-        if (!open.isEmpty()) {
-            for (AllocationCursor row = view.journal().allocationCursor(); row.next(); ) {
-                isConcerned |= jobs.contains(row.job());
-                strained.remove(row.job());
-            }
+        if (!moves.isEmpty()) {
+            follow(view);
         }
     }
 
     private void read(AllocationId id, StateView view) {
-        StoredMove move = StoredMove.of(view, id);
-        if (move != null) {
-            open.put(move.position(), id);
-        }
-        proposed.remove(id);
-        strained.clear();
-        isConcerned = true;
-    }
-
-    /** Proposes what is due in the newest committed view. */
-    public void doWork(StateView view, long nowMs, Consumer<Command> proposals) {
-        if (open.isEmpty() || (!isConcerned && nowMs < repeatMs)) {
+        Item known = moves.item(id);
+        Phase before = known == null ? null : known.move().phase();
+        if (known != null && isAhead(known, view)) {
             return;
         }
-        if (nowMs >= repeatMs) {
-            repeatMs = nowMs + REPEAT_MS;
-            proposed.clear();
-            strained.clear();
-        }
-        isConcerned = false;
-        Round round = new Round(view);
-        jobs.clear();
-        int count = 0;
-        for (var moves = open.entrySet().iterator(); moves.hasNext() && count < WINDOW; ) {
-            Map.Entry<Long, AllocationId> next = moves.next();
-            Allocation row = view.allocation(next.getValue());
-            StoredMove move = row == null || row.isTerminal() ? null : StoredMove.of(view, row.id());
-            if (row == null || move == null || move.position() != next.getKey()) {
-                moves.remove();
-            } else {
-                round.visit(row, move.toNodeId());
-                count++;
+        Item item = moves.read(id, view);
+        if (known != null) {
+            proposedMs.remove(known);
+            if (!known.equals(item)) {
+                due.remove(known);
+                onProgress(known);
             }
         }
-        round.changes.forEach((operation, changes) -> proposals.accept(new ChangeMoves(operation, changes)));
-        trial = open.isEmpty() ? null : trial;
+        if (item != null && (!item.equals(known) || item.move().phase() != before)) {
+            due.add(item);
+            onProgress(item);
+        }
     }
 
-    /** One pass over the first open moves, in their order. */
-    private final class Round {
-        private final StateView view;
-        private final Set<String> nodeIds = new HashSet<>(); // look-up only
-        private final Map<ChangeMoves.Step, List<ChangeMoves.Change>> changes = new TreeMap<>();
+    /** Whether the view has a change of the move from before the proposal that begins or skips it. */
+    private boolean isAhead(Item item, StateView view) {
+        StoredMove stored = proposedMs.containsKey(item) ? StoredMove.of(view, item.id) : null;
+        return stored != null
+                && stored.position() == item.position
+                && stored.phase() == Phase.WAITING
+                && item.move().phase() != Phase.WAITING;
+    }
 
-        Round(StateView view) {
-            this.view = view;
+    private void onProgress(Item item) {
+        for (Party party : List.of(item.job, item.source, item.target)) {
+            party.progressMs = -1;
+            changed.add(party);
         }
+    }
 
-        void visit(Allocation row, String toNodeId) {
-            boolean isFirstOfJob = jobs.add(row.slot().job());
-            boolean isFirstOfTarget = nodeIds.add(toNodeId);
-            nodeIds.add(row.nodeId());
-            if (isFirstOfJob
-                    && isFirstOfTarget
-                    && !row.history().transition().migrate()
-                    && !proposed.contains(row.id())
-                    && !strained.contains(row.slot().job())) {
-                decide(row, toNodeId);
+    private void follow(StateView view) {
+        Journal journal = view.journal();
+        for (AllocationCursor row = journal.allocationCursor(); row.next(); ) {
+            onNode(row.nodeId());
+            Item item = onJob(row.job()) && row.isTerminal() ? moves.item(row.id()) : null;
+            if (item != null) {
+                due.add(item);
             }
         }
+        journal.jobs().forEach(this::onJob);
+        journal.forEachNode(ordinal -> onNode(view.nodeAt(ordinal).node().id()));
+        for (long evalId : journal.evaluations()) {
+            Evaluation evaluation = view.evaluation(evalId);
+            if (evaluation != null) {
+                onJob(evaluation.job());
+            }
+        }
+    }
 
-        private void decide(Allocation row, String toNodeId) {
-            String obstacle = MoveCommands.obstacle(view, row, true);
-            if (obstacle == null && !MoveCommands.canSpare(view, row)) {
-                strained.add(row.slot().job());
+    /** Returns whether the job has moves. */
+    private boolean onJob(JobKey key) {
+        mayKeptRoomBeUsed |= !moves.keeping.isEmpty()
+                && key.equals(moves.keeping.last().move().terms().roomFor());
+        Party job = moves.job(key);
+        if (job != null) {
+            changed.add(job);
+        }
+        return job != null;
+    }
+
+    private void onNode(String nodeId) {
+        Party node = moves.node(nodeId);
+        if (node != null) {
+            changed.add(node);
+        }
+    }
+
+    /** Proposes what is due in the newest committed view; returns the amount of work. */
+    public int doWork(StateView view, long nowMs, Consumer<Command> proposals) {
+        if (!isTracking) {
+            untracked.doWork(view, nowMs, proposals);
+            return 0;
+        } else if (moves.isEmpty() && proposedMs.isEmpty() && changed.isEmpty()) {
+            targets.clear();
+            return 0;
+        }
+        repeat(view, nowMs);
+        boolean isSweep = sweepMs != 0 && nowMs >= sweepMs;
+        if (isSweep) {
+            due.addAll(moves.open);
+        }
+        sweepMs = isSweep || sweepMs == 0 ? nowMs + SWEEP_MS : sweepMs;
+        boolean hasWork = isSweep || mayKeptRoomBeUsed || !due.isEmpty() || !changed.isEmpty();
+        if (hasWork) {
+            new Round(view, nowMs).run(isSweep).forEach((step, all) -> {
+                for (int from = 0; from < all.size(); from += DUE_MAX) {
+                    proposals.accept(new ChangeMoves(
+                            step, List.copyOf(all.subList(from, Math.min(all.size(), from + DUE_MAX)))));
+                }
+            });
+        }
+        return hasWork ? 1 : 0;
+    }
+
+    /** How often a move was looked at; a measure of the work. */
+    long examinedCount() {
+        return examinedCount;
+    }
+
+    private void repeat(StateView view, long nowMs) {
+        while (!proposedMs.isEmpty()) {
+            Map.Entry<Item, Long> first = proposedMs.entrySet().iterator().next();
+            if (nowMs < first.getValue() + REPEAT_MS) {
                 return;
             }
-            String refusal = obstacle == null ? refusal(row, toNodeId) : obstacle;
-            NodeRow target = view.node(toNodeId);
-            if (refusal == null) {
-                propose(ChangeMoves.Step.BEGIN, row, toNodeId);
-            } else if (obstacle != null
-                    || target == null
-                    || view.shuttingDownOn(target.ordinal()).stream()
-                            .noneMatch(other -> other.held().hasParts())) {
-                propose(ChangeMoves.Step.SKIP, row, refusal); // Otherwise an earlier move may still free a port.
+            Item lost = first.getKey();
+            proposedMs.remove(lost);
+            Item item = moves.read(lost.id, view);
+            changed.addAll(List.of(lost.job, lost.target));
+            if (item != null) {
+                due.add(item);
+            }
+        }
+    }
+
+    /** The decisions on one view. */
+    private final class Round {
+        private final StateView view;
+        private final long nowMs;
+        private final Map<JobKey, DisruptionBudget> budgets = new HashMap<>(); // look-up only
+        private final SortedMap<Step, List<ChangeMoves.Change>> changes = new TreeMap<>();
+
+        Round(StateView view, long nowMs) {
+            this.view = view;
+            this.nowMs = nowMs;
+        }
+
+        SortedMap<Step, List<ChangeMoves.Change>> run(boolean isSweep) {
+            List<Party> parties = List.copyOf(changed);
+            changed.clear();
+            parties.forEach(party -> party.progressMs = party.progressMs < 0 ? nowMs : party.progressMs);
+            parties.forEach(this::resume);
+            if (!parties.isEmpty()) {
+                resume(forAccounts, 1);
+            }
+            for (int count = 0; count < DUE_MAX && !due.isEmpty(); count++) {
+                examine(due.first());
+            }
+            if (isSweep || mayKeptRoomBeUsed) {
+                mayKeptRoomBeUsed = false;
+                releaseKeptRoom();
+            }
+            return changes;
+        }
+
+        private void resume(Party party) {
+            if (party instanceof OpenMoves.OfJob job) {
+                job.underWay.stream().filter(Item::isToArrive).toList().forEach(this::examine);
+                JobVersion version = job.forTurn.isEmpty() ? null : view.job(job.key);
+                // The first of the line may wait for the very allocation that a later move replaces.
+                for (AllocationId id : version == null
+                        ? List.<AllocationId>of()
+                        : budgetOf(version).ailing()) {
+                    Item item = moves.item(id);
+                    if (item != null && item.move().phase() == Phase.WAITING && job.underWay.isEmpty()) {
+                        due.add(item);
+                    }
+                }
+            }
+            resume(party.forRoom, ROOM_TRIALS_MAX);
+            resume(party.forTurn, 1);
+        }
+
+        /** Examines the first moves of the line, until so many have stayed in it. */
+        private void resume(NavigableSet<Item> line, int stayingMax) {
+            Item item = line.isEmpty() ? null : line.first();
+            for (int count = 0, stayingCount = 0;
+                    item != null && count < RESUMED_MAX && stayingCount < stayingMax;
+                    count++) {
+                examine(item);
+                stayingCount += line.contains(item) ? 1 : 0;
+                count -= item.move().phase().isOver() ? 1 : 0; // That happens once to each move.
+                item = line.higher(item);
             }
         }
 
-        private @Nullable String refusal(Allocation row, String toNodeId) {
-            try {
-                PlacementTrial own = trial == null ? new PlacementTrial(view, List.of(), checks) : trial;
-                trial = own;
-                own.reset(view);
-                return MoveRequests.refusal(own, view, row, toNodeId);
-            } catch (InvariantBroken e) {
-                throw e;
-            } catch (RuntimeException | LinkageError | AssertionError | StackOverflowError e) {
-                trial = null;
-                return "it cannot be planned: " + e; // A check of the embedder threw.
+        private void examine(Item item) {
+            examinedCount++;
+            due.remove(item);
+            Phase phase = item.move().phase();
+            Allocation row = view.allocation(item.id);
+            if (phase.isOver() || (phase != Phase.WAITING && proposedMs.containsKey(item))) {
+                return;
+            } else if (row == null || (row.isTerminal() && item.isToArrive())) {
+                skip(item, StoredMove.ENDED);
+            } else if (phase == Phase.WAITING) {
+                examineWaiting(item, row);
+            } else if (phase.isPlacing()) {
+                examinePlacing(item, row);
+            } else {
+                examineSuccessor(item, row);
             }
         }
 
-        private void propose(ChangeMoves.Step operation, Allocation row, String text) {
-            proposed.add(row.id());
-            changes.computeIfAbsent(operation, unused -> new ArrayList<>()).add(new ChangeMoves.Change(row.id(), text));
+        private void examineWaiting(Item item, Allocation row) {
+            JobVersion job = view.job(item.job.key);
+            String obstacle = MoveCommands.obstacle(view, row, true);
+            // An update may leave the allocation in place.
+            boolean awaitsUpdate = job != null
+                    && !job.stopped()
+                    && !row.origin().isOf(job)
+                    && (view.activeDeployment(job) != null || isBeingPlanned(job.key()));
+            if (job == null || (obstacle != null && !awaitsUpdate)) {
+                skip(item, Objects.requireNonNull(obstacle));
+                return;
+            } else if (item.target.failureCount() >= FAILURES_MAX) {
+                skip(
+                        item,
+                        "moves to node " + item.target.id + " are halted: " + FAILURES_MAX + " have failed in a row");
+                return;
+            }
+            String delayed = item.move().holdsRoom() ? null : targets.delayedJob(item, view);
+            if (delayed != null) {
+                waitFor(item, delayed, false, List.of(item.target.forRoom));
+            } else if (item.job.underWay.stream().anyMatch(Item::isToArrive)
+                    || budgetOf(job).refusalOfMove(row) != null) {
+                // What its job lacks may be the very room that it holds.
+                waitFor(item, "", view.blockedEvaluationOf(job.key()) == null, List.of(item.job.forTurn));
+            } else if (item.target.arrivingCount >= StoredMove.PER_TARGET_MAX) {
+                waitFor(item, "", true, List.of(item.target.forTurn));
+            } else {
+                beginIfSafe(item, row, job);
+            }
+        }
+
+        private void beginIfSafe(Item item, Allocation row, JobVersion job) {
+            boolean startsFirst = Disruption.startsFirst(view, row);
+            boolean isOutage = !startsFirst
+                    && !item.move().terms().allowsOutage()
+                    && budgetOf(job).servingCountBeside(row) == 0;
+            if (!startsFirst && Disruption.allowsTwoAtOnce(view, row) && mayAccountsGrow(row)) {
+                waitFor(item, "other moves use the rest of its quota or limit", true, List.of(forAccounts));
+            } else if (isOutage && Disruption.isOutage(view, row)) {
+                skip(item, "it would stop the only allocation of its group; plan again and allow outages");
+            } else if (isOutage) {
+                waitFor(item, "no other allocation of its group is healthy", true, List.of(item.job.forTurn));
+            } else {
+                TargetCheck.Objection objection = targets.objection(item, row, view);
+                if (objection == null) {
+                    Phase phase = startsFirst ? Phase.PLACING_BESIDE : Phase.PLACING_INSTEAD;
+                    propose(
+                            Step.BEGIN,
+                            item,
+                            item.target.id,
+                            item.move().in(phase, "").holdingRoom(true));
+                } else if (objection.isTransient()) {
+                    waitFor(item, objection.reason(), true, List.of(item.target.forRoom, item.job.forRoom));
+                } else {
+                    skip(item, objection.reason());
+                }
+            }
+        }
+
+        /** Whether the pair of another move has a part of the quota or a limit that the successor needs. */
+        private boolean mayAccountsGrow(Allocation row) {
+            String quota = view.quotaOf(row.slot().job().namespace());
+            for (Item other : moves.underWay) {
+                Allocation moving = view.allocation(other.id);
+                boolean isPair =
+                        other.move().phase() == Phase.PAIRED || other.move().phase() == Phase.PLACING_BESIDE;
+                if (isPair
+                        && moving != null
+                        && (row.held().limits().overlaps(moving.held().limits())
+                                || (quota != null && quota.equals(view.quotaOf(other.job.key.namespace()))))) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        /** A planner that cannot place the successor concludes the evaluation as if there were no move. */
+        private void examinePlacing(Item item, Allocation row) {
+            if (isBeingPlanned(item.job.key)) {
+                return;
+            }
+            if (item.move().phase() == Phase.PLACING_BESIDE && !Disruption.startsFirst(view, row)) {
+                propose(Step.WAIT, item, "", item.move()); // Another move has taken the rest of an account.
+                return;
+            }
+            String reason = targets.refusal(item, row, view);
+            reason = reason == null ? targets.delayedJob(item, view) : reason;
+            skip(
+                    item,
+                    reason == null
+                            ? "the room on node " + item.target.id + " or in its quota is promised to others"
+                            : reason);
+        }
+
+        private void examineSuccessor(Item item, Allocation row) {
+            AllocationId next = row.history().next();
+            Allocation successor = next == null ? null : view.allocation(next);
+            JobVersion job = view.job(item.job.key);
+            TaskGroup group =
+                    job == null ? null : job.spec().group(row.slot().group()).orElse(null);
+            long allowedMs = group == null
+                    ? 0
+                    : group.policies().migrate().healthRules(group.update()).healthyDeadlineMs();
+            if (successor == null || nowMs - successor.history().createTimeMs() >= allowedMs) {
+                String reason = "its successor was not healthy within the healthy_deadline";
+                propose(Step.FAIL, item, reason, item.move());
+            }
+        }
+
+        private boolean isBeingPlanned(JobKey job) {
+            return view.evaluationsOfJob(job).stream().anyMatch(row -> row.isDueAt(Math.max(nowMs, view.logTimeMs())));
+        }
+
+        private DisruptionBudget budgetOf(JobVersion job) {
+            return budgets.computeIfAbsent(
+                    job.key(), key -> new DisruptionBudget(view, job, MovesUnderWay.ofJob(view, key)));
+        }
+
+        /** {@code reason} is empty if every server can derive it. */
+        private void waitFor(Item item, String reason, boolean wantsRoom, List<NavigableSet<Item>> lines) {
+            item.waitIn(lines);
+            boolean holdsRoom = wantsRoom && !(isIdle(item.job) && isIdle(item.target));
+            if (holdsRoom != item.move().holdsRoom()) {
+                propose(
+                        holdsRoom ? Step.HOLD : Step.RELEASE,
+                        item,
+                        "",
+                        item.move().holdingRoom(holdsRoom));
+            }
+            if (!reason.equals(item.move().reason())) {
+                propose(Step.WAIT, item, reason, item.move().in(Phase.WAITING, reason));
+            }
+        }
+
+        private boolean isIdle(Party party) {
+            return party.underWay.isEmpty() && party.progressMs >= 0 && nowMs - party.progressMs >= HOLD_MS;
+        }
+
+        /** Gives back the room that was made for a job, once the job runs or has not come in time. */
+        private void releaseKeptRoom() {
+            Map<JobKey, Boolean> served = new HashMap<>(); // look-up only
+            for (Item item : List.copyOf(moves.keeping)) {
+                JobKey roomFor = item.move().terms().roomFor();
+                if (roomFor == null
+                        || isIdle(item.source)
+                        || served.computeIfAbsent(
+                                roomFor, key -> isServed(key, item.move().requestIndex()))) {
+                    propose(Step.RELEASE, item, "", item.move().holdingRoom(false));
+                }
+            }
+        }
+
+        private boolean isServed(JobKey key, long sinceIndex) {
+            JobVersion job = view.job(key);
+            if (job == null || job.stopped()) {
+                return job != null && job.indexes().jobModifyIndex() > sinceIndex;
+            }
+            return view.cursorOfJob(key).hasLive(row -> row.createIndex() > sinceIndex && !isSuccessorOfMove(row))
+                    && !view.cursorOfJob(key).hasLive(row -> !row.origin().isOf(job))
+                    && view.blockedEvaluationOf(key) == null
+                    && !isBeingPlanned(key);
+        }
+
+        private boolean isSuccessorOfMove(AllocationCursor row) {
+            AllocationId previous = row.previous();
+            return previous != null && moves.item(previous) != null;
+        }
+
+        private void skip(Item item, String reason) {
+            propose(Step.SKIP, item, reason, item.move().in(Phase.SKIPPED, reason));
+        }
+
+        /** Later decisions count on {@code expected} until a view shows the row. */
+        private void propose(Step step, Item item, String text, StoredMove expected) {
+            if (expected.phase() != item.move().phase()) {
+                onProgress(item);
+            }
+            moves.change(item, expected);
+            proposedMs.remove(item);
+            proposedMs.put(item, nowMs);
+            changes.computeIfAbsent(step, unused -> new ArrayList<>()).add(new ChangeMoves.Change(item.id, text));
         }
     }
 }

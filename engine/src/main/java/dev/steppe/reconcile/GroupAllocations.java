@@ -102,6 +102,13 @@ final class GroupAllocations extends GroupStep {
         for (int position = members.nextSetBit(0); position >= 0; position = members.nextSetBit(position + 1)) {
             sortOut(position, relevant);
         }
+        List<JobMoves.Pair> pairs = input.moves().pairs();
+        for (int i = 0; i < pairs.size(); i++) {
+            int position = allocations.positionOf(pairs.get(i).successor());
+            if (position >= 0) {
+                relevant.clear(position); // Its predecessor counts for both.
+            }
+        }
         for (Deployment other : context.others()) {
             sortCanaries(other, true, relevant);
         }
@@ -116,12 +123,27 @@ final class GroupAllocations extends GroupStep {
         if (!reconnecting.isEmpty()) {
             reconnect();
         }
+        JobMoves.Next next = input.moves().next();
+        if (next != null && !next.startsFirst() && stays(next.allocation())) {
+            untainted.clear(allocations.positionOf(next.allocation().id()));
+            migrating.put(next.allocation().id(), next.allocation());
+        }
         disconnect();
         followUps.putAll(lostWaits.begin(lost.values()));
         takeNames();
         stopSurplus();
         scheduleLater();
         leaveUnknownSurplus();
+    }
+
+    /** Whether the allocation is of this group, and nothing has happened to it in this pass. */
+    boolean stays(Allocation allocation) {
+        int position = allocations.positionOf(allocation.id());
+        return position >= 0
+                && untainted.get(position)
+                && !allocations.isTerminal(position)
+                && allocations.status(position).client() != ClientStatus.UNKNOWN
+                && !disconnecting.containsKey(allocation.id());
     }
 
     /** The version that serves while canaries are being tried. */

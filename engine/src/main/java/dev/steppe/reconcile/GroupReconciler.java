@@ -1,5 +1,6 @@
 package dev.steppe.reconcile;
 
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.HealthSource;
@@ -10,6 +11,7 @@ import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Plan.StopReason;
+import dev.steppe.model.placement.StopCause;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.reconcile.ReconcileResult.Placement;
 import java.util.ArrayList;
@@ -106,10 +108,14 @@ final class GroupReconciler extends GroupStep {
                 place(item);
             }
         }
-        updateDestructively(isReady && !destructive.isEmpty() ? Math.max(0, limit() - placeableCount()) : 0);
+        updateDestructively(
+                isReady && !destructive.isEmpty()
+                        ? DisruptionBudget.leftForUpdate(limit(), placeableCount(), leavingCount())
+                        : 0);
         migrate();
         placeCanaries(canaryNames); // last, so that the serving version gets scarce capacity first
         draft.places.addAll(places);
+        placeBeside();
         for (int position = inPlace.nextSetBit(0); position >= 0; position = inPlace.nextSetBit(position + 1)) {
             draft.updates.add(new Plan.InPlace(allocations.record(position).id(), update.isCounted()));
         }
@@ -226,6 +232,23 @@ final class GroupReconciler extends GroupStep {
             update.adjust(update.state.desiredTotal());
         }
         return wanted - there.size();
+    }
+
+    /** The allocations that a drain under way takes, as far as {@link #limit} does not count them. */
+    private int leavingCount() {
+        int count = 0;
+        for (Allocation allocation : members.migrating.values()) {
+            boolean isCounted = allocation.status().health() != Health.HEALTHY && context.isMember(allocation.origin());
+            NodeRow node = input.nodes().node(allocation.nodeId());
+            boolean isDrained = node != null && node.drains().current() != null;
+            count += isDrained && !isCounted && sharesBudget() ? 1 : 0;
+        }
+        return count;
+    }
+
+    private boolean sharesBudget() {
+        return input.rules().test(ApplyRule.MOVES_SECURE_SUCCESSORS)
+                && !group.update().isNone();
     }
 
     private int limit() {
@@ -360,7 +383,8 @@ final class GroupReconciler extends GroupStep {
         Int2IntHashMap last = new Int2IntHashMap(-1); // its order has no effect
         for (int position = positions.nextSetBit(0); position >= 0; position = positions.nextSetBit(position + 1)) {
             if (!members.slots.isHeld(allocations.ordinal(position))
-                    && !allocations.origin(position).canary()) {
+                    && !allocations.origin(position).canary()
+                    && allocations.status(position).cause() != StopCause.MOVE_GIVEN_UP) {
                 last.put(allocations.ordinal(position), position);
             }
         }
@@ -476,7 +500,16 @@ final class GroupReconciler extends GroupStep {
     private List<Integer> firstOf(int[] sorted, int count) {
         List<Integer> first = new ArrayList<>(count);
         List<Integer> last = new ArrayList<>();
-        for (int i = 0; i < sorted.length && first.size() < count; i++) {
+        BitSet unsettled = new BitSet();
+        for (int i = 0; i < sorted.length && first.size() < count && sharesBudget(); i++) {
+            if (DisruptionBudget.isUnsettledSuccessor(allocations, sorted[i])) {
+                unsettled.set(i);
+                first.add(sorted[i]);
+            }
+        }
+        for (int i = unsettled.nextClearBit(0);
+                i < sorted.length && first.size() < count;
+                i = unsettled.nextClearBit(i + 1)) {
             NodeRow node = input.nodes().node(allocations.nodeId(sorted[i]));
             (node != null && node.isReady() ? first : last).add(sorted[i]);
         }
@@ -502,8 +535,22 @@ final class GroupReconciler extends GroupStep {
         count(Change.MIGRATE, members.migrating.size());
     }
 
+    /** Places the successor of a move that starts first. It comes last, as its predecessor frees nothing for others. */
+    private void placeBeside() {
+        JobMoves.Next next = input.moves().next();
+        if (next != null && next.startsFirst() && members.stays(next.allocation())) {
+            Allocation allocation = next.allocation();
+            draft.beside = wanted(new Item(allocation.slot().ordinal(), allocation, Cause.MIGRATED), null);
+            count(Change.MIGRATE, 1);
+        }
+    }
+
     private Placement wanted(Item item, Plan.@Nullable Stop stop) {
         Allocation previous = item.previous();
+        JobMoves.Next next = input.moves().next();
+        boolean isMoved = next != null
+                && item.cause() == Cause.MIGRATED
+                && next.allocation().equals(previous);
         boolean isCanary = item.cause() == Cause.CANARY
                 || (update.isCanarying()
                         && previous != null
@@ -520,7 +567,7 @@ final class GroupReconciler extends GroupStep {
                 stop,
                 isCanary && update.isCounted(),
                 item.cause() == Cause.RESCHEDULED,
-                "",
+                next != null && isMoved ? next.toNodeId() : "",
                 item.count());
     }
 

@@ -34,6 +34,9 @@ final class ReconcileDraft {
     final List<Plan.FollowUp> followUps = new ArrayList<>();
     final List<Plan.GroupGoal> goals = new ArrayList<>();
     final List<Plan.GroupGoal> adjusted = new ArrayList<>();
+    /** The successor of a move that starts first; null if there is none. */
+    ReconcileResult.@Nullable Placement beside;
+
     private final SortedMap<String, Map<Change, Integer>> desiredUpdates = new TreeMap<>();
     private final Set<AllocationId> stopped = new HashSet<>(); // never iterated
     private @Nullable String countedGroup; // of the last count
@@ -114,6 +117,9 @@ final class ReconcileDraft {
             marks.removeIf(mark -> isStopped(mark.id()));
         }
         places.addAll(0, destructive); // They free resources that the others may need.
+        if (beside != null) {
+            places.add(beside);
+        }
         return new ReconcileResult(places, stops, updates, marks, followUps, change, active, desiredUpdates);
     }
 }

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param versions the stored versions of the job
  * @param nodes the state of nodes
  * @param rules the apply rules of the region, as the result must be accepted by apply
+ * @param moves those of the job that are under way
  */
 public record ReconcileInput(
         JobKey key,
@@ -38,7 +39,8 @@ public record ReconcileInput(
         LongFunction<@Nullable Evaluation> evaluations,
         Versions versions,
         NodeState nodes,
-        Predicate<ApplyRule> rules) {
+        Predicate<ApplyRule> rules,
+        JobMoves moves) {
     /** Takes an ordered copy. */
     public ReconcileInput {
         deployments = List.copyOf(deployments);

@@ -630,7 +630,13 @@ final class EmbeddedEngine implements Engine {
     @Override
     public CompletableFuture<EngineAnswer> rebalance(List<Move> moves) {
         List<Move> all = Required.list("moves", moves);
-        return asOperator(view -> proposeChecked(MoveRequests.queue(view, all)));
+        return asOperator(view -> proposeChecked(MoveRequests.queue(view, all, List.of(), null)));
+    }
+
+    @Override
+    public CompletableFuture<EngineAnswer> rebalance(MovePlan plan) {
+        JobKey roomFor = Required.value("plan", plan).roomFor().orElse(null);
+        return asOperator(view -> proposeChecked(MoveRequests.queue(view, plan.moves(), plan.outages(), roomFor)));
     }
 
     @Override

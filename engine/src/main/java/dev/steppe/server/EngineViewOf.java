@@ -5,10 +5,10 @@ import dev.steppe.base.Required;
 import dev.steppe.feasible.StartOrder;
 import dev.steppe.keyvalue.JobGate;
 import dev.steppe.keyvalue.KnownAmounts;
+import dev.steppe.keyvalue.MoveReport;
 import dev.steppe.keyvalue.ProgressReader;
 import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.keyvalue.RunOutcomes;
-import dev.steppe.keyvalue.StoredMove;
 import dev.steppe.keyvalue.Tables;
 import dev.steppe.model.config.NodePool;
 import dev.steppe.model.job.Job;
@@ -171,7 +171,7 @@ record EngineViewOf(StateView state) implements EngineView {
 
     @Override
     public List<MoveStatus> moves() {
-        return List.copyOf(StoredMove.statusIn(state).values());
+        return List.copyOf(MoveReport.of(state).values());
     }
 
     /** The nodes by ordinal, read from the state. */

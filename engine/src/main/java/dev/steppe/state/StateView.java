@@ -51,6 +51,7 @@ public final class StateView extends StateReads {
     private final QuotaAccounts quotaAccounts;
     private final NamedAmounts limitUsage;
     private final boolean hasGates;
+    private final boolean hasMoves;
     private final Timeline timeline;
     private final TableIndexes tableIndexes;
 
@@ -80,6 +81,7 @@ public final class StateView extends StateReads {
         quotaAccounts = tx.quotas.publish(tx);
         limitUsage = tx.limitUsage();
         hasGates = tx.hasGates();
+        hasMoves = tx.hasMoves();
     }
 
     /** Last entry contained; 0 = empty. */
@@ -318,5 +320,10 @@ public final class StateView extends StateReads {
     @Override
     public boolean hasGates() {
         return hasGates;
+    }
+
+    @Override
+    public boolean hasMoves() {
+        return hasMoves;
     }
 }

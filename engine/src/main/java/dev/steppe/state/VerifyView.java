@@ -29,6 +29,10 @@ public interface VerifyView {
     @Internal
     String GATE_PREFIX = "job-gate/";
 
+    /** What the keys begin with that list the moves of a job which are under way. */
+    @Internal
+    String MOVING_PREFIX = "moving/";
+
     /** Begins the keys of the outcomes of runs. */
     String OUTCOME_PREFIX = "job-outcome/";
 
@@ -212,6 +216,12 @@ public interface VerifyView {
     /** Whether a key begins with {@link #GATE_PREFIX}; spares most regions a look-up for each plan. */
     @Internal
     default boolean hasGates() {
+        return false;
+    }
+
+    /** The same for {@link #MOVING_PREFIX}. */
+    @Internal
+    default boolean hasMoves() {
         return false;
     }
 }

@@ -49,8 +49,20 @@ final class PlacementConstraintsCheck {
         for (; next < row; next++) {
             settle(next, now);
         }
-        free(context.places().previous(row), now);
-        return now.refusal(version, group, context.places().ordinal(row), node);
+        AllocationId previous = context.places().previous(row);
+        free(previous, now);
+        // The successor of a move counts in place of its predecessor, also if that keeps running.
+        Allocation beside = previous != null && !context.isStopped(previous) && MoveCheck.isBeside(context, row)
+                ? context.view().allocation(previous)
+                : null;
+        if (beside != null) {
+            now.remove(beside);
+        }
+        String reason = now.refusal(version, group, context.places().ordinal(row), node);
+        if (beside != null) {
+            now.restore(beside);
+        }
+        return reason;
     }
 
     /** Why the allocation cannot stay on its node, or null. */

@@ -4,6 +4,7 @@ import dev.steppe.base.Invariant;
 import dev.steppe.feasible.ConditionCache;
 import dev.steppe.feasible.ConditionParser;
 import dev.steppe.feasible.DeviceMatch;
+import dev.steppe.keyvalue.MovesUnderWay;
 import dev.steppe.keyvalue.Quota;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
@@ -258,7 +259,9 @@ final class PlanContext {
     boolean isSuccessor(int row) {
         AllocationId previous = places.previous(row);
         StopReason reason = previous == null ? null : allocations.stopReasonOf(previous);
-        return places.rescheduled(row) || (reason != null && reason != StopReason.LOST);
+        return places.rescheduled(row)
+                || (reason != null && reason != StopReason.LOST)
+                || MoveCheck.isBeside(this, row);
     }
 
     /** The desired number of canaries of the group, after the plan's changes to the deployment. */
@@ -297,7 +300,9 @@ final class PlanContext {
         }
         AllocationCursor row = allocations.rows();
         for (int from = 0; row.nextLive(from); from = row.position() + 1) {
-            if (allocations.stopReason() == null && !allocations.isDisconnected()) {
+            if (allocations.stopReason() == null
+                    && !allocations.isDisconnected()
+                    && !MovesUnderWay.isOnTrial(view, row)) {
                 countOf(row.group()).add(row.origin().canary());
             }
         }

@@ -32,9 +32,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The whole plan is refused if its evaluation has concluded; if the job, its active deployment or its placement
  * index has changed, so that two planners with one evaluation never both place; or if it stops, replaces or evicts an
- * allocation that it may not change, or a part of an all-at-once job; or if it splits a gang that requires a topology.
- * A place is refused if its node is not ready, has changed or lacks capacity; if a constraint, a volume or another
- * allocation of the job excludes the node; or if its name is not wanted, or its group would exceed its count or quota.
+ * allocation that it may not change, or a part of an all-at-once job; or if it splits a gang that requires a topology,
+ * or stops for a move without placing the successor. A place is refused if its node is not ready, has changed or lacks
+ * capacity; if a constraint, a volume or another allocation of the job excludes the node; or if its name is not wanted,
+ * or its group would exceed its count or quota.
  */
 public final class PlanVerifier implements Verifier {
     private final NodeFreeCapacity capacity = new NodeFreeCapacity();
@@ -102,7 +103,10 @@ public final class PlanVerifier implements Verifier {
             note(refusals, RowKind.PLACE, row, places.ofPlace(row));
             row = places.acceptRepeats(row);
         }
-        return verdict(context.plan(), refusals, context.placed());
+        reason = MoveCheck.refusal(context);
+        return reason == null
+                ? verdict(context.plan(), refusals, context.placed())
+                : new PlanVerdict.Refused(reason, refusals);
     }
 
     private void stops(PlanContext context, List<RowRefusal> refusals) {

@@ -35,7 +35,8 @@ final class ReplacementCheck {
         if (previous == null || !previous.group().equals(context.places().group(row))) {
             return replacing(context, row) + ", which is not one of its group";
         }
-        if (allocations.stopReason() == null && !previous.isTerminal() && !allocations.isDisconnected()) {
+        boolean isBeside = !previous.isTerminal() && MoveCheck.isBeside(context, row);
+        if (allocations.stopReason() == null && !previous.isTerminal() && !allocations.isDisconnected() && !isBeside) {
             return replacing(context, row) + ", which is not stopped";
         }
         String reason = ofAttempt(context, row, previous);
@@ -59,7 +60,7 @@ final class ReplacementCheck {
         // An allocation that failed on a disconnected node is stopped on reconnection, and its replacement is no
         // reschedule.
         boolean must = stoppedFor == null
-                ? !previous.isTerminal()
+                ? !previous.isTerminal() && !MoveCheck.isBeside(context, row)
                 : stoppedFor == StopReason.RESCHEDULED
                         && (previous.hasPlainHistory() || !DisconnectTimeouts.hasToReconnect(previous.record()));
         boolean may = must

@@ -1,6 +1,8 @@
 package dev.steppe.verify;
 
 import dev.steppe.feasible.GroupConditions;
+import dev.steppe.keyvalue.MovesUnderWay;
+import dev.steppe.keyvalue.StoredMove;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
@@ -151,7 +153,9 @@ final class StopCheck {
                         && MemberLoss.of(context.job().spec()) == MemberLoss.RESTART
                         && context.view().follows(ApplyRule.GANGS_RESTART_WHOLE);
             case PURGED -> context.isJobGone();
-            case MIGRATING -> row.transition().migrate();
+            case MIGRATING ->
+                row.transition().migrate()
+                        || MovesUnderWay.isIn(StoredMove.Phase.PLACING_INSTEAD, context.view(), stop.id());
             case CANARY -> row.origin().canary();
             case UPDATED -> !context.isJobGone() && !context.isCurrent(row);
             case RESCHEDULED -> context.allocations().mayBeRescheduled();

@@ -231,7 +231,8 @@ final class CommandGoldenTest {
                                 List.of(new Command.AdoptWork.Succeeded("web", 1, "node-0")))),
                         61_000),
                 new Command.ChangeMoves(
-                        Command.ChangeMoves.Step.BEGIN, List.of(new Command.ChangeMoves.Change(id, "node-2"))));
+                        Command.ChangeMoves.Step.BEGIN, List.of(new Command.ChangeMoves.Change(id, "node-2"))),
+                new Command.QueueMoves(List.of(new Command.ChangeMoves.Change(id, "node-2")), List.of(id), SHOP));
     }
 
     private static List<Command> frequentCommands() {

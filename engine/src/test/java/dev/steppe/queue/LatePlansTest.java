@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ChangeMoves;
 import dev.steppe.command.Command.ReportAllocations.Report;
+import dev.steppe.keyvalue.MoveReport;
 import dev.steppe.keyvalue.RegionLimits;
-import dev.steppe.keyvalue.StoredMove;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Task;
@@ -129,7 +129,7 @@ final class LatePlansTest {
 
         assertEquals(
                 List.of(MoveStatus.State.MOVING, MoveStatus.State.WAITING),
-                StoredMove.statusIn(world.view()).values().stream()
+                MoveReport.of(world.view()).values().stream()
                         .map(MoveStatus::state)
                         .toList());
     }

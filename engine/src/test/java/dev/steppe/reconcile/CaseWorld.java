@@ -108,7 +108,8 @@ final class CaseWorld {
                 unused -> other,
                 new Kept(),
                 new Seen(),
-                unused -> true);
+                unused -> true,
+                JobMoves.NONE);
     }
 
     static Evaluation evaluation(long id, Evaluation.Trigger trigger, long waitUntilMs) {

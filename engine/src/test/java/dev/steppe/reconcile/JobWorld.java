@@ -104,7 +104,8 @@ final class JobWorld {
                         return true;
                     }
                 },
-                unused -> true);
+                unused -> true,
+                JobMoves.NONE);
     }
 
     /** Commits a result, without the placements that {@code finds} rejects and their stops. */

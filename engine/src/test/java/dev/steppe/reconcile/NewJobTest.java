@@ -51,7 +51,8 @@ final class NewJobTest {
                 unused -> null,
                 unused -> job,
                 new NoNodes(),
-                unused -> true));
+                unused -> true,
+                JobMoves.NONE));
 
         assertEquals(withoutCounts(expected), Reconciler.ofNewJob(job));
     }

@@ -66,7 +66,8 @@ final class SystemWorld implements SystemNodes, NodeCheck, ReconcileInput.NodeSt
                 unused -> null,
                 versions::get,
                 this,
-                unused -> true);
+                unused -> true,
+                JobMoves.NONE);
     }
 
     @Override

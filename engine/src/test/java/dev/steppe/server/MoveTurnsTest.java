@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.api.AllocationReport;
-import dev.steppe.api.Engine;
 import dev.steppe.api.EngineAnswer;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.job.Job;
@@ -21,71 +20,17 @@ import dev.steppe.model.job.need.NetworkAsk;
 import dev.steppe.model.job.policy.Update;
 import dev.steppe.model.node.DrainSpec;
 import dev.steppe.model.placement.Allocation;
-import dev.steppe.model.placement.Assignment;
 import dev.steppe.model.placement.Move;
 import dev.steppe.model.placement.RebalanceGoal;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** When a stored move begins, and which moves an engine refuses or skips. */
-final class MoveTurnsTest {
-    private final ManualEngine manual = new ManualEngine();
-    private final Engine engine = manual.engine;
-
-    @BeforeEach
-    void register() {
-        manual.register(node("a"), node("b"), node("c"), node("d"));
-    }
-
-    @AfterEach
-    void close() {
-        manual.close();
-    }
-
-    /** The first allocations of the job run on these nodes, and are healthy. Any others are placed, and pending. */
-    private void adopt(Job job, String... nodeIds) {
-        manual.must(engine.adopt(IntStream.range(0, nodeIds.length)
-                .mapToObj(i -> Assignment.of(job, "g", i, nodeIds[i]))
-                .toList()));
-    }
-
-    private Move move(String job, int ordinal, String toNodeId) {
-        Allocation row = live(job, ordinal);
-        return new Move(row.slot(), row.nodeId(), toNodeId);
-    }
-
-    private Allocation live(String job, int ordinal) {
-        return manual.live(job).stream()
-                .filter(row -> row.slot().equals(new Allocation.Slot(JobKey.of(job), "g", ordinal)))
-                .findFirst()
-                .orElseThrow();
-    }
-
-    private void rebalance(Move... moves) {
-        manual.must(engine.rebalance(List.of(moves)));
-    }
-
-    private String refusal(Move... moves) {
-        return manual.refusal(engine.rebalance(List.of(moves)));
-    }
-
-    /** The states of the moves, once the leader has had the time to look at all of them again. */
-    private String states() {
-        manual.pass(1_000);
-        return engine.view().moves().stream()
-                .map(move -> move.state().name().toLowerCase(Locale.ROOT))
-                .collect(Collectors.joining(" "));
-    }
-
+final class MoveTurnsTest extends MoveScene {
     @Test
     void waitsForTheDeploymentOfItsJob() {
         manual.submit(Job.of("web", TaskGroup.of("g", 1, task())));
@@ -95,13 +40,13 @@ final class MoveTurnsTest {
         manual.start("web");
 
         assertEquals("moving", states());
-        assertEquals(List.of("d"), manual.nodesOf("web"));
+        assertEquals(List.of("a", "d"), manual.nodesOf("web"));
     }
 
     @Test
     void waitsForADrainOfItsGroup() {
         adopt(service("web", 2, task()), "c");
-        manual.must(engine.drain("c", DrainSpec.withoutDeadline()));
+        manual.must(engine().drain("c", DrainSpec.withoutDeadline()));
         rebalance(move("web", 1, "d"));
         assertEquals("waiting", states(), "the drain counts on the allocation that would move");
 
@@ -130,7 +75,7 @@ final class MoveTurnsTest {
     }
 
     @Test
-    void waitsForEarlierMovesOfItsJobAndToOrFromItsTarget() {
+    void holdsUpOnlyTheMovesThatNeedItAndSaysWhy() {
         adopt(service("slow", 2, task()), "a");
         adopt(service("same-target", 2, task()), "c", "c");
         adopt(service("into-source", 1, task()), "c");
@@ -142,7 +87,10 @@ final class MoveTurnsTest {
                 move("same-target", 1, "d"),
                 move("into-source", 0, "a"),
                 move("unrelated", 0, "e"));
-        assertEquals("waiting waiting waiting waiting moving", states());
+        assertEquals("waiting moving waiting moving moving", states());
+        assertEquals(
+                "group g has 1 allocation that is moving, missing or not healthy, and migrate.max_parallel is 1",
+                reason(0));
 
         manual.start("slow");
 
@@ -159,11 +107,14 @@ final class MoveTurnsTest {
         adopt(Job.of("arriving", listening), "a");
         rebalance(move("leaving", 0, "c"), move("arriving", 0, "b"));
         assertEquals("moving waiting", states());
+        assertEquals("another move has to leave node b first", reason(1));
+        manual.start("leaving");
+        assertEquals("allocations on node b have to end first", reason(1));
 
-        manual.report(engine.view().stoppingOn("b"), AllocationReport::complete);
+        manual.report(engine().view().stoppingOn("b"), AllocationReport::complete);
 
-        assertEquals("moving moving", states());
-        assertEquals(List.of("b"), manual.nodesOf("arriving"));
+        assertEquals("done moving", states());
+        assertEquals(List.of("a", "b"), manual.nodesOf("arriving"));
     }
 
     @Test
@@ -171,7 +122,7 @@ final class MoveTurnsTest {
         adopt(service("web", 3, task()), "a", "a", "a");
         rebalance(move("web", 0, "b"), move("web", 1, "c"));
         assertTrue(refusal(move("web", 2, "d")).contains("still waiting"));
-        manual.must(engine.cancelMoves());
+        manual.must(engine().cancelMoves());
         assertEquals("moving skipped", states());
 
         rebalance(move("web", 2, "d"));
@@ -182,14 +133,14 @@ final class MoveTurnsTest {
     @Test
     void movesNothingOfAHeldJob() {
         adopt(service("web", 2, task()), "a", "a");
-        manual.must(engine.hold(JobKey.of("web")));
+        manual.must(engine().hold(JobKey.of("web")));
 
         String reason = "web.g[0] cannot be moved: its job is held, and would start no successor";
-        assertEquals(reason, manual.refusal(engine.move(live("web", 0).id())));
+        assertEquals(reason, manual.refusal(engine().move(live("web", 0).id())));
         assertEquals(reason, refusal(move("web", 0, "b")));
         assertEquals(
                 List.of(),
-                manual.done(engine.planMoves(RebalanceGoal.even(), 9)).moves());
+                manual.done(engine().planMoves(RebalanceGoal.even(), 9)).moves());
         assertEquals(List.of("a", "a"), manual.nodesOf("web"));
     }
 
@@ -198,12 +149,12 @@ final class MoveTurnsTest {
         adopt(service("web", 2, task()), "a");
         rebalance(move("web", 0, "d"));
 
-        manual.must(engine.hold(JobKey.of("web")));
+        manual.must(engine().hold(JobKey.of("web")));
 
         assertEquals("skipped", states());
         assertEquals(
                 "its job is held, and would start no successor",
-                engine.view().moves().get(0).reason());
+                engine().view().moves().get(0).reason());
     }
 
     @Test
@@ -216,30 +167,31 @@ final class MoveTurnsTest {
         assertEquals(
                 Collections.nCopies(2, "web.g[0] cannot be moved: an update of its job is not finished"),
                 manual.live("web").stream()
-                        .map(row -> manual.refusal(engine.move(row.id())))
+                        .map(row -> manual.refusal(engine().move(row.id())))
                         .toList());
     }
 
     @Test
     void movesASingleAllocationAtOnceWhateverItsGroupCanSpare() {
         adopt(service("web", 2, task()), "a");
-        manual.must(engine.move(live("web", 0).id(), "d"));
+        manual.must(engine().move(live("web", 0).id(), "d"));
         assertEquals("d", live("web", 0).nodeId());
     }
 
     @Test
-    void placesTheSuccessorElsewhereIfOtherWorkTakesTheTarget() {
+    void stopsNothingIfOtherWorkTakesTheTargetOfAForcedMove() {
         adopt(service("web", 1, task()), "a");
+        List<Allocation> before = manual.live("web");
         Job filler = batch("filler", 1, Task.of("run", "exec", 8_000, 100))
                 .withConstraints(List.of(new Constraint("${node.unique.id}", "=", "d")));
-        CompletableFuture<EngineAnswer> move = engine.move(live("web", 0).id(), "d");
+        CompletableFuture<EngineAnswer> move = engine().move(live("web", 0).id(), "d");
         manual.submit(filler.withPriority(90));
         manual.must(move);
 
         assertEquals(List.of("d"), manual.nodesOf("filler"));
-        assertEquals(
-                "it went to node " + live("web", 0).nodeId() + " instead",
-                engine.view().moves().get(0).reason());
+        assertEquals(before, manual.live("web"));
+        assertEquals("skipped", states());
+        assertEquals("node d refuses it (cpu)", reason(0));
     }
 
     @Test
@@ -254,9 +206,9 @@ final class MoveTurnsTest {
         assertTrue(refusal(valid, move("web", 1, "nowhere")).contains("nowhere"));
         assertTrue(refusal(valid, move("work", 0, "b")).contains("only services"));
         assertTrue(refusal(valid, move("agent", 0, "b")).endsWith("its job runs on every node"));
-        assertTrue(manual.refusal(engine.rebalance(Collections.nCopies(10_000, valid)))
+        assertTrue(manual.refusal(engine().rebalance(Collections.nCopies(10_000, valid)))
                 .endsWith("it is listed twice"));
-        assertTrue(manual.refusal(engine.rebalance(Collections.nCopies(10_001, valid)))
+        assertTrue(manual.refusal(engine().rebalance(Collections.nCopies(10_001, valid)))
                 .contains("10001 moves"));
         assertEquals("", states());
     }

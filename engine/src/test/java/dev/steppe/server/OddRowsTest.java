@@ -227,6 +227,8 @@ final class OddRowsTest {
                         List.of(id)),
                 new Command.TimeOutAllocations(List.of(id)),
                 new Command.SettleDependencies(List.of(key)),
+                new Command.QueueMoves(
+                        List.of(new Command.ChangeMoves.Change(id, "n2")), List.of(id), JobKey.of("web")),
                 new Command.ChangeMoves(
                         Command.ChangeMoves.Step.QUEUE, List.of(new Command.ChangeMoves.Change(id, "n2"))),
                 new Command.AdoptWork(

@@ -91,7 +91,7 @@ final class AllocationRunner {
         interruption = earlier == null ? null : earlier.interruption();
         Health decided =
                 earlier != null && earlier.healthOf() == allocation.deploymentId() ? earlier.health() : Health.UNKNOWN;
-        health = new HealthTracker(allocation.group().update(), parts.loop().nowMs(), decided);
+        health = new HealthTracker(allocation.healthRules(), parts.loop().nowMs(), decided);
         gate = new StartGate(
                 parts.machine().bootId(), earlier, () -> any(TaskRunner::isResuming), () -> changed.accept(this));
         network = new AllocationNetwork(parts, allocation, this::advance, message -> fail("Setup Failure", message));
@@ -210,7 +210,7 @@ final class AllocationRunner {
         }
         services.update(newer, settings);
         if (isOtherDeployment) {
-            health = new HealthTracker(newer.group().update(), parts.loop().nowMs(), Health.UNKNOWN);
+            health = new HealthTracker(newer.healthRules(), parts.loop().nowMs(), Health.UNKNOWN);
         }
         advance();
     }

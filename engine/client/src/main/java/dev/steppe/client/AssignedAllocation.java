@@ -3,7 +3,9 @@ package dev.steppe.client;
 import dev.steppe.base.Api;
 import dev.steppe.base.Required;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.policy.Update;
 import dev.steppe.model.placement.Allocation.Slot;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
@@ -69,6 +71,15 @@ public record AssignedAllocation(
     /** Whether it takes over the data of its predecessor, and leaves its own to its replacement. */
     boolean keepsData() {
         return group().needs().stickyDisk() || group().needs().migrateDisk();
+    }
+
+    /**
+     * A deployment judges by its {@code update} block. A move or a drain is what awaits the health of other services.
+     */
+    Update healthRules() {
+        return deploymentId == 0 && job.type() == JobType.SERVICE
+                ? group().policies().migrate().healthRules(group().update())
+                : group().update();
     }
 
     /** The group that it runs. */

@@ -1,23 +1,21 @@
 package dev.steppe.leader.node;
 
+import dev.steppe.keyvalue.MovesUnderWay;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.Drain;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
-import dev.steppe.model.placement.Allocation.ClientStatus;
-import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
-import dev.steppe.reconcile.DisconnectTimeouts;
+import dev.steppe.reconcile.DisruptionBudget;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.Set;
-import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -34,8 +32,8 @@ final class DrainRound {
     /** Nodes that nothing has to leave any more. */
     final List<String> emptyNodes = new ArrayList<>();
 
-    /** Allocations of services that leave as soon as their group can spare them, each with its group. */
-    private final TreeMap<JobKey, SortedMap<AllocationId, String>> waiting = new TreeMap<>();
+    /** Allocations of services that leave as soon as their group can spare them. */
+    private final TreeMap<JobKey, SortedSet<AllocationId>> waiting = new TreeMap<>();
 
     private final StateView view;
     private final long nowMs;
@@ -87,7 +85,7 @@ final class DrainRound {
             if (isForced && !isMarked(row)) {
                 leave(row.id(), type);
             } else if (type == JobType.SERVICE && isConnected(node) && !isMarked(row)) {
-                waiting.computeIfAbsent(row.job(), key -> new TreeMap<>()).put(row.id(), row.group());
+                waiting.computeIfAbsent(row.job(), key -> new TreeSet<>()).add(row.id());
             }
         }
         if (drain != null && drain.spec().ignoresSystemJobs()) {
@@ -104,54 +102,18 @@ final class DrainRound {
 
     /** Takes as many of the waiting allocations as their groups can spare, the oldest first. */
     void spare() {
-        waiting.forEach((key, groupsById) -> {
+        waiting.forEach((key, ids) -> {
             JobVersion job = view.job(key);
             if (job == null || job.stopped()) {
                 return; // Its evaluation stops them.
             }
-            TreeMap<String, Integer> servingCounts = new TreeMap<>();
-            for (AllocationCursor row = view.cursorOfJob(key); row.next(); ) {
-                if (isServing(row)) {
-                    servingCounts.merge(row.group(), 1, Integer::sum);
-                }
-            }
-            groupsById.forEach((id, name) -> {
-                Optional<TaskGroup> group = job.spec().group(name);
-                int servingCount = servingCounts.getOrDefault(name, 0);
-                if (group.isPresent() && servingCount > keptCount(group.get())) {
-                    servingCounts.put(name, servingCount - 1);
+            DisruptionBudget budget = new DisruptionBudget(view, job, MovesUnderWay.ofJob(view, key), marked::contains);
+            for (AllocationId id : ids) {
+                if (budget.takeForDrain(Objects.requireNonNull(view.cursorAt(id)))) {
                     leave(id, JobType.SERVICE);
                 }
-            });
+            }
         });
-    }
-
-    /** How many allocations go on while others of the group migrate. */
-    private static int keptCount(TaskGroup group) {
-        return group.count() - group.policies().migrate().maxParallel();
-    }
-
-    /**
-     * Whether the group can rely on it: its client has reported its health, whichever, and it does not leave. A
-     * replacement counts from its first report on, so that the next allocation waits for it.
-     */
-    private boolean isServing(AllocationCursor row) {
-        if (row.isTerminal()
-                || row.status().health() == Health.UNKNOWN
-                || row.status().client() == ClientStatus.UNKNOWN
-                || isMarked(row)
-                || competesWithReplacement(row)) {
-            return false;
-        }
-        NodeRow node = view.node(row.nodeId());
-        return node != null && isConnected(node);
-    }
-
-    /** Its client is back, and a planner is about to stop either it or its replacement: the two count as one. */
-    private static boolean competesWithReplacement(AllocationCursor row) {
-        return !row.hasPlainHistory()
-                && row.history().next() != null
-                && DisconnectTimeouts.hasToReconnect(row.record());
     }
 
     private static boolean isConnected(NodeRow node) {

@@ -409,6 +409,12 @@ public enum ApplyRule {
     /** A plan keeps a gang on one value of the attribute that it requires. Before, such meta has no effect. */
     GANGS_HAVE_TOPOLOGY(4),
 
+    /**
+     * A move has phases, stops nothing without a successor, and ends when that is healthy; drains, moves and updates
+     * share the budget of a job. Before, a move is a mark to migrate, and each of the three has its own count.
+     */
+    MOVES_SECURE_SUCCESSORS(4),
+
     /** The stops of several jobs may share an entry. Before, each has its own. */
     STOPS_SHARE_ENTRIES(4);
 

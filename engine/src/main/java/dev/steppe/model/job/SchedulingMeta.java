@@ -8,6 +8,9 @@ import org.jspecify.annotations.Nullable;
 /** The rules for the meta by which a job states named amounts, limits and dependencies. Stateless, any thread. */
 @Internal
 public final class SchedulingMeta {
+    /** With {@code true} in the meta of a group, a move never runs an allocation beside its successor. */
+    public static final String STOPS_FIRST = "steppe_move_stops_first";
+
     private SchedulingMeta() {}
 
     /** Whether the job has amounts, limits or dependencies. */
@@ -70,10 +73,13 @@ public final class SchedulingMeta {
         if (group.maxLosses() == 0 && group.meta().containsKey(LossMeta.KEY)) {
             return "has an invalid " + LossMeta.KEY + ": write a whole number from 1 to " + LossMeta.MAX;
         }
-        String scoresDisk = group.meta().getOrDefault(AmountMeta.SCORES_DISK, "false");
-        return scoresDisk.equals("true") || scoresDisk.equals("false")
-                ? misplaced(group.meta(), "group")
-                : "has an invalid " + AmountMeta.SCORES_DISK + ": write true or false";
+        for (String key : List.of(AmountMeta.SCORES_DISK, STOPS_FIRST)) {
+            String flag = group.meta().getOrDefault(key, "false");
+            if (!flag.equals("true") && !flag.equals("false")) {
+                return "has an invalid " + key + ": write true or false";
+            }
+        }
+        return misplaced(group.meta(), "group");
     }
 
     private static String ofTask(Task task, JobType type) {
@@ -106,6 +112,6 @@ public final class SchedulingMeta {
         } else if (key.equals(Topology.REQUIRE_KEY) || key.equals(Topology.PREFER_KEY)) {
             return "job";
         }
-        return key.equals(AmountMeta.SCORES_DISK) || key.equals(LossMeta.KEY) ? "group" : "";
+        return key.equals(AmountMeta.SCORES_DISK) || key.equals(LossMeta.KEY) || key.equals(STOPS_FIRST) ? "group" : "";
     }
 }

@@ -26,6 +26,7 @@ public final class UnknownSettings {
             Topology.REQUIRE_KEY,
             Topology.PREFER_KEY,
             AmountMeta.SCORES_DISK,
+            SchedulingMeta.STOPS_FIRST,
             LossMeta.KEY);
 
     private UnknownSettings() {}

@@ -2,7 +2,7 @@ package dev.steppe.model.placement;
 
 import dev.steppe.base.Required;
 
-/** An allocation leaves its node for another: it is stopped there, and its successor is placed under the same name. */
+/** An allocation leaves its node for another: its successor is placed there under the same name. */
 public record Move(Allocation.Slot slot, String fromNodeId, String toNodeId) {
     /** Refuses null. */
     public Move {

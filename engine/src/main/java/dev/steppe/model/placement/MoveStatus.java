@@ -13,13 +13,16 @@ public final class MoveStatus {
 
     /** Later releases may add constants. */
     public enum State {
-        /** For its turn, or until its group can spare the allocation. */
+        /** For the budget of its job, or for its target; {@link MoveStatus#reason()} says which. */
         WAITING,
-        /** The allocation was told to leave, and its successor has not started yet. */
+        /** It has begun, and its successor is not healthy yet. */
         MOVING,
+        /** Its successor is healthy, and the allocation was told to stop. */
         DONE,
         /** It was canceled, or was no longer valid when its turn came. */
-        SKIPPED
+        SKIPPED,
+        /** Its successor has not become healthy. If that was started first, it is stopped and the allocation stays. */
+        FAILED
     }
 
     @Internal
@@ -39,10 +42,10 @@ public final class MoveStatus {
 
     /** Whether nothing more happens for it. */
     public boolean isOver() {
-        return state == State.DONE || state == State.SKIPPED;
+        return state == State.DONE || state == State.SKIPPED || state == State.FAILED;
     }
 
-    /** Why it was skipped, or that its successor went to another node; otherwise empty. */
+    /** Why it waits, was skipped or has failed; below apply level 4, also that its successor went to another node. */
     public String reason() {
         return reason;
     }

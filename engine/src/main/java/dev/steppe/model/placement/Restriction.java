@@ -38,6 +38,7 @@ public sealed interface Restriction permits QuotaShortage, Restriction.Limit, Re
     enum Claim implements Restriction {
         GRANTED("granted to a job ahead in the queue"),
         RESERVED("reserved for a job ahead in the queue"),
+        MOVES("held for queued moves"),
         /** Not the room of a node, but that of the quota or a limit which the same failure names. */
         ACCOUNT("the rest is kept for a job ahead in the queue"),
         /** Running allocations keep their earlier time limit. No allocation lacks a node for this reason. */

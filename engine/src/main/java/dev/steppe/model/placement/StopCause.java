@@ -38,6 +38,8 @@ public enum StopCause {
     AFTER_SUCCESS("after-success", "stopped after it had succeeded"),
     /** It had not ended long after the servers stopped it at its time limit. No further attempt follows. */
     HUNG("hung", "it did not end when it was stopped at its time limit"),
+    /** It was the successor in a move, and its predecessor goes on instead. */
+    MOVE_GIVEN_UP("move-given-up", "its move was given up"),
     /** The description is none that Steppe stores. */
     OTHER("other", "");
 

@@ -295,6 +295,29 @@ public final class ProposedState implements ProposedRows {
         placed.visit(job, 0, view, visitor);
     }
 
+    /**
+     * Takes back what {@link #visitLive} has counted for the allocations that run beside the successors of their moves.
+     */
+    public void discountMoving(JobKey job, LiveVisitor visitor) {
+        if (!view.hasMoves()) {
+            return;
+        }
+        for (AllocationCursor cursor = view.cursorOfJob(job); cursor.nextLive(cursor.position() + 1); ) {
+            AllocationId next =
+                    cursor.hasPlainHistory() ? null : cursor.history().next();
+            Allocation successor = next == null ? null : view.allocation(next);
+            NodeRow node = view.node(cursor.nodeId());
+            // The servers have set a status of an allocation that was replaced because its node was disconnected.
+            if (successor != null
+                    && !successor.isTerminal()
+                    && node != null
+                    && cursor.history().states().isEmpty()
+                    && !isStopped(cursor)) {
+                visitor.visit(cursor.group(), cursor.origin(), node, -1);
+            }
+        }
+    }
+
     /** Tracks the changes of the job from now on. */
     public Tracker track(JobKey job) {
         return new Tracker(job);

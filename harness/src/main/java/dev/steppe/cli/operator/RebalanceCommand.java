@@ -168,7 +168,7 @@ final class RebalanceCommand extends RemoteCommand {
     }
 
     private static boolean hasBegun(ApiMove move) {
-        return is(move, "moving") || is(move, "done");
+        return is(move, "moving") || is(move, "done") || is(move, "failed");
     }
 
     private static String idOf(JsonNode moves) {

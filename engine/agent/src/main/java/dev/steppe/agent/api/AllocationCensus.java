@@ -1,6 +1,7 @@
 package dev.steppe.agent.api;
 
 import dev.steppe.agent.api.JobCondition.Kind;
+import dev.steppe.keyvalue.MovesUnderWay;
 import dev.steppe.keyvalue.ProgressReader;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
@@ -242,6 +243,9 @@ final class AllocationCensus {
     }
 
     private void add(AllocationCursor row) {
+        if (MovesUnderWay.isSpare(view, row)) {
+            return;
+        }
         if (!type.runsToCompletion()) {
             noteLoss(row);
         }

@@ -20,7 +20,7 @@ public record ApiMove(
         String fromNodeId,
         String toNodeId,
 
-        @JsonPropertyDescription("waiting, moving, done or skipped") @Omitted @Nullable
+        @JsonPropertyDescription("waiting, moving, done, failed or skipped") @Omitted @Nullable
         String state,
 
         @Omitted @Nullable String reason) {

@@ -15,6 +15,7 @@ import dev.steppe.agent.state.Found;
 import dev.steppe.agent.state.RegionState;
 import dev.steppe.agent.state.RegionState.Table;
 import dev.steppe.command.Command;
+import dev.steppe.keyvalue.MoveReport;
 import dev.steppe.keyvalue.Namespace;
 import dev.steppe.keyvalue.StoredMove;
 import dev.steppe.model.job.Job;
@@ -156,7 +157,9 @@ final class RebalanceRoutes {
                     view,
                     moves.valueStream()
                             .map(move -> move(new Description(move), nodeIds))
-                            .toList());
+                            .toList(),
+                    List.of(),
+                    null);
         });
     }
 
@@ -173,7 +176,7 @@ final class RebalanceRoutes {
     private static Found status(Call call, RegionState state) {
         return Found.of(
                 state,
-                () -> StoredMove.statusIn(state.view()).values().stream()
+                () -> MoveReport.of(state.view()).values().stream()
                         .map(status -> ApiMove.of(status, call.region().ids()))
                         .toList(),
                 Table.KEY_VALUES,

@@ -18,7 +18,6 @@ import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.NetworkAsk;
 import dev.steppe.model.job.need.VolumeAsk;
-import dev.steppe.model.job.policy.Migrate;
 import dev.steppe.model.job.policy.Update;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -159,17 +158,6 @@ public final class JobCheck {
         Update update = group.update();
         if (!type.runsToCompletion() && update.staggerMs() != Update.DEFAULT.staggerMs()) {
             findings.add(Severity.IGNORED, "Update.Stagger", "has no effect: min_healthy_time paces an update");
-        }
-        Migrate migrate = group.policies().migrate();
-        String byUpdate = "has no effect: the block update says when an allocation is healthy";
-        if (migrate.health() != Migrate.DEFAULT.health()) {
-            findings.add(Severity.IGNORED, "Migrate.HealthCheck", byUpdate);
-        }
-        if (migrate.minHealthyTimeMs() != Migrate.DEFAULT.minHealthyTimeMs()) {
-            findings.add(Severity.IGNORED, "Migrate.MinHealthyTime", byUpdate);
-        }
-        if (migrate.healthyDeadlineMs() != Migrate.DEFAULT.healthyDeadlineMs()) {
-            findings.add(Severity.IGNORED, "Migrate.HealthyDeadline", byUpdate);
         }
     }
 }

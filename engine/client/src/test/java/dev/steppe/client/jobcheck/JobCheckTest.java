@@ -97,7 +97,6 @@ final class JobCheckTest {
             IGNORED     | header.Connection | service {; port = "80"; check {; type = "http"; header { Connection = ["a"] }; }; } | ''
             IGNORED     | network.dns has no effect | network {; dns { servers = ["192.0.2.1"] }; } | driver = "raw_exec"; config { command = "a" }
             IGNORED     | update.stagger | update { stagger = "1s" } | ''
-            IGNORED     | migrate.min_healthy_time | migrate { min_healthy_time = "1s" } | ''
             IGNORED     | restart.render_templates | restart { render_templates = true } | ''
             INVALID     | (Actions[0].Command) is missing | '' | action "a" { args = ["b"] }
             INVALID     | (Actions[0].Name) must have 1 to 128 | '' | action "a b" { command = "b" }

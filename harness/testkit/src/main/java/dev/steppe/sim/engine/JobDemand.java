@@ -2,6 +2,7 @@ package dev.steppe.sim.engine;
 
 import dev.steppe.keyvalue.BatchRun;
 import dev.steppe.keyvalue.JobGate;
+import dev.steppe.keyvalue.StoredMove;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
@@ -50,6 +51,7 @@ import org.jspecify.annotations.Nullable;
  *       time.
  *   <li>for a deployment, but only while it has its canaries and awaits promotion; or while it is paused or has failed,
  *       unless a group without canaries has lost an allocation of that version.
+ *   <li>for queued moves, but only on the source and the target of one that holds room.
  *   <li>after lost races, but only for a minute.
  *   <li>as a system job, but only on a node where it has failed, until it is submitted or evaluated by hand; and during
  *       a deployment.
@@ -176,7 +178,7 @@ final class JobDemand {
     private String problem(JobVersion current, TaskGroup group) {
         Set<Integer> names = new HashSet<>(); // look-up only
         for (Allocation row : NodeUsage.ofGroup(live, current.key(), group.name())) {
-            if (row.status().client() == ClientStatus.UNKNOWN) {
+            if (row.status().client() == ClientStatus.UNKNOWN || isOnTrial(row)) {
                 continue;
             }
             if (!names.add(row.slot().ordinal())) {
@@ -199,11 +201,24 @@ final class JobDemand {
     int missingCount(TaskGroup group) {
         int count = group.count();
         for (Allocation row : allocations) {
-            if (row.slot().group().equals(group.name()) && (!row.isTerminal() || keepsItsName(row, group))) {
+            if (row.slot().group().equals(group.name())
+                    && (row.isTerminal() ? keepsItsName(row, group) : !isOnTrial(row))) {
                 count--;
             }
         }
         return count;
+    }
+
+    /** Whether a stored move lets the live allocation run on its target, beside a live predecessor of its name. */
+    boolean isOnTrial(Allocation row) {
+        Allocation previous = row.previous() == null ? null : view.allocation(row.previous());
+        StoredMove move = previous == null || previous.isTerminal() ? null : StoredMove.of(view, previous.id());
+        return previous != null
+                && move != null
+                && move.phase() == StoredMove.Phase.PAIRED
+                && move.toNodeId().equals(row.nodeId())
+                && previous.slot().equals(row.slot())
+                && row.id().equals(previous.history().next());
     }
 
     private boolean keepsItsName(Allocation row, TaskGroup group) {

@@ -14,6 +14,7 @@ import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Move;
+import dev.steppe.model.placement.MovePlan;
 import dev.steppe.model.placement.RebalanceGoal;
 import dev.steppe.model.quota.QuotaLimit;
 import dev.steppe.model.refusal.RefusalCode;
@@ -99,10 +100,12 @@ final class JobOperator {
                 && new JobDemand(world.view(), job.key()).live().isEmpty()) {
             return; // The rebalancer makes room only beside live members.
         }
-        List<Move> moves = REBALANCER.plan(world.view(), goal, MOVES_MAX).moves();
+        MovePlan plan = REBALANCER.plan(world.view(), goal, MOVES_MAX);
+        List<Move> moves = plan.moves();
         WorkChecker.checkPlan(world.view(), moves, world.findings());
         if (!moves.isEmpty()) {
-            propose(MoveRequests.queue(world.view(), moves));
+            propose(MoveRequests.queue(
+                    world.view(), moves, plan.outages(), plan.roomFor().orElse(null)));
         }
     }
 

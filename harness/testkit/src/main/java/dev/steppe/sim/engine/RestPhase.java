@@ -1,9 +1,10 @@
 package dev.steppe.sim.engine;
 
 import dev.steppe.check.InvariantViolated;
-import dev.steppe.fsm.MoveCommands;
+import dev.steppe.fsm.UntrackedMoves;
 import dev.steppe.keyvalue.DependencyRows;
 import dev.steppe.keyvalue.JobGate;
+import dev.steppe.keyvalue.MoveReport;
 import dev.steppe.keyvalue.ProgressReader;
 import dev.steppe.keyvalue.StoredMove;
 import dev.steppe.model.config.ApplyRule;
@@ -244,21 +245,44 @@ final class RestPhase {
                 return new Unrest("PL25", key + " still waits for " + gate.reasons(view, key));
             }
         }
-        for (Map.Entry<AllocationId, MoveStatus> move :
-                StoredMove.statusIn(view).entrySet()) {
-            if (!move.getValue().isOver()) {
-                Allocation row = Objects.requireNonNull(view.allocation(move.getKey()));
-                if (move.getValue().state() == MoveStatus.State.WAITING && MoveCommands.canSpare(view, row)) {
-                    return new Unrest("PL26", "does not begin: " + move.getValue());
-                }
-                break; // Later moves may await this one.
-            }
+        Unrest ofMoves = unrestOfMoves(view);
+        if (ofMoves != null) {
+            return ofMoves;
         }
         boolean areLimitsFree = IntStream.range(0, view.nodeCount())
                 .mapToObj(view::shuttingDownOn)
                 .flatMap(List::stream)
                 .allMatch(row -> row.held().limits().isEmpty());
         return areLimitsFree ? null : new Unrest("PL24", "stopped allocations keep their parts of limits");
+    }
+
+    /** The first waiting move may only wait for its job, or for a reason that the leader has stored. */
+    private static @Nullable Unrest unrestOfMoves(StateView view) {
+        boolean isFirst = true; // Later moves may await earlier ones.
+        for (Map.Entry<AllocationId, MoveStatus> move : MoveReport.of(view).entrySet()) {
+            StoredMove stored = Objects.requireNonNull(StoredMove.of(view, move.getKey()));
+            Allocation row = Objects.requireNonNull(view.allocation(move.getKey()));
+            if (stored.phase().isUnderWay()) {
+                return new Unrest("PL26", "does not end: " + move.getValue(), true);
+            } else if (isFirst && move.getValue().state() == MoveStatus.State.WAITING) {
+                boolean mayBegin = stored.phase() == StoredMove.Phase.UNTRACKED
+                        ? UntrackedMoves.canSpare(view, row)
+                        : stored.reason().isEmpty() && isWhole(view, row.slot().job());
+                if (mayBegin) {
+                    return new Unrest("PL26", "does not begin: " + move.getValue());
+                }
+            }
+            isFirst &= move.getValue().isOver();
+        }
+        return null;
+    }
+
+    /** Whether the job has no deployment, and all its allocations are healthy. */
+    private static boolean isWhole(StateView view, JobKey key) {
+        JobVersion job = Objects.requireNonNull(view.job(key));
+        return view.activeDeployment(job) == null
+                && view.countOfJob(key, row -> !row.isTerminal() && row.status().health() == Allocation.Health.HEALTHY)
+                        >= job.spec().totalCount();
     }
 
     private @Nullable Unrest unrestOfClients(StateView view) {

@@ -21,7 +21,7 @@ const GOALS = [
 ];
 /** The name of an amount is a measure too. */
 const MEASURES = ['count', 'cpu', 'memory', 'disk'];
-const TONES = { waiting: 'wait', moving: 'busy', done: 'ok', skipped: 'idle' };
+const TONES = { waiting: 'wait', moving: 'busy', done: 'ok', failed: 'bad', skipped: 'idle' };
 
 export function MovesPage() {
   return html`
@@ -108,7 +108,8 @@ function Plan({ plan: { Moves: moves, Summary: summary, Complete: isComplete, at
   const run = () => request('PUT', PATH, { body: { Moves: moves } }).then(onStarted);
   const action = moves.length > 0 && html`
     <${Action} label="Run" primary title="Run ${title}?" action=${run} done="The moves have begun" body=${html`
-      <p>Each allocation is stopped and started again on its target, at the pace of its migrate block.</p>
+      <p>Each allocation is replaced on its target, at the pace of its migrate block. Where its job allows two at once,
+        it stops only when its successor is healthy.</p>
       <p>The plan is refused if an allocation has left its node. A move that no longer fits is skipped.</p>`} />`;
   return html`
     <${Card} title="Plan: ${moves.length > 0 ? title : 'nothing to move'}" actions=${action} flush>

@@ -1,0 +1,235 @@
+package dev.steppe.rebalance;
+
+import dev.steppe.keyvalue.StoredMove;
+import dev.steppe.keyvalue.StoredMove.Phase;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.planner.NodeAmounts;
+import dev.steppe.state.StateView;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** The stored moves that the leader still has to look after, by job and by node. Owned by {@link MoveRunner}. */
+final class OpenMoves {
+    private static final Comparator<Item> ORDER = Comparator.comparingLong(item -> item.position);
+
+    private final Map<AllocationId, Item> byId = new HashMap<>(); // look-up only
+    private final Map<JobKey, OfJob> jobs = new HashMap<>(); // look-up only
+    private final Map<String, OfNode> nodes = new HashMap<>(); // look-up only
+
+    /** All that are not over. */
+    final NavigableSet<Item> open = newSet();
+
+    final NavigableSet<Item> underWay = newSet();
+    /** Those that are done, and keep the room that they have made for a job. */
+    final NavigableSet<Item> keeping = newSet();
+
+    /** One move. The runner changes its copy of the row when it proposes a change, and reads it again from views. */
+    static final class Item {
+        final AllocationId id;
+        final long position;
+        final OfJob job;
+        final OfNode source;
+        final OfNode target;
+        final NodeAmounts amounts;
+        private StoredMove move;
+        private long modifyIndex;
+        private List<NavigableSet<Item>> lines = List.of();
+
+        private Item(Allocation row, StoredMove move, OfJob job, OfNode source, OfNode target) {
+            id = row.id();
+            position = move.position();
+            amounts = NodeAmounts.of(row.resources(), row.held());
+            this.move = move;
+            this.job = job;
+            this.source = source;
+            this.target = target;
+        }
+
+        StoredMove move() {
+            return move;
+        }
+
+        /** Whether the allocation still has its part of the source. */
+        boolean isToLeave() {
+            return isToArrive() || move.phase() == Phase.PAIRED;
+        }
+
+        /** Whether the successor is still to be placed. */
+        boolean isToArrive() {
+            return move.phase() == Phase.WAITING || move.phase().isPlacing();
+        }
+
+        /** Leaves the lines in which it waits, and joins these. */
+        void waitIn(List<NavigableSet<Item>> newLines) {
+            lines.forEach(line -> line.remove(this));
+            lines = newLines;
+            lines.forEach(line -> line.add(this));
+        }
+    }
+
+    /** The moves of a job or a node. */
+    static class Party {
+        /** Those that are not over. */
+        final NavigableSet<Item> open = newSet();
+
+        final NavigableSet<Item> underWay = newSet();
+        /** The line of those that wait for the job's budget, or for the pace of the target. */
+        final NavigableSet<Item> forTurn = newSet();
+        /** The line of those that their target does not take yet. */
+        final NavigableSet<Item> forRoom = newSet();
+        /** Log time of the last begin or end of one of the moves; -1 until the runner has seen that. */
+        long progressMs = -1;
+    }
+
+    static final class OfJob extends Party {
+        final JobKey key;
+
+        private OfJob(JobKey key) {
+            this.key = key;
+        }
+    }
+
+    static final class OfNode extends Party {
+        final String id;
+        /** The moves to it that have failed, by position. */
+        private final TreeMap<Long, Item> failed = new TreeMap<>();
+
+        int arrivingCount;
+        /** What the moves to it need that hold their room and have no successor yet. */
+        NodeAmounts promised = NodeAmounts.NONE;
+        /** What is still to leave it, less what is still to arrive. */
+        NodeAmounts relief = NodeAmounts.NONE;
+
+        private long successIndex;
+
+        private OfNode(String id) {
+            this.id = id;
+        }
+
+        /** How many moves to it have failed since the last that was done. */
+        long failureCount() {
+            failed.values().removeIf(item -> item.modifyIndex < successIndex);
+            return failed.size();
+        }
+    }
+
+    static NavigableSet<Item> newSet() {
+        return new TreeSet<>(ORDER);
+    }
+
+    void clear() {
+        byId.clear();
+        jobs.clear();
+        nodes.clear();
+        open.clear();
+        underWay.clear();
+        keeping.clear();
+    }
+
+    boolean isEmpty() {
+        return open.isEmpty() && keeping.isEmpty();
+    }
+
+    @Nullable
+    Item item(AllocationId id) {
+        return byId.get(id);
+    }
+
+    @Nullable
+    OfJob job(JobKey key) {
+        return jobs.get(key);
+    }
+
+    @Nullable
+    OfNode node(String nodeId) {
+        return nodes.get(nodeId);
+    }
+
+    /** Follows the row of the allocation's move. Returns its item; null if there is no such row, or none is needed. */
+    @Nullable
+    Item read(AllocationId id, StateView view) {
+        StoredMove move = StoredMove.of(view, id);
+        Allocation row = view.allocation(id);
+        if (move != null && move.phase() == Phase.UNTRACKED) {
+            move = move.isWaiting(view.cursorAt(id)) ? move.in(Phase.WAITING, "") : null;
+        }
+        Item item = byId.get(id);
+        if (item != null && (move == null || row == null || move.position() != item.position)) {
+            count(item, -1);
+            item.waitIn(List.of());
+            byId.remove(id);
+            item = null;
+        }
+        if (move == null || row == null) {
+            if (byId.isEmpty()) {
+                clear();
+            }
+            return null;
+        }
+        if (item == null) {
+            OfJob job = jobs.computeIfAbsent(row.slot().job(), OfJob::new);
+            OfNode source = nodes.computeIfAbsent(row.nodeId(), OfNode::new);
+            item = new Item(row, move, job, source, nodes.computeIfAbsent(move.toNodeId(), OfNode::new));
+            byId.put(id, item);
+            count(item, 1);
+        }
+        item.modifyIndex =
+                Objects.requireNonNull(StoredMove.TABLE.stored(view, id)).modifyIndex();
+        if (move.phase() == Phase.DONE && (move.terms().roomFor() == null || move.holdsRoom())) {
+            item.target.successIndex = Math.max(item.target.successIndex, item.modifyIndex);
+        }
+        change(item, move);
+        return item;
+    }
+
+    /** Replaces the copy of the row. */
+    void change(Item item, StoredMove move) {
+        count(item, -1);
+        item.move = move;
+        count(item, 1);
+        if (move.phase() != Phase.WAITING) {
+            item.waitIn(List.of());
+        }
+    }
+
+    /** Adds (1) or removes (-1) the move wherever its phase counts. */
+    private void count(Item item, int sign) {
+        Phase phase = item.move.phase();
+        NodeAmounts amounts = item.amounts.times(sign);
+        for (Party party : List.of(item.job, item.source, item.target)) {
+            enter(party.open, item, sign > 0 && !phase.isOver());
+            enter(party.underWay, item, sign > 0 && phase.isUnderWay());
+        }
+        enter(open, item, sign > 0 && !phase.isOver());
+        enter(underWay, item, sign > 0 && phase.isUnderWay());
+        enter(keeping, item, sign > 0 && phase.isOver() && item.move.holdsRoom());
+        item.target.failed.compute(
+                item.position, (position, before) -> sign > 0 && phase == Phase.FAILED ? item : null);
+        item.target.arrivingCount += phase.isUnderWay() ? sign : 0;
+        if (item.isToArrive()) {
+            item.target.relief = item.target.relief.minus(amounts);
+            item.target.promised = item.move.holdsRoom() ? item.target.promised.plus(amounts) : item.target.promised;
+        }
+        if (item.isToLeave()) {
+            item.source.relief = item.source.relief.plus(amounts);
+        }
+    }
+
+    private static void enter(Set<Item> set, Item item, boolean isMember) {
+        if (isMember) {
+            set.add(item);
+        } else {
+            set.remove(item);
+        }
+    }
+}

@@ -1,0 +1,155 @@
+package dev.steppe.rebalance;
+
+import dev.steppe.base.InvariantBroken;
+import dev.steppe.feasible.PlacementConstraints;
+import dev.steppe.feasible.PluginChecks;
+import dev.steppe.keyvalue.StoredMove;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.planner.NodeAmounts;
+import dev.steppe.planner.NodeClaim;
+import dev.steppe.planner.NodeClaim.Reservation;
+import dev.steppe.planner.PlacementTrial;
+import dev.steppe.rebalance.OpenMoves.Item;
+import dev.steppe.state.StateView;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Whether the target of a move takes its successor, now or after other moves. Owned by {@link MoveRunner}. */
+final class TargetCheck {
+    private final PluginChecks checks;
+    private final Function<String, List<Reservation>> reservations;
+    private @Nullable PlacementTrial trial;
+
+    /** Why the target does not take the successor, and whether that may change. */
+    record Objection(String reason, boolean isTransient) {}
+
+    TargetCheck(PluginChecks checks, Function<String, List<Reservation>> reservations) {
+        this.checks = checks;
+        this.reservations = reservations;
+    }
+
+    /** Lets go of the last view. */
+    void clear() {
+        trial = null;
+    }
+
+    /** Why a move that holds no room yet must not take any: it would delay a waiting job. Null if it may. */
+    @Nullable
+    String delayedJob(Item item, StateView view) {
+        List<Reservation> all = reservations.apply(item.target.id);
+        NodeRow target = view.node(item.target.id);
+        if (all.isEmpty() || target == null) {
+            return null;
+        }
+        List<Reservation> binding =
+                all.stream().filter(each -> !makesRoomFor(item, each, view)).toList();
+        NodeAmounts free = NodeAmounts.freeOn(target.ordinal(), view).minus(item.target.promised);
+        NodeAmounts spare = NodeClaim.spare(free, binding, any -> true, Long.MAX_VALUE);
+        return spare.covers(item.amounts)
+                ? null
+                : "node " + item.target.id + " is reserved for job "
+                        + binding.get(0).precedence().job().id();
+    }
+
+    /** Whether the request says so, or the moves leave on the source what the job has reserved on the target. */
+    private boolean makesRoomFor(Item item, Reservation reservation, StateView view) {
+        JobKey key = reservation.precedence().job();
+        JobKey roomFor = item.move().terms().roomFor();
+        JobVersion job = view.job(key);
+        NodeRow source = view.node(item.source.id);
+        if (roomFor != null || job == null || source == null) {
+            return key.equals(roomFor);
+        }
+        return source.isReady()
+                && reservations.apply(item.source.id).stream()
+                        .allMatch(other -> other.precedence().job().equals(key))
+                && NodeAmounts.freeOn(source.ordinal(), view)
+                        .plus(item.source.relief)
+                        .covers(reservation.amounts())
+                && job.spec().groups().stream()
+                        .map(group -> new PlacementTrial.Work(job, group, 0))
+                        .allMatch(work -> tried(view, own -> own.violation(work, source.ordinal())) == null);
+    }
+
+    /** Why the target does not take the successor of {@code row} now; null if it does. */
+    @Nullable
+    Objection objection(Item item, Allocation row, StateView view) {
+        NodeRow target = view.node(item.target.id);
+        String refusal = refusal(item, row, view);
+        if (target == null || !target.isReady()) {
+            return new Objection(Objects.requireNonNull(refusal), false);
+        } else if (refusal == null) {
+            return leavesRoomForEarlierMoves(item, target, view)
+                    ? null
+                    : new Objection("earlier moves need the room on node " + item.target.id, true);
+        }
+        JobVersion job = Objects.requireNonNull(view.job(item.job.key));
+        TaskGroup group = job.spec().group(row.slot().group()).orElseThrow();
+        if (hasPrecursor(item, item.target, other -> other.source.equals(item.target))) {
+            return new Objection("another move has to leave node " + item.target.id + " first", true);
+        } else if (PlacementConstraints.isAboutSiblings(job.spec(), group)
+                && hasPrecursor(item, item.job, any -> true)) {
+            return new Objection("another move of its job has to be made first", true);
+        }
+        boolean mayFreeParts = view.shuttingDownOn(target.ordinal()).stream()
+                .anyMatch(other -> other.held().hasParts());
+        return mayFreeParts
+                ? new Objection("allocations on node " + item.target.id + " have to end first", true)
+                : new Objection(refusal, false);
+    }
+
+    /** Why the planner would not place the successor on the target; null if it would. */
+    @Nullable
+    String refusal(Item item, Allocation row, StateView view) {
+        return tried(view, own -> MoveRequests.refusal(own, view, row, item.target.id));
+    }
+
+    /** Only moves that are earlier or under way count, so that no two wait for each other. */
+    private static boolean hasPrecursor(Item item, OpenMoves.Party party, Predicate<Item> isOfUse) {
+        return Stream.concat(party.underWay.stream(), party.open.headSet(item).stream())
+                .anyMatch(other -> other.isToLeave() && isOfUse.test(other));
+    }
+
+    /** Whether the earlier moves to the target that hold room still fit, each after the departures before it. */
+    private static boolean leavesRoomForEarlierMoves(Item item, NodeRow target, StateView view) {
+        NodeAmounts sum = item.amounts;
+        for (Item other : item.target.underWay) {
+            boolean isArriving = other.target.equals(item.target) && other.isToArrive();
+            sum = isArriving ? sum.plus(other.amounts) : sum;
+        }
+        NodeAmounts peak = sum;
+        for (Item other : item.target.open.headSet(item)) {
+            if (other.source.equals(item.target)) {
+                sum = other.isToLeave() ? sum.minus(other.amounts) : sum;
+            } else if (other.move().phase() == StoredMove.Phase.WAITING
+                    && other.move().holdsRoom()) {
+                sum = sum.plus(other.amounts);
+                peak = peak.max(sum);
+            }
+        }
+        return item.amounts.covers(peak)
+                || NodeAmounts.freeOn(target.ordinal(), view).covers(peak);
+    }
+
+    private @Nullable String tried(StateView view, Function<PlacementTrial, @Nullable String> question) {
+        try {
+            PlacementTrial own = trial == null ? new PlacementTrial(view, List.of(), checks) : trial;
+            trial = own;
+            own.reset(view);
+            return question.apply(own);
+        } catch (InvariantBroken e) {
+            throw e;
+        } catch (RuntimeException | LinkageError | AssertionError | StackOverflowError e) {
+            trial = null;
+            return "it cannot be planned: " + e; // A check of the embedder threw.
+        }
+    }
+}

@@ -1,0 +1,203 @@
+package dev.steppe.reconcile;
+
+import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.node.NodeStatus;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Allocation.ClientStatus;
+import dev.steppe.model.placement.Allocation.Health;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.StopCause;
+import dev.steppe.model.rollout.Deployment;
+import dev.steppe.state.AllocationCursor;
+import dev.steppe.state.StateReads;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How much of a job moves, drains and updates may disrupt together
+ * ({@code engine/docs/operate/rebalancing.md#the-budget-of-a-job}). Created for one state, and used by one thread.
+ *
+ * <p>Nothing is stored: each of the three counts what the group lacks, whatever the cause, and takes another allocation
+ * only while that is below its own {@code max_parallel}. So together they never pass the larger of the two limits. An
+ * allocation counts as lacking from the begin of its move until its successor is healthy, also if it runs meanwhile.
+ *
+ * <p>For example, a group has count 6, {@code migrate.max_parallel} 1 and {@code update.max_parallel} 2. While one
+ * allocation moves, a drain takes none. If a drain has taken one when an update begins, the update takes one more.
+ *
+ * <p>A move can always wait, so it is the strictest: it also yields to deployments, to drains and to the job's other
+ * groups. A drain must get past an allocation that stays unhealthy for reasons of its own, and an update may be what
+ * repairs it, so neither counts such an allocation.
+ */
+public final class DisruptionBudget {
+    private final StateReads state;
+    private final JobVersion job;
+    private final JobMoves moves;
+    private final Predicate<AllocationId> isTaken;
+    private final @Nullable Deployment active;
+    private final Map<String, Tally> tallies = new HashMap<>(); // by group; look-up only
+    private final List<AllocationId> ailing = new ArrayList<>();
+
+    /** The live allocations of one group that stay. */
+    private static final class Tally {
+        /** The names that have a healthy allocation. */
+        private final BitSet serving = new BitSet();
+
+        /** The allocations on which a drain may rely. */
+        private int settledCount;
+
+        private boolean isDrained;
+    }
+
+    /** Reads all live allocations of the job. */
+    public DisruptionBudget(StateReads state, JobVersion job, JobMoves moves) {
+        this(state, job, moves, id -> false);
+    }
+
+    /** The same; {@code isTaken} accepts the allocations that are told to leave by entries which the state lacks. */
+    public DisruptionBudget(StateReads state, JobVersion job, JobMoves moves, Predicate<AllocationId> isTaken) {
+        this.state = state;
+        this.job = job;
+        this.moves = moves;
+        this.isTaken = isTaken;
+        active = state.activeDeployment(job);
+        for (AllocationCursor row = state.cursorOfJob(job.key()); row.nextLive(row.position() + 1); ) {
+            Tally tally = tallyOf(row.group());
+            NodeRow node = state.node(row.nodeId());
+            tally.isDrained |= node != null && node.eligibility() == NodeRow.Eligibility.DRAINING;
+            tally.settledCount += isSettled(row) ? 1 : 0;
+            if (isServing(row)) {
+                tally.serving.set(row.ordinal());
+            } else {
+                ailing.add(row.id());
+            }
+        }
+    }
+
+    private Tally tallyOf(String group) {
+        return tallies.computeIfAbsent(group, unused -> new Tally());
+    }
+
+    private boolean stays(AllocationCursor row) {
+        NodeRow node = state.node(row.nodeId());
+        AllocationId id = row.id();
+        return node != null
+                && (node.status() == NodeStatus.READY || node.status() == NodeStatus.INITIALIZING)
+                && !row.transition().migrate()
+                && !isTaken.test(id)
+                && !moves.leaving().contains(id)
+                && !moves.isOnTrial(id);
+    }
+
+    private boolean isServing(AllocationCursor row) {
+        return row.status().health() == Health.HEALTHY && row.status().client() == ClientStatus.RUNNING && stays(row);
+    }
+
+    /** A replacement counts from the report of its health on, so that the next allocation waits for it. */
+    private boolean isSettled(AllocationCursor row) {
+        return row.status().health() != Health.UNKNOWN
+                && row.status().client() != ClientStatus.UNKNOWN
+                && !isSpoiled(row)
+                && !competesWithReplacement(row)
+                && stays(row);
+    }
+
+    /** Whether the active deployment or a move has put an unhealthy allocation in the place of another. */
+    private boolean isSpoiled(AllocationCursor row) {
+        if (row.status().health() != Health.UNHEALTHY || !state.follows(ApplyRule.MOVES_SECURE_SUCCESSORS)) {
+            return false;
+        }
+        AllocationId previousId = row.previous();
+        Allocation previous = previousId == null ? null : state.allocation(previousId);
+        return previous != null
+                && (previous.status().cause() == StopCause.MOVED
+                        || (active != null && row.origin().deploymentId() == active.id()));
+    }
+
+    /** Its client is back, and a planner is about to stop either it or its replacement: the two count as one. */
+    private static boolean competesWithReplacement(AllocationCursor row) {
+        return !row.hasPlainHistory()
+                && row.history().next() != null
+                && DisconnectTimeouts.hasToReconnect(row.record());
+    }
+
+    /** The live allocations that do not serve. A move of one of them takes nothing more from its group. */
+    public List<AllocationId> ailing() {
+        return ailing;
+    }
+
+    /** How many other names of its group have a healthy allocation that stays. */
+    public int servingCountBeside(Allocation row) {
+        BitSet serving = tallyOf(row.slot().group()).serving;
+        return serving.cardinality() - (serving.get(row.slot().ordinal()) ? 1 : 0);
+    }
+
+    /** Why the live allocation must not move now; null if it may. */
+    public @Nullable String refusalOfMove(Allocation row) {
+        TaskGroup own = job.spec().group(row.slot().group()).orElse(null);
+        if (own == null || active != null || !row.origin().isOf(job)) {
+            return "its job is being updated";
+        } else if (tallyOf(own.name()).isDrained) {
+            return "an allocation of its group is on a draining node";
+        }
+        for (TaskGroup group : job.spec().groups()) {
+            int lackingCount = group.count() - tallyOf(group.name()).serving.cardinality();
+            if (lackingCount > 0 && !group.name().equals(own.name())) {
+                return "the groups of a job move one after another, and " + lacks(group, lackingCount);
+            }
+        }
+        int lackingCount = own.count() - 1 - servingCountBeside(row);
+        int limit = own.policies().migrate().maxParallel();
+        return lackingCount < limit ? null : lacks(own, lackingCount) + ", and migrate.max_parallel is " + limit;
+    }
+
+    private static String lacks(TaskGroup group, int count) {
+        return "group " + group.name() + " has " + count
+                + (count == 1 ? " allocation that is" : " allocations that are") + " moving, missing or not healthy";
+    }
+
+    /** Takes the live allocation for a drain, if its group can spare it. One that moves leaves by its move. */
+    public boolean takeForDrain(AllocationCursor row) {
+        TaskGroup group = job.spec().group(row.group()).orElse(null);
+        Tally tally = tallyOf(row.group());
+        if (group == null || moves.leaving().contains(row.id())) {
+            return false;
+        } else if (moves.isOnTrial(row.id()) || isSpoiled(row)) {
+            return true; // It counts as lacking already.
+        } else if (group.count() - tally.settledCount
+                >= group.policies().migrate().maxParallel()) {
+            return false;
+        }
+        tally.settledCount--;
+        return true;
+    }
+
+    /**
+     * How many allocations of a group an update may replace now.
+     *
+     * @param limit {@code update.max_parallel}, less the allocations of the deployment that are not healthy yet
+     * @param missingCount allocations that the same plan places for other reasons
+     * @param leavingCount other allocations that the same plan migrates for a drain
+     */
+    static int leftForUpdate(int limit, int missingCount, int leavingCount) {
+        return Math.max(0, limit - missingCount - leavingCount);
+    }
+
+    /**
+     * Whether the outdated allocation has come by a drain or a move, and is not healthy. An update replaces such
+     * allocations first, which counts them against its limit without waiting for them.
+     */
+    static boolean isUnsettledSuccessor(AllocationColumns allocations, int position) {
+        Allocation previous = allocations.status(position).health() == Health.HEALTHY
+                ? null
+                : allocations.find(allocations.row(position).previous());
+        return previous != null && previous.status().cause().movesWork();
+    }
+}

@@ -1,0 +1,51 @@
+package dev.steppe.verify;
+
+import dev.steppe.keyvalue.MovesUnderWay;
+import dev.steppe.keyvalue.StoredMove;
+import dev.steppe.keyvalue.StoredMove.Phase;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.Plan;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Verifies the rows by which a plan makes a move ({@code engine/docs/internals/moves.md}). */
+final class MoveCheck {
+    private MoveCheck() {}
+
+    /** Whether place {@code row} is the successor of a move that starts first, and goes to its target. */
+    static boolean isBeside(PlanContext context, int row) {
+        return isOfMove(context, row, Phase.PLACING_BESIDE);
+    }
+
+    private static boolean isOfMove(PlanContext context, int row, Phase phase) {
+        StoredMove move = context.view().hasMoves()
+                ? MovesUnderWay.of(context.view(), context.places().previous(row))
+                : null;
+        return move != null
+                && move.phase() == phase
+                && move.toNodeId().equals(context.places().nodeId(row));
+    }
+
+    /** Why the whole plan is refused after its rows were verified: it would stop for a move, and place no successor. */
+    static @Nullable String refusal(PlanContext context) {
+        List<Plan.Stop> stops = context.plan().stops();
+        for (int i = 0; context.view().hasMoves() && i < stops.size(); i++) {
+            Plan.Stop stop = stops.get(i);
+            if (stop.reason() == Plan.StopReason.MIGRATING
+                    && MovesUnderWay.isIn(Phase.PLACING_INSTEAD, context.view(), stop.id())
+                    && !hasSuccessor(context, stop.id())) {
+                return "allocation " + stop.id() + " is stopped for a move, and its target has no successor";
+            }
+        }
+        return null;
+    }
+
+    private static boolean hasSuccessor(PlanContext context, AllocationId id) {
+        for (int row = 0; row < context.places().size(); row++) {
+            if (id.equals(context.places().previous(row))) {
+                return context.placed().has(row) && isOfMove(context, row, Phase.PLACING_INSTEAD);
+            }
+        }
+        return false;
+    }
+}
