@@ -220,8 +220,8 @@ public final class MoveCommands {
             case WAIT -> isUnplaced && !move.terms().isForced() ? move.in(Phase.WAITING, change.text()) : stored;
             case FAIL, QUEUE, FORCE -> stored;
         };
-        if (step == Command.ChangeMoves.Step.FAIL) {
-            progress.fail(row, stored, change.text());
+        if (step == Command.ChangeMoves.Step.FAIL && stored.phase().isUnderWay()) {
+            progress.fail(row.id(), change.text());
         } else if (!after.equals(stored)) {
             progress.put(row.id(), after);
         }

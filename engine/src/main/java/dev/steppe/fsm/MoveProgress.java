@@ -177,7 +177,13 @@ final class MoveProgress {
     }
 
     /** Ends a move whose successor is placed, and has not become healthy in time. */
-    void fail(Allocation row, StoredMove move, String reason) {
+    void fail(AllocationId id, String reason) {
+        settle(id); // An operator may have declared it healthy.
+        StoredMove move = MovesUnderWay.of(state, id);
+        Allocation row = state.allocation(id);
+        if (move == null || row == null) {
+            return;
+        }
         if (move.phase() == Phase.PAIRED) {
             giveUp(row, move.in(Phase.FAILED, reason));
         } else if (move.phase() == Phase.STARTING) {

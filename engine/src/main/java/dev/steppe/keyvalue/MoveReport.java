@@ -65,8 +65,10 @@ public final class MoveReport {
 
     private MoveStatus ofWaiting(Move move, Allocation row, StoredMove stored) {
         JobVersion job = state.job(row.slot().job());
-        if (job == null || row.isTerminal()) {
+        if (row.isTerminal()) {
             return new MoveStatus(move, State.SKIPPED, StoredMove.ENDED);
+        } else if (job == null) {
+            return new MoveStatus(move, State.WAITING, "its job is gone");
         }
         String reason = budgets.computeIfAbsent(
                         job.key(), key -> new DisruptionBudget(state, job, MovesUnderWay.ofJob(state, key)))

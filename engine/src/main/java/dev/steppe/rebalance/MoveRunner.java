@@ -13,6 +13,7 @@ import dev.steppe.keyvalue.StoredMove.Phase;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
@@ -37,6 +38,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /**
  * Decides when the stored moves hold room, begin, and are given up ({@code engine/docs/internals/moves.md}). Apply
@@ -166,7 +168,7 @@ public final class MoveRunner {
     }
 
     private void onProgress(Item item) {
-        for (Party party : List.of(item.job, item.source, item.target)) {
+        for (Party party : item.parties()) {
             party.progressMs = -1;
             changed.add(party);
         }
@@ -395,7 +397,7 @@ public final class MoveRunner {
             }
         }
 
-        /** Whether the pair of another move has a part of the quota or a limit that the successor needs. */
+        /** Whether another move has a part of the quota or a limit, by its pair or by an allocation that still ends. */
         private boolean mayAccountsGrow(Allocation row) {
             String quota = view.quotaOf(row.slot().job().namespace());
             for (Item other : moves.underWay) {
@@ -409,7 +411,13 @@ public final class MoveRunner {
                     return true;
                 }
             }
-            return false;
+            NamedAmounts limits = row.held().limits();
+            return !limits.isEmpty()
+                    && IntStream.range(0, view.nodeCount())
+                            .mapToObj(view::shuttingDownOn)
+                            .flatMap(List::stream)
+                            .anyMatch(ending -> limits.overlaps(ending.held().limits())
+                                    && !ending.status().overdue());
         }
 
         /** A planner that cannot place the successor concludes the evaluation as if there were no move. */

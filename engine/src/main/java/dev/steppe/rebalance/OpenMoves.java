@@ -59,6 +59,10 @@ final class OpenMoves {
             return move;
         }
 
+        List<Party> parties() {
+            return List.of(job, source, target);
+        }
+
         /** Whether the allocation still has its part of the source. */
         boolean isToLeave() {
             return isToArrive() || move.phase() == Phase.PAIRED;
@@ -89,6 +93,8 @@ final class OpenMoves {
         final NavigableSet<Item> forRoom = newSet();
         /** Log time of the last begin or end of one of the moves; -1 until the runner has seen that. */
         long progressMs = -1;
+
+        private int itemCount;
     }
 
     static final class OfJob extends Party {
@@ -168,12 +174,10 @@ final class OpenMoves {
             count(item, -1);
             item.waitIn(List.of());
             byId.remove(id);
+            leave(item);
             item = null;
         }
         if (move == null || row == null) {
-            if (byId.isEmpty()) {
-                clear();
-            }
             return null;
         }
         if (item == null) {
@@ -181,6 +185,7 @@ final class OpenMoves {
             OfNode source = nodes.computeIfAbsent(row.nodeId(), OfNode::new);
             item = new Item(row, move, job, source, nodes.computeIfAbsent(move.toNodeId(), OfNode::new));
             byId.put(id, item);
+            item.parties().forEach(party -> party.itemCount++);
             count(item, 1);
         }
         item.modifyIndex =
@@ -190,6 +195,17 @@ final class OpenMoves {
         }
         change(item, move);
         return item;
+    }
+
+    private void leave(Item item) {
+        item.parties().forEach(party -> party.itemCount--);
+        jobs.computeIfPresent(item.job.key, (key, job) -> isUnused(job) ? null : job);
+        nodes.computeIfPresent(item.source.id, (id, node) -> isUnused(node) ? null : node);
+        nodes.computeIfPresent(item.target.id, (id, node) -> isUnused(node) ? null : node);
+    }
+
+    private static boolean isUnused(Party party) {
+        return party.itemCount == 0;
     }
 
     /** Replaces the copy of the row. */
@@ -206,7 +222,7 @@ final class OpenMoves {
     private void count(Item item, int sign) {
         Phase phase = item.move.phase();
         NodeAmounts amounts = item.amounts.times(sign);
-        for (Party party : List.of(item.job, item.source, item.target)) {
+        for (Party party : item.parties()) {
             enter(party.open, item, sign > 0 && !phase.isOver());
             enter(party.underWay, item, sign > 0 && phase.isUnderWay());
         }

@@ -16,8 +16,10 @@ import dev.steppe.state.StateReads;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +45,7 @@ public final class DisruptionBudget {
     private final Predicate<AllocationId> isTaken;
     private final @Nullable Deployment active;
     private final Map<String, Tally> tallies = new HashMap<>(); // by group; look-up only
+    private final Set<AllocationId> onTrial = new HashSet<>(); // look-up only
     private final List<AllocationId> ailing = new ArrayList<>();
 
     /** The live allocations of one group that stay. */
@@ -68,6 +71,7 @@ public final class DisruptionBudget {
         this.moves = moves;
         this.isTaken = isTaken;
         active = state.activeDeployment(job);
+        moves.pairs().forEach(pair -> onTrial.add(pair.successor()));
         for (AllocationCursor row = state.cursorOfJob(job.key()); row.nextLive(row.position() + 1); ) {
             Tally tally = tallyOf(row.group());
             NodeRow node = state.node(row.nodeId());
@@ -93,7 +97,7 @@ public final class DisruptionBudget {
                 && !row.transition().migrate()
                 && !isTaken.test(id)
                 && !moves.leaving().contains(id)
-                && !moves.isOnTrial(id);
+                && !onTrial.contains(id);
     }
 
     private boolean isServing(AllocationCursor row) {
@@ -169,7 +173,7 @@ public final class DisruptionBudget {
         Tally tally = tallyOf(row.group());
         if (group == null || moves.leaving().contains(row.id())) {
             return false;
-        } else if (moves.isOnTrial(row.id()) || isSpoiled(row)) {
+        } else if (onTrial.contains(row.id()) || isSpoiled(row)) {
             return true; // It counts as lacking already.
         } else if (group.count() - tally.settledCount
                 >= group.policies().migrate().maxParallel()) {

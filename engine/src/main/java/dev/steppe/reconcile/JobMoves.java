@@ -35,9 +35,4 @@ public record JobMoves(
     public JobMoves withoutNext() {
         return next == null ? this : new JobMoves(leaving, pairs, null);
     }
-
-    /** Whether the allocation is the successor of a pair. */
-    public boolean isOnTrial(AllocationId id) {
-        return pairs.stream().anyMatch(pair -> pair.successor.equals(id));
-    }
 }

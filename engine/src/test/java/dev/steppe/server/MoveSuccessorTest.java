@@ -279,6 +279,20 @@ final class MoveSuccessorTest extends MoveScene {
     }
 
     @Test
+    void waitsUntilAnEarlierMoveHasGivenBackItsPartOfALimit() {
+        manual.must(engine().putLimit("seats", 3));
+        adopt(service("web", 1, task().withLimit("seats", 1)), "a");
+        adopt(service("api", 1, task().withLimit("seats", 1)), "a");
+        rebalance(move("web", 0, "d"), move("api", 0, "c"));
+        startOn("d");
+        assertEquals("done waiting", states());
+
+        manual.report(engine().view().stoppingOn("a"), AllocationReport::complete);
+
+        assertEquals(List.of("a", "c"), manual.nodesOf("api"));
+    }
+
+    @Test
     void finishesTheMovesOfAnEarlierLevelAfterTheUpgrade(@TempDir Path directory) {
         open(EngineConfig.builder().directory(directory).maxLevel(3));
         adopt(service("web", 2, task()), "a", "a");

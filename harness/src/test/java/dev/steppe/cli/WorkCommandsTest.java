@@ -158,6 +158,34 @@ final class WorkCommandsTest {
                 .send("PUT", REBALANCE, shown.path("plan").toString())
                 .text()
                 .contains("plan again"));
+
+        agent.api().write("/v1/jobs", """
+        {'Job': {'ID': 'lock', 'Update': {'MinHealthyTime': 1000000}, 'TaskGroups': [{'Name': 'g',
+          'Meta': {'steppe_move_stops_first': 'true'},
+          'Tasks': [{'Name': 't', 'Driver': 'docker', 'Config': {'image': 'a'}}]}]}}
+        """.replace('\'', '"'));
+        agent.api()
+                .await(
+                        "/v1/job/lock/deployment",
+                        row -> row.path("Status").asText().equals("successful"));
+        String from =
+                agent.api().read("/v1/job/lock/allocations").at("/0/NodeID").asText();
+        String to = agent.api().read("/v1/nodes").findValuesAsText("ID").stream()
+                .filter(id -> !id.equals(from))
+                .findFirst()
+                .orElseThrow();
+        String moves = "[{'JobID': 'lock', 'TaskGroup': 'g', 'Index': 0, 'FromNodeID': '%s', 'ToNodeID': '%s'}]"
+                .formatted(from, to);
+        agent.api().write(REBALANCE, "{'Moves': %s}".formatted(moves).replace('\'', '"'));
+        agent.api().await(REBALANCE, ApiClient.allRowsHave("State", "skipped"));
+        agent.api()
+                .write(
+                        REBALANCE,
+                        "{'Moves': %s, 'Outages': %s, 'RoomFor': {'JobID': 'db'}}"
+                                .formatted(moves, moves)
+                                .replace('\'', '"'));
+        agent.api().await(REBALANCE, ApiClient.allRowsHave("State", "done"));
+        prints("operator rebalance --cancel", "1 done");
     }
 
     @ParameterizedTest

@@ -10,6 +10,7 @@ import dev.steppe.client.health.HealthTracker;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.policy.HealthSource;
 import dev.steppe.model.job.policy.Update;
+import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
@@ -72,6 +73,32 @@ final class HealthTest {
                 new HealthTracker(POLICY.toBuilder().health(HealthSource.MANUAL).build(), 0, Health.UNKNOWN);
         assertEquals(-1, manual.observe(true, true, true, 1_000));
         assertEquals(Health.UNKNOWN, manual.health());
+    }
+
+    @Test
+    void theMigrateBlockDecidesOutsideADeploymentAsFarAsItIsSet() {
+        Job job = job("""
+                {
+                  "ID": "shop",
+                  "Update": { "HealthCheck": "manual", "MinHealthyTime": "1s", "HealthyDeadline": "2m" },
+                  "TaskGroups": [{
+                    "Name": "web",
+                    "Migrate": { "MinHealthyTime": "30s" },
+                    "Tasks": [{ "Name": "main", "Driver": "raw_exec", "Config": { "command": "true" } }]
+                  }]
+                }
+                """);
+        Allocation.Slot slot = new Allocation.Slot(job.key(), "web", 0);
+        AllocationId id = AllocationId.of(1, 1, 0);
+        Update update = job.groups().get(0).update();
+
+        assertEquals(update, new AssignedAllocation(id, slot, job, 0, 7, Held.NONE, List.of()).healthRules());
+        assertEquals(
+                update.toBuilder()
+                        .health(HealthSource.CHECKS)
+                        .minHealthyTimeMs(30_000)
+                        .build(),
+                new AssignedAllocation(id, slot, job, Held.NONE).healthRules());
     }
 
     @Test

@@ -25,6 +25,10 @@ public record ApiMove(
 
         @Omitted @Nullable String reason) {
 
+    /** The job for which moves make room. */
+    @Schema("MoveBeneficiary")
+    public record Beneficiary(String namespace, String jobId) {}
+
     /** Moves towards a goal, in their order. */
     @Schema("MovePlan")
     public record Plan(
@@ -33,14 +37,26 @@ public record ApiMove(
             @JsonPropertyDescription("false if the goal is not reached with these moves")
             boolean complete,
 
-            String summary) {
+            String summary,
+
+            @JsonPropertyDescription("the moves that may leave a group without a serving allocation")
+            List<ApiMove> outages,
+
+            @JsonPropertyDescription("the job that gets the room which the moves free") @Omitted @Nullable
+            Beneficiary roomFor) {
         public static Plan of(MovePlan plan, PublicIds ids) {
             return new Plan(
                     plan.moves().stream()
                             .map(move -> ApiMove.of(move, ids, null, null))
                             .toList(),
                     plan.isComplete(),
-                    plan.summary());
+                    plan.summary(),
+                    plan.outages().stream()
+                            .map(move -> ApiMove.of(move, ids, null, null))
+                            .toList(),
+                    plan.roomFor()
+                            .map(job -> new Beneficiary(job.namespace(), job.id()))
+                            .orElse(null));
         }
     }
 

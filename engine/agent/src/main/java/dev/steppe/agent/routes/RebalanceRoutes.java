@@ -32,6 +32,7 @@ import dev.steppe.state.StateView;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
@@ -49,14 +50,9 @@ final class RebalanceRoutes {
             Field.text("JobID"),
             Field.number("MaxMoves"));
     private static final List<Field> PLAN = List.of(
-            Field.list(
-                    "Moves",
-                    Field.text("Namespace"),
-                    Field.text("JobID"),
-                    Field.text("TaskGroup"),
-                    Field.number("Index"),
-                    Field.text("FromNodeID"),
-                    Field.text("ToNodeID")),
+            moves("Moves"),
+            moves("Outages"),
+            Field.object("RoomFor", Field.text("Namespace"), Field.text("JobID")),
             Field.computed("Complete"),
             Field.computed("Summary"));
 
@@ -147,20 +143,38 @@ final class RebalanceRoutes {
         if (!moves.isArray()) {
             throw Description.refusal("Moves is missing; send the response of " + PATH + "/plan");
         }
+        JsonNode outages = call.json().path("Outages");
+        JsonNode roomFor = call.json().path("RoomFor");
         return propose(call, view -> {
             Map<String, String> nodeIds = new HashMap<>(); // by their public text; look-up only
             for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
                 String id = view.nodeAt(ordinal).node().id();
                 nodeIds.put(call.region().ids().nodeText(id), id);
             }
-            return MoveRequests.queue(
-                    view,
-                    moves.valueStream()
-                            .map(move -> move(new Description(move), nodeIds))
-                            .toList(),
-                    List.of(),
-                    null);
+            List<Move> all = movesIn(moves, nodeIds);
+            List<Move> allowed = movesIn(outages, nodeIds);
+            if (!Set.copyOf(all).containsAll(allowed)) {
+                throw Description.refusal("Outages has a move that Moves lacks; send the plan as it was shown");
+            }
+            return MoveRequests.queue(view, all, allowed, roomFor.isObject() ? jobOf(new Description(roomFor)) : null);
         });
+    }
+
+    private static Field moves(String name) {
+        return Field.list(
+                name,
+                Field.text("Namespace"),
+                Field.text("JobID"),
+                Field.text("TaskGroup"),
+                Field.number("Index"),
+                Field.text("FromNodeID"),
+                Field.text("ToNodeID"));
+    }
+
+    private static List<Move> movesIn(JsonNode list, Map<String, String> nodeIds) {
+        return list.valueStream()
+                .map(move -> move(new Description(move), nodeIds))
+                .toList();
     }
 
     private static Move move(Description move, Map<String, String> nodeIds) {

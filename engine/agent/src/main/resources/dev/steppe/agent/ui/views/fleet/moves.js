@@ -103,9 +103,11 @@ function LongTable({ rows, columns }) {
       <//>`}`;
 }
 
-function Plan({ plan: { Moves: moves, Summary: summary, Complete: isComplete, atMs }, nodes, onStarted }) {
+function Plan({ plan, nodes, onStarted }) {
+  const { Moves: moves, Summary: summary, Complete: isComplete, atMs } = plan;
   const title = plural(moves.length, 'move');
-  const run = () => request('PUT', PATH, { body: { Moves: moves } }).then(onStarted);
+  const body = { Moves: moves, Outages: plan.Outages, RoomFor: plan.RoomFor };
+  const run = () => request('PUT', PATH, { body }).then(onStarted);
   const action = moves.length > 0 && html`
     <${Action} label="Run" primary title="Run ${title}?" action=${run} done="The moves have begun" body=${html`
       <p>Each allocation is replaced on its target, at the pace of its migrate block. Where its job allows two at once,

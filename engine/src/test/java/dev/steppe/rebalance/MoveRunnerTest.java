@@ -1,0 +1,173 @@
+package dev.steppe.rebalance;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.steppe.command.Command;
+import dev.steppe.command.Command.ChangeMoves;
+import dev.steppe.feasible.PluginChecks;
+import dev.steppe.keyvalue.MoveReport;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Task;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.policy.Update;
+import dev.steppe.model.node.DrainSpec;
+import dev.steppe.model.node.NodeStatus;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Allocation.ClientStatus;
+import dev.steppe.model.placement.Allocation.Health;
+import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.History;
+import dev.steppe.model.placement.MoveStatus;
+import dev.steppe.model.placement.Plan;
+import dev.steppe.planner.EngineWorld;
+import dev.steppe.planner.Planner;
+import dev.steppe.planner.PlannerConfig;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The runner, the planner and apply, entry by entry, so that a test decides which of them is late. */
+final class MoveRunnerTest {
+    private final EngineWorld world = new EngineWorld();
+    private final MoveRunner runner = new MoveRunner(new PluginChecks(List.of()), nodeId -> List.of());
+
+    /** Runs the job on node a, and adds node b. */
+    private List<Allocation> run(Job job) {
+        world.nodes(EngineWorld.node("a", 1 << 24));
+        world.commit(planOf(world.submit(job)));
+        world.heal(job.key());
+        world.nodes(EngineWorld.node("b", 1 << 24));
+        return world.live(job.key());
+    }
+
+    private static Job web(int count, int cpuMhz, Update update) {
+        return Job.of(
+                "web",
+                TaskGroup.of("g", count, Task.of("t", "exec", cpuMhz, 10)).withUpdate(update));
+    }
+
+    private Plan planOf(Evaluation evaluation) {
+        return Objects.requireNonNull(new Planner(PlannerConfig.DEFAULT, List.of(), new PluginChecks(List.of()))
+                .attempt(evaluation, world.view())
+                .plan());
+    }
+
+    private Plan nextPlan() {
+        return planOf(Objects.requireNonNull(world.view().lastEvaluationOf(JobKey.of("web"))));
+    }
+
+    private void change(ChangeMoves.Step step, List<Allocation> rows) {
+        world.apply(new ChangeMoves(
+                step,
+                rows.stream().map(row -> new ChangeMoves.Change(row.id(), "b")).toList()));
+    }
+
+    /** Applies what the runner proposes, until it has no more work. */
+    private void work() {
+        List<Command> proposals = new ArrayList<>();
+        while (runner.doWork(world.view(), world.nowMs(), proposals::add) > 0) {
+            for (Command command : proposals) {
+                world.apply(command);
+                runner.published(world.view());
+            }
+            proposals.clear();
+        }
+    }
+
+    private long countIn(MoveStatus.State state) {
+        return MoveReport.of(world.view()).values().stream()
+                .filter(move -> move.state() == state)
+                .count();
+    }
+
+    @Test
+    void looksAtFewOfManyMovesForEachView() {
+        change(ChangeMoves.Step.QUEUE, run(web(2_000, 10, Update.NONE)));
+        runner.start(world.view());
+        work();
+        long countBefore = runner.examinedCount();
+
+        for (int i = 0; i < 10; i++) {
+            world.commit(nextPlan());
+            runner.published(world.view());
+            work();
+            Allocation successor = world.view().liveAllocationsOn(1).get(i);
+            world.report(successor, ClientStatus.RUNNING, Health.HEALTHY);
+            runner.published(world.view());
+            work();
+        }
+
+        assertEquals(10, countIn(MoveStatus.State.DONE));
+        assertTrue(runner.examinedCount() - countBefore < 200, () -> runner.examinedCount() - countBefore + " looks");
+    }
+
+    @Test
+    void repeatsAProposalThatWasLost() {
+        change(ChangeMoves.Step.QUEUE, run(web(1, 10, Update.NONE)));
+        runner.start(world.view());
+        runner.doWork(world.view(), world.nowMs(), lost -> {});
+        world.pass(1_000);
+
+        work();
+
+        assertEquals(1, countIn(MoveStatus.State.MOVING));
+    }
+
+    @Test
+    void commitsNoStopOfAMoveWhoseSuccessorLosesItsRace() {
+        List<Allocation> rows = run(web(2, 10, Update.NONE));
+        change(ChangeMoves.Step.FORCE, rows.subList(0, 1));
+        Plan plan = nextPlan();
+        world.status(NodeStatus.DOWN, "b");
+
+        world.commit(plan);
+
+        assertEquals(1, plan.stops().size());
+        assertEquals(rows, world.live(JobKey.of("web")));
+    }
+
+    @Test
+    void takesAMoveBackIfASiblingFailsBeforeItsPlan() {
+        List<Allocation> rows = run(web(2, 10, Update.NONE));
+        change(ChangeMoves.Step.QUEUE, rows.subList(0, 1));
+        change(ChangeMoves.Step.BEGIN, rows.subList(0, 1));
+        Plan plan = nextPlan();
+        world.report(rows.get(1), ClientStatus.RUNNING, Health.UNHEALTHY);
+
+        assertEquals(0, world.commit(plan).placedCount());
+        assertEquals(1, countIn(MoveStatus.State.WAITING));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void commitsOnlyOneOfADrainAndAnUpdateThatHaveNotSeenEachOther(boolean isMarkFirst) {
+        List<Allocation> rows = run(web(2, 10, Update.DEFAULT));
+        world.apply(new Command.DrainNodes(List.of("a"), DrainSpec.withoutDeadline()));
+        Plan update = planOf(world.submit(web(2, 20, Update.DEFAULT)));
+        Command mark = new Command.MarkAllocations(
+                List.of(rows.get(1).id()),
+                new History.Transition(true, false, false, false),
+                Evaluation.Trigger.NODE_DRAIN);
+
+        if (isMarkFirst) {
+            world.apply(mark);
+        }
+        world.commit(update);
+        world.apply(mark);
+
+        assertEquals(
+                1,
+                world.view()
+                        .countOfJob(
+                                JobKey.of("web"),
+                                row -> row.isTerminal() || row.transition().migrate()));
+        if (isMarkFirst) {
+            assertEquals(1, nextPlan().stops().size(), "the update counts the allocation of the drain");
+        }
+    }
+}
