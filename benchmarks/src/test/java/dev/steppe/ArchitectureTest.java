@@ -11,7 +11,7 @@ final class ArchitectureTest extends ArchitectureContract {
                 child cluster command console
                 feasible fsm gate gate.fork gateway jobspec keyvalue load meter model.condition model.config model.job
                 model.job.need model.job.policy model.node model.placement model.quota model.retention planner raft.api
-                raft.api.machine raft.log raft.snapshot raft.storage raft.storage.file replay runtime server
+                raft.api.machine raft.log raft.snapshot raft.storage raft.storage.file replay runtime search.spi server
                 server.planning state state.page state.table transport transport.tcp transport.tls workload
                 """).packages("""
                 benchmarks.fixture  | IO |

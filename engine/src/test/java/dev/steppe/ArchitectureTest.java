@@ -59,9 +59,12 @@ final class ArchitectureTest extends ArchitectureContract {
                 rank.preempt     | DETERMINISTIC | model.* capacity rank rank.score state state.proposal state.table
                 planner          | DETERMINISTIC | model.* capacity feasible keyvalue rank rank.preempt rank.score reconcile state state.proposal state.table
                 queue            | DETERMINISTIC | model.* capacity command feasible keyvalue planner rank.preempt rank.score state state.table
-                rebalance        | DETERMINISTIC | model.* capacity command feasible fsm keyvalue planner rank reconcile state
-                offline          | DETERMINISTIC | model.* capacity command feasible fsm keyvalue planner rank rank.score state
-                api              | IO            | model.* feasible offline rank raft.api rebalance runtime transport.tls
+                search.spi       | API           | model.job model.node model.placement
+                search           | DETERMINISTIC | search.spi
+                search.fleet     | DETERMINISTIC | model.* capacity feasible fsm planner rank.score search search.spi state state.proposal
+                rebalance        | DETERMINISTIC | model.* capacity command feasible fsm keyvalue planner rank reconcile search.fleet state
+                offline          | DETERMINISTIC | model.* capacity command feasible fsm keyvalue planner rank rank.score search.fleet state
+                api              | IO            | model.* feasible offline rank raft.api rebalance runtime search.fleet search.spi transport.tls
                 region.spi       | API           | model.job model.rollout
                 region           | DETERMINISTIC | model.* codec command deadline fsm keyvalue region.spi state
                 replication      | DETERMINISTIC | model.* command keyvalue region state

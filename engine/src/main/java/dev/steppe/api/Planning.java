@@ -9,6 +9,8 @@ import dev.steppe.model.job.AmountMeta;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Assignment;
+import dev.steppe.model.placement.GoalTerms;
+import dev.steppe.model.placement.Move;
 import dev.steppe.model.placement.MovePlan;
 import dev.steppe.model.placement.PlannedWork;
 import dev.steppe.model.placement.RebalanceGoal;
@@ -16,13 +18,21 @@ import dev.steppe.offline.BatchPlanner;
 import dev.steppe.offline.OfflineRegion;
 import dev.steppe.rank.Scorer;
 import dev.steppe.rebalance.Rebalancer;
+import dev.steppe.search.fleet.FleetSearch.Defaults;
+import dev.steppe.search.fleet.OwnTerms;
+import dev.steppe.search.fleet.OwnTerms.Term;
+import dev.steppe.search.spi.ArrangementCost;
+import dev.steppe.search.spi.ArrangementRule;
+import dev.steppe.search.spi.Inventory;
+import dev.steppe.search.spi.LoadCost;
+import dev.steppe.search.spi.PlacementCost;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /**
  * The engine's planner as a function, for programs that keep their own records ({@code engine/docs/embed/planning.md}).
@@ -31,31 +41,39 @@ import java.util.function.Supplier;
  *
  * <pre>{@code PlannedWork work = Planning.of(nodes, running).place(jobs);}</pre>
  *
- * <p>Input that an engine would refuse, such as running work that does not fit its node, causes an
+ * <p>Input that an engine would refuse, and a term that throws or returns no number, cause an
  * {@link IllegalArgumentException} with the reason.
  */
 public final class Planning {
     /** About a second of search for hundreds of allocations, and less for few. */
-    public static final int DEFAULT_EFFORT = 30;
+    public static final int DEFAULT_EFFORT = GoalTerms.DEFAULT_EFFORT;
 
-    private static final long STEPS_PER_EFFORT = 1_000_000;
-
-    private final Supplier<OfflineRegion> regions;
+    private final List<Node> nodes;
+    private final List<Assignment> running;
+    private final Set<String> leaving;
+    private final SchedulerConfig.Algorithm algorithm;
+    private final SortedMap<String, Long> limits;
     private final BatchPlanner planner;
+    private final Rebalancer rebalancer;
 
     private Planning(Builder from) {
-        List<Node> nodes = from.nodes;
-        List<Assignment> running = from.running;
-        Set<String> leaving = from.leaving;
-        SchedulerConfig.Algorithm algorithm = from.algorithm;
-        SortedMap<String, Long> limits = new TreeMap<>(from.limits);
-        regions = () -> {
-            OfflineRegion region = new OfflineRegion(nodes, leaving, algorithm, limits);
-            region.adopt(running);
-            return region;
-        };
-        planner = new BatchPlanner(
-                List.copyOf(from.scorers), new PluginChecks(from.checks), from.seed, from.effort * STEPS_PER_EFFORT);
+        nodes = from.nodes;
+        running = from.running;
+        leaving = from.leaving;
+        algorithm = from.algorithm;
+        limits = new TreeMap<>(from.limits);
+        PluginChecks checks = new PluginChecks(from.checks);
+        OwnTerms own = new OwnTerms(
+                from.loadCosts, from.placementCosts, from.arrangementCosts, from.rules, List.copyOf(from.transients));
+        planner = new BatchPlanner(List.copyOf(from.scorers), checks, own, new Defaults(from.seed, from.effort));
+        Defaults ofMoves = new Defaults(from.seed, from.effort == 0 ? DEFAULT_EFFORT : from.effort);
+        rebalancer = new Rebalancer(checks, own, ofMoves);
+    }
+
+    private OfflineRegion newRegion(boolean mayOverfill) {
+        OfflineRegion region = new OfflineRegion(nodes, leaving, algorithm, limits);
+        region.adopt(running, mayOverfill);
+        return region;
     }
 
     /** These nodes and the work that runs on them, with the defaults of the {@link Builder}. */
@@ -73,13 +91,35 @@ public final class Planning {
      * the order, and then searches for an arrangement that places more, or needs fewer nodes.
      */
     public PlannedWork place(List<Job> jobs) {
-        return planner.place(regions.get(), Required.list("jobs", jobs));
+        return planner.place(newRegion(/* mayOverfill= */ false), Required.list("jobs", jobs), null);
     }
 
-    /** At most {@code movesMax} moves of running services towards the goal. Seed and effort have no part in it. */
+    /**
+     * The same at the lowest cost by the terms of the goal. With {@link RebalanceGoal.Builder#price}, the nodes of the
+     * result are those to buy.
+     *
+     * @throws IllegalArgumentException also for a goal that is about running work: room, repair, a pool or a namespace
+     */
+    public PlannedWork place(List<Job> jobs, RebalanceGoal goal) {
+        GoalTerms terms = Required.value("goal", goal).terms();
+        if (goal.job().isPresent() || terms.repairs() || !(terms.pool() + terms.namespace()).isEmpty()) {
+            throw new IllegalArgumentException(
+                    "placing moves nothing, so its goal has no room, repair, pool or namespace; leave that out");
+        }
+        return planner.place(newRegion(/* mayOverfill= */ false), Required.list("jobs", jobs), goal);
+    }
+
+    /** At most {@code movesMax} moves of running services towards the goal, to be made one after another. */
     public MovePlan rebalance(RebalanceGoal goal, int movesMax) {
-        return new Rebalancer(planner.scorers(), planner.checks())
-                .plan(regions.get().view(), Required.value("goal", goal), movesMax);
+        return rebalancer.plan(newRegion(/* mayOverfill= */ true).view(), Required.value("goal", goal), movesMax);
+    }
+
+    /**
+     * The same for a program that stops all these allocations before it starts any. Only the final arrangement is
+     * valid, so it may be better: two full nodes can swap.
+     */
+    public List<Move> rearrange(RebalanceGoal goal, int movesMax) {
+        return rebalancer.arrange(newRegion(/* mayOverfill= */ true).view(), Required.value("goal", goal), movesMax);
     }
 
     /** Builds a planning. Used by one thread. */
@@ -88,6 +128,11 @@ public final class Planning {
         private final SortedMap<String, Long> limits = new TreeMap<>();
         private final List<FeasibilityCheck> checks = new ArrayList<>();
         private final List<Scorer> scorers = new ArrayList<>();
+        private final List<Term<LoadCost>> loadCosts = new ArrayList<>();
+        private final List<Term<PlacementCost>> placementCosts = new ArrayList<>();
+        private final List<Term<ArrangementCost>> arrangementCosts = new ArrayList<>();
+        private final List<Term<ArrangementRule>> rules = new ArrayList<>();
+        private final Set<String> transients = new TreeSet<>();
         private List<Assignment> running = List.of();
         private Set<String> leaving = Set.of();
         private SchedulerConfig.Algorithm algorithm = SchedulerConfig.Algorithm.BINPACK;
@@ -99,8 +144,8 @@ public final class Planning {
         }
 
         /**
-         * The work that runs already. It must fit its nodes, and may break its constraints. Work that has
-         * {@linkplain Assignment#succeeded() succeeded} takes no room, and is not placed again.
+         * The work that runs already. It may break its constraints, and must fit its nodes only for {@code place}. Work
+         * that has {@linkplain Assignment#succeeded() succeeded} takes no room, and is not placed again.
          */
         public Builder running(List<Assignment> value) {
             running = Required.list("running", value);
@@ -143,13 +188,51 @@ public final class Planning {
             return this;
         }
 
-        /** Of the search; 0 by default. */
+        /** Adds a cost to every goal. {@code name} is for messages, and {@code factory} is called for each search. */
+        public Builder loadCost(String name, double weight, Function<Inventory, LoadCost> factory) {
+            loadCosts.add(termOf(name, weight, factory));
+            return this;
+        }
+
+        /** See {@link #loadCost}. */
+        public Builder placementCost(String name, double weight, Function<Inventory, PlacementCost> factory) {
+            placementCosts.add(termOf(name, weight, factory));
+            return this;
+        }
+
+        /** See {@link #loadCost}. */
+        public Builder arrangementCost(String name, double weight, Function<Inventory, ArrangementCost> factory) {
+            arrangementCosts.add(termOf(name, weight, factory));
+            return this;
+        }
+
+        /** Adds a rule. {@code factory} is called for each search, and again for each check of its result. */
+        public Builder rule(String name, Function<Inventory, ArrangementRule> factory) {
+            rules.add(termOf(name, 1, factory));
+            return this;
+        }
+
+        private static <T> Term<T> termOf(String name, double weight, Function<Inventory, T> factory) {
+            GoalTerms.checkWeight("the term \"" + Required.value("name", name) + "\"", weight);
+            return new Term<>(name, weight, Required.value("factory", factory));
+        }
+
+        /** A moved allocation keeps this measure on its source too, like a disk that is wiped only after all moves. */
+        public Builder keptOnSource(String measure) {
+            transients.add(Required.value("measure", measure));
+            return this;
+        }
+
+        /** Of the search, unless the goal has one; 0 by default. */
         public Builder seed(long value) {
             seed = value;
             return this;
         }
 
-        /** The length of the search, in millions of steps; 0 keeps the placements that an engine would make. */
+        /**
+         * The length of the search in millions of steps, unless the goal has one. 0 keeps the placements that an engine
+         * would make, and plans moves with the default.
+         */
         public Builder effort(int value) {
             if (value < 0) {
                 throw new IllegalArgumentException("the effort is " + value + "; give 0 or more");

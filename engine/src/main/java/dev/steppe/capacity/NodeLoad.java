@@ -61,6 +61,12 @@ public final class NodeLoad {
         if (equipment.allocationsMax() != 0 && count >= equipment.allocationsMax()) {
             return "the node takes at most " + equipment.allocationsMax() + " allocations";
         }
+        return lackOfInstances(held);
+    }
+
+    /** Which of these devices or cores the node does not have at all; null if it has each. */
+    public @Nullable String lackOfInstances(Held held) {
+        Equipment equipment = node.equipment();
         for (Held.Device device : held.devices()) {
             List<String> ids = equipment.devices().stream()
                     .filter(group -> group.id().equals(device.group()))

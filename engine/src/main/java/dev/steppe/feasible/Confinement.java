@@ -68,7 +68,7 @@ public final class Confinement {
     }
 
     /** Whether the node is in one of the domains. Allocates nothing. */
-    boolean has(int ordinal) {
+    public boolean has(int ordinal) {
         int domain = domains.ofNode(ordinal);
         return domain != Domains.NONE && chosen.get(domain);
     }

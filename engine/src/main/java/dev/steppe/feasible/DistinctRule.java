@@ -98,7 +98,7 @@ interface DistinctRule {
         }
 
         /** 1 if the text is empty; -1 if it is not a number. */
-        private static int mostOf(String text) {
+        static int mostOf(String text) {
             if (text.isEmpty()) {
                 return 1;
             }

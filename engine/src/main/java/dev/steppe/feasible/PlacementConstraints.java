@@ -70,6 +70,11 @@ public final class PlacementConstraints {
                 .anyMatch(first -> !Boolean.FALSE.equals(BooleanText.of(first.right())));
     }
 
+    /** How many allocations a {@code distinct_property} allows for each value; -1 if it states no number. */
+    public static int limitOf(Constraint distinctProperty) {
+        return DistinctRule.Property.mostOf(distinctProperty.right());
+    }
+
     private static boolean has(Job job, TaskGroup group, Operator operator) {
         return has(job.constraints(), operator) || has(group.constraints(), operator);
     }

@@ -43,7 +43,8 @@ public record PluginChecks(List<FeasibilityCheck> all) {
         return !ofNeighbours(all).isEmpty();
     }
 
-    static List<NeighbourCheck> ofNeighbours(List<FeasibilityCheck> checks) {
+    /** The checks that see neighbours. */
+    public static List<NeighbourCheck> ofNeighbours(List<FeasibilityCheck> checks) {
         return checks.isEmpty()
                 ? List.of()
                 : checks.stream()

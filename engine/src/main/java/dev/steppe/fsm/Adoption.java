@@ -54,6 +54,7 @@ public final class Adoption {
             Allocation.DesiredStatus.RUN, Allocation.ClientStatus.RUNNING, Allocation.Health.HEALTHY, "");
 
     private final StateReads state;
+    private final boolean mayOverfill;
     private final ValidJobs valid = new ValidJobs();
     private final Set<JobKey> keys = new HashSet<>(); // look-up only
     /** The jobs so far that later ones may name as dependencies. */
@@ -63,8 +64,9 @@ public final class Adoption {
     private final Map<Integer, Occupancy> occupancies = new HashMap<>(); // look-up only
     private NamedAmounts ofLimits = NamedAmounts.NONE;
 
-    private Adoption(StateReads state) {
+    private Adoption(StateReads state, boolean mayOverfill) {
         this.state = state;
+        this.mayOverfill = mayOverfill;
     }
 
     static CommandOutcome apply(EntryTx entry, Command.AdoptWork command) {
@@ -154,7 +156,12 @@ public final class Adoption {
 
     /** Why the jobs cannot all be adopted; null if they can. */
     public static @Nullable Refusal check(StateReads state, List<Work> jobs) {
-        Adoption adoption = new Adoption(state);
+        return check(state, jobs, /* mayOverfill= */ false);
+    }
+
+    /** The same; {@code mayOverfill}: amounts and slots may exceed those of a node, as input to a rebalancing. */
+    public static @Nullable Refusal check(StateReads state, List<Work> jobs, boolean mayOverfill) {
+        Adoption adoption = new Adoption(state, mayOverfill);
         for (Work job : jobs) {
             Refusal refusal = adoption.ofJob(job.job());
             refusal = refusal == null ? adoption.ofRows(job) : refusal;
@@ -240,8 +247,10 @@ public final class Adoption {
             return "runs on node " + row.nodeId() + ", which is unknown; add the node, or leave the work out";
         }
         ofLimits = ofLimits.plus(held.limits());
-        String lack = loads.computeIfAbsent(node.ordinal(), this::loadOf)
-                .take(GroupResources.of(group).on(node.node()), held);
+        NodeLoad load = loads.computeIfAbsent(node.ordinal(), this::loadOf);
+        String lack = mayOverfill
+                ? load.lackOfInstances(held)
+                : load.take(GroupResources.of(group).on(node.node()), held);
         if (lack == null && held.hasParts()) {
             Occupancy taken = occupancies.computeIfAbsent(
                     node.ordinal(),

@@ -7,12 +7,20 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobRules;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Assignment;
+import dev.steppe.model.placement.GoalTerms;
 import dev.steppe.model.placement.GroupFailure;
+import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.PlannedWork;
+import dev.steppe.model.placement.RebalanceGoal;
+import dev.steppe.planner.PlanAttempt;
 import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
 import dev.steppe.rank.Scorer;
 import dev.steppe.rank.Shard;
+import dev.steppe.search.fleet.FleetSearch;
+import dev.steppe.search.fleet.FleetSearch.Mode;
+import dev.steppe.search.fleet.OwnTerms;
+import dev.steppe.search.fleet.Wanted;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -24,20 +32,23 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Places many jobs at once; see {@code engine/docs/embed/planning.md}. The planner places them one by one, the most
- * important and the largest first. A {@link Repacking} then looks for a better arrangement, which the planner checks
- * allocation by allocation and completes. The better of the two results counts. Immutable, any thread.
- *
- * @param steps the most that the search for a better arrangement may take
+ * important and the largest first. A {@link FleetSearch} then improves on that, and the planner completes its result.
+ * Immutable, any thread.
  */
-public record BatchPlanner(List<Scorer> scorers, PluginChecks checks, long seed, long steps) {
+public record BatchPlanner(List<Scorer> scorers, PluginChecks checks, OwnTerms own, FleetSearch.Defaults defaults) {
     private static final PlannerConfig WHOLE =
             new PlannerConfig(Shard.WHOLE, Integer.MAX_VALUE, PlannerConfig.DEFAULT.conditionSetsMax());
 
-    /** Changes the region. Throws IllegalArgumentException for a job that it cannot take. */
-    public PlannedWork place(OfflineRegion region, List<Job> jobs) {
+    /**
+     * Changes the region. Throws IllegalArgumentException for a job that it cannot take.
+     *
+     * @param goal null = the fewest nodes, unless the algorithm or a scorer chooses otherwise
+     */
+    public PlannedWork place(OfflineRegion region, List<Job> jobs, @Nullable RebalanceGoal goal) {
         region.submit(jobs);
         StateView before = region.view();
         Scarcity scarcity = new Scarcity(before, jobs);
@@ -51,14 +62,31 @@ public record BatchPlanner(List<Scorer> scorers, PluginChecks checks, long seed,
                 .toList();
         PlannedWork first = complete(region, ordered, jobs, before);
         boolean packs = before.config().algorithm() != SchedulerConfig.Algorithm.SPREAD && scorers.isEmpty();
-        if (steps == 0 || (first.isComplete() && !packs)) {
+        boolean hasTerms = goal != null || own.hasCosts();
+        if (own.rules().isEmpty() && ((first.isComplete() && !packs && !hasTerms) || effortOf(goal) == 0)) {
             return first;
         }
         OfflineRegion other = new OfflineRegion(before);
-        new Repacking(other, scarcity, checks, first, ordered).improve(seed, steps, packs);
+        GoalTerms terms = (goal != null
+                        ? goal
+                        : packs
+                                ? RebalanceGoal.compact()
+                                : RebalanceGoal.builder().build())
+                .terms();
+        List<Wanted> wanted = Repacking.prepare(other, first, ordered);
+        Mode mode = goal == null ? Mode.PACKING : Mode.PLACEMENT;
+        FleetSearch.Request request =
+                new FleetSearch.Request(other.view(), mode, terms, wanted, checks, own, node -> false);
+        Repacking.store(other, new FleetSearch(request, Integer.MAX_VALUE, defaults).placements());
+        if (!own.rules().isEmpty()) {
+            return resultOf(other, jobs, before, failuresUnderRules(other, ordered));
+        }
         PlannedWork second = complete(other, ordered, jobs, before);
-        int order = Arrays.compare(countsByPriority(second), countsByPriority(first));
-        return order > 0 || (order == 0 && packs && second.usedNodeCount() < first.usedNodeCount()) ? second : first;
+        return Arrays.compare(countsByPriority(second), countsByPriority(first)) >= 0 ? second : first;
+    }
+
+    private int effortOf(@Nullable RebalanceGoal goal) {
+        return Objects.requireNonNullElse(goal == null ? null : goal.terms().effort(), defaults.effort());
     }
 
     /** The highest priority first. */
@@ -69,17 +97,51 @@ public record BatchPlanner(List<Scorer> scorers, PluginChecks checks, long seed,
         return counts;
     }
 
+    /** The planner does not know the embedder's rules, so it places nothing more, and only explains what is left. */
+    private SortedMap<JobKey, List<GroupFailure>> failuresUnderRules(OfflineRegion region, List<Job> jobs) {
+        Planner planner = new Planner(WHOLE, scorers, checks);
+        String reason = own.rules().stream().map(OwnTerms.Term::name).collect(Collectors.joining(" or ", "rule ", ""));
+        int nodeCount = region.view().nodeCount();
+        SortedMap<JobKey, List<GroupFailure>> failures = new TreeMap<>();
+        for (Job job : jobs) {
+            PlanAttempt attempt = region.attempt(job, planner);
+            Plan plan = attempt.plan();
+            SortedMap<String, Integer> counts = new TreeMap<>();
+            (plan == null ? List.<Plan.Place>of() : plan.places())
+                    .forEach(place -> counts.merge(place.group(), 1, Integer::sum));
+            List<GroupFailure> all = new ArrayList<>();
+            for (GroupFailure failure : attempt.failures()) {
+                if (counts.computeIfPresent(failure.group(), (group, count) -> count + failure.unplacedCount())
+                        == null) {
+                    all.add(failure);
+                }
+            }
+            SortedMap<String, Integer> filtered = new TreeMap<>(Map.of(reason, nodeCount));
+            counts.forEach((group, count) -> all.add(new GroupFailure(
+                    group, count, nodeCount, nodeCount, 0, filtered, new TreeMap<>(), GroupFailure.Detail.NONE)));
+            if (!all.isEmpty()) {
+                failures.put(job.key(), all);
+            }
+        }
+        return failures;
+    }
+
     private PlannedWork complete(OfflineRegion region, List<Job> ordered, List<Job> jobs, StateView before) {
         Planner planner = new Planner(WHOLE, scorers, checks);
         SortedMap<JobKey, List<GroupFailure>> failures = new TreeMap<>();
         for (Job job : ordered) {
             boolean isWhole =
                     !job.type().isOnEveryNode() && region.view().allocationCountOf(job.key()) == job.totalCount();
-            List<GroupFailure> own = isWhole ? List.of() : region.plan(job, planner);
-            if (!own.isEmpty()) {
-                failures.put(job.key(), own);
+            List<GroupFailure> ofJob = isWhole ? List.of() : region.plan(job, planner);
+            if (!ofJob.isEmpty()) {
+                failures.put(job.key(), ofJob);
             }
         }
+        return resultOf(region, jobs, before, failures);
+    }
+
+    private static PlannedWork resultOf(
+            OfflineRegion region, List<Job> jobs, StateView before, SortedMap<JobKey, List<GroupFailure>> failures) {
         StateView view = region.view();
         List<Assignment> assignments = new ArrayList<>();
         for (Job job : jobs) {
@@ -95,7 +157,7 @@ public record BatchPlanner(List<Scorer> scorers, PluginChecks checks, long seed,
                 .count());
     }
 
-    static boolean isUsed(int node, StateView view) {
+    private static boolean isUsed(int node, StateView view) {
         return view.liveCursorOn(node)
                 .hasLive(row -> !Objects.requireNonNull(view.job(row.job()))
                         .spec()

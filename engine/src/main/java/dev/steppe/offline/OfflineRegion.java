@@ -1,5 +1,7 @@
 package dev.steppe.offline;
 
+import dev.steppe.capacity.Dimension;
+import dev.steppe.capacity.GroupResources;
 import dev.steppe.command.Command.AdoptJobs.Running;
 import dev.steppe.command.Command.AdoptWork.Work;
 import dev.steppe.fsm.Adoption;
@@ -11,6 +13,7 @@ import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.ValidJobs;
 import dev.steppe.model.node.Node;
@@ -29,6 +32,7 @@ import dev.steppe.planner.Planner;
 import dev.steppe.state.StateStore;
 import dev.steppe.state.StateTx;
 import dev.steppe.state.StateView;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -89,14 +93,50 @@ public final class OfflineRegion {
         return store.view();
     }
 
-    /** Adds work that runs or has succeeded already. */
-    public void adopt(List<Assignment> running) {
-        for (Work work : RunningWork.of(running, view())) {
+    /** Adds work that runs or has succeeded already; {@code mayOverfill}: also more than a node has. */
+    public void adopt(List<Assignment> running, boolean mayOverfill) {
+        List<Work> all = RunningWork.of(running, view(), mayOverfill);
+        // The state gives away no more than is free, but lets a node shrink under its allocations.
+        List<Node> overfull = mayOverfill ? overfullNodes(all) : List.of();
+        Resources most = new Resources(Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE);
+        overfull.forEach(node -> replace(node.toBuilder().capacity(most).build()));
+        for (Work work : all) {
             JobVersion job = put(work.job());
             Adoption.store(store.tx(), job, work.running(), TERM, nextIndex(), 0);
             Adoption.storeSucceeded(store.tx(), job, work.succeeded(), TERM, nextIndex(), 0);
         }
+        overfull.forEach(this::replace);
         commit();
+    }
+
+    private void replace(Node node) {
+        store.tx().putNode(node, NodeStatus.READY, nextIndex());
+    }
+
+    /** The nodes that lack CPU, memory or disk for the work. */
+    private List<Node> overfullNodes(List<Work> all) {
+        StateView view = view();
+        long[][] loads = new long[view.nodeCount()][Dimension.values().length];
+        BitSet overfull = new BitSet();
+        for (Work work : all) {
+            for (Running row : work.running()) {
+                NodeRow node = Objects.requireNonNull(view.node(row.nodeId()));
+                Resources need = GroupResources.of(work.job().group(row.group()).orElseThrow())
+                        .on(node.node());
+                int position = 0;
+                for (Dimension dimension : Dimension.values()) {
+                    long load = loads[node.ordinal()][position] + dimension.of(need);
+                    loads[node.ordinal()][position++] = load;
+                    if (load > Integer.MAX_VALUE) {
+                        throw new IllegalArgumentException("the work on node " + row.nodeId() + " needs " + load + " "
+                                + dimension.unit() + ", which no node can have; correct the jobs");
+                    } else if (load > dimension.of(node.node().capacity())) {
+                        overfull.set(node.ordinal());
+                    }
+                }
+            }
+        }
+        return overfull.stream().mapToObj(node -> view.nodeAt(node).node()).toList();
     }
 
     /** Stores jobs that are to be placed. One that runs already may have higher counts, and no other change. */
@@ -151,8 +191,8 @@ public final class OfflineRegion {
         Adoption.store(store.tx(), Objects.requireNonNull(store.tx().job(job)), placed, TERM, nextIndex(), 0);
     }
 
-    /** Places what the job lacks, as an engine would; returns why the rest found no node. */
-    List<GroupFailure> plan(Job job, Planner planner) {
+    /** What an engine would place of the job. Changes nothing. */
+    PlanAttempt attempt(Job job, Planner planner) {
         long index = nextIndex();
         Evaluation evaluation = new Evaluation(
                 Evaluation.idAt(index, 0),
@@ -169,7 +209,12 @@ public final class OfflineRegion {
                 job.type(),
                 "",
                 Blockage.NONE);
-        PlanAttempt attempt = planner.attempt(evaluation, view());
+        return planner.attempt(evaluation, view());
+    }
+
+    /** Places what the job lacks, as an engine would; returns why the rest found no node. */
+    List<GroupFailure> plan(Job job, Planner planner) {
+        PlanAttempt attempt = attempt(job, planner);
         Plan plan = attempt.plan();
         if (plan != null && !plan.stops().isEmpty()) {
             Allocation stopped =

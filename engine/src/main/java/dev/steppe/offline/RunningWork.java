@@ -53,6 +53,10 @@ public final class RunningWork {
      * @throws IllegalArgumentException with the first reason why the view cannot take all of them
      */
     public static List<Work> of(List<Assignment> assignments, StateView view) {
+        return of(assignments, view, /* mayOverfill= */ false);
+    }
+
+    static List<Work> of(List<Assignment> assignments, StateView view, boolean mayOverfill) {
         RunningWork work = new RunningWork(view);
         for (Assignment given : assignments) { // No part that is stated is given to other work.
             NodeRow node = given.held().hasParts() ? view.node(given.nodeId()) : null;
@@ -79,7 +83,7 @@ public final class RunningWork {
             }
         }
         List<Work> all = inDependencyOrder(List.copyOf(jobs.values()));
-        Refusal refusal = Adoption.check(view, all);
+        Refusal refusal = Adoption.check(view, all, mayOverfill);
         if (refusal != null) {
             throw new RefusedArgument(refusal);
         }

@@ -47,13 +47,8 @@ final class Scarcity {
         }
     }
 
-    /** The dimensions that the jobs need, the scarcest first. */
-    List<String> dimensions() {
-        return dimensions;
-    }
-
     /** One number by which amounts are compared. */
-    double sizeOf(NodeAmounts amounts) {
+    private double sizeOf(NodeAmounts amounts) {
         double sum = 0;
         for (int i = 0; i < weights.length; i++) {
             sum += weights[i] * amounts.get(dimensions.get(i));

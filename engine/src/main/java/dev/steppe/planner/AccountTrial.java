@@ -6,6 +6,7 @@ import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.placement.Allocation;
 import dev.steppe.rank.AccountScope;
 import dev.steppe.rank.Charge;
 import dev.steppe.state.StateView;
@@ -44,6 +45,11 @@ public final class AccountTrial {
     /** Counts one more allocation of the group. */
     public void take(TaskGroup group) {
         budget.take(chargeOf(group));
+    }
+
+    /** Gives back what a live allocation of the job has, as its replacement would. */
+    public void stop(Allocation live) {
+        budget.stop(live, /* isLost= */ false);
     }
 
     /** The accounts that have refused an allocation, such as {@code limit licence}. */

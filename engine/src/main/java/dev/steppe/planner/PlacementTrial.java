@@ -239,20 +239,26 @@ public final class PlacementTrial {
         return new GroupContext(work.version(), work.group(), packs ? packing : config, withMembers(work), null, null);
     }
 
-    /** Work that requires a topology goes only where its gang runs in the view, and so nowhere if it does not run. */
     private GroupFeasibility withMembers(Work work) {
+        Confinement confinement = confinementOf(work);
+        return confinement == null
+                ? feasibilityOf(work)
+                : memo.of(work.version().spec(), work.group(), proposal.view(), confinement);
+    }
+
+    /**
+     * Work that requires a topology goes only where its gang runs in the view, and so nowhere if it does not run. Null
+     * for other work.
+     */
+    public @Nullable Confinement confinementOf(Work work) {
         StateView view = proposal.view();
         Topology topology = Domains.topologyOf(work.version().spec(), view);
         if (!topology.isRequired()) {
-            return feasibilityOf(work);
+            return null;
         }
         Domains domains = memo.domains(topology.attribute(), view);
         List<Integer> main = new MemberValues(work.version(), view, id -> false)
                 .in(domains).stream().limit(1).toList();
-        return memo.of(
-                work.version().spec(),
-                work.group(),
-                view,
-                new Confinement(domains, main, Confinement.Cause.MEMBERS, 1));
+        return new Confinement(domains, main, Confinement.Cause.MEMBERS, 1);
     }
 }

@@ -1,78 +1,131 @@
 package dev.steppe.rebalance;
 
 import dev.steppe.feasible.PluginChecks;
-import dev.steppe.feasible.SubmissionRules;
-import dev.steppe.fsm.JobReferences;
 import dev.steppe.model.job.Job;
-import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.job.Topology;
+import dev.steppe.model.placement.Move;
+import dev.steppe.model.placement.MoveObstacle;
 import dev.steppe.model.placement.MovePlan;
 import dev.steppe.model.placement.RebalanceGoal;
-import dev.steppe.model.refusal.Refusal;
-import dev.steppe.planner.NodeAmounts;
-import dev.steppe.planner.PlacementTrial;
-import dev.steppe.rank.Scorer;
+import dev.steppe.planner.Claims;
+import dev.steppe.planner.NodeClaim;
+import dev.steppe.search.fleet.FleetSearch;
+import dev.steppe.search.fleet.FleetSearch.Mode;
+import dev.steppe.search.fleet.OwnTerms;
 import dev.steppe.state.StateView;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Plans moves on a view, and changes nothing; see {@code engine/docs/operate/rebalancing.md}. Immutable, any thread.
  *
- * <p>Each move is checked against the state after the earlier moves.
+ * @param claims what waiting jobs claim of the nodes of a view
  */
-public record Rebalancer(List<Scorer> scorers, PluginChecks checks) {
+public record Rebalancer(
+        PluginChecks checks, OwnTerms own, FleetSearch.Defaults defaults, Function<StateView, Claims> claims) {
+    /** The summary names so many obstacles that hold allocations back. */
+    private static final int SUMMARIZED_MAX = 3;
+
+    /** With the built-in terms alone. */
+    public Rebalancer(PluginChecks checks, Function<StateView, Claims> claims) {
+        this(checks, OwnTerms.NONE, FleetSearch.Defaults.STANDARD, claims);
+    }
+
+    /** Where no job waits. */
+    public Rebalancer(PluginChecks checks, OwnTerms own, FleetSearch.Defaults defaults) {
+        this(checks, own, defaults, view -> Claims.NONE);
+    }
+
     /**
-     * At most {@code movesMax} moves towards the goal. Equal views give equal plans.
+     * At most {@code movesMax} moves towards the goal. Equal views and claims give equal plans.
      *
-     * @throws IllegalArgumentException if the goal names an unknown amount or an invalid job, or the number is negative
+     * @throws IllegalArgumentException if the goal names what the fleet lacks or an invalid job, the number is
+     *     negative, or a term of the embedder fails
      */
     public MovePlan plan(StateView view, RebalanceGoal goal, int movesMax) {
+        RoomRequest room = roomOf(goal, view);
+        FleetSearch search = search(view, Mode.MOVES, goal, room, movesMax);
+        FleetSearch.Outcome outcome = search.outcome();
+        List<Move> moves = search.moves();
+        List<Move> outages = search.outages();
+        List<String> parts = new ArrayList<>(outcome.figures());
+        List<MoveObstacle> obstacles = new ArrayList<>(outcome.obstacles());
+        int placedCount = search.placements().size();
+        if (room != null) {
+            parts.add(
+                    0,
+                    "room for " + placedCount + " of the " + room.missingCount() + " allocations that job "
+                            + room.job.key() + " lacks");
+        }
+        if (room != null && !room.lackingAccounts().isEmpty()) {
+            String reason = "no move makes room in " + String.join(" or ", room.lackingAccounts());
+            obstacles.add(new MoveObstacle(MoveObstacle.Kind.CAPACITY, reason, 0, List.of()));
+        }
+        if (parts.isEmpty()) {
+            parts.add(moves.isEmpty() ? "no move lowers the cost" : "the moves lower the cost");
+        }
+        if (!outages.isEmpty()) {
+            parts.add(outages.size()
+                    + (outages.size() == 1 ? " outage: " : " outages, the first of ")
+                    + outages.get(0).slot().name());
+        }
+        parts.addAll(summarized(obstacles, moves.isEmpty()));
+        return new MovePlan(
+                moves,
+                outcome.isReached() && (room == null || placedCount == room.missingCount()),
+                String.join("; ", parts),
+                outages,
+                room == null ? null : room.job.key(),
+                obstacles);
+    }
+
+    /** Gains below the threshold are left by nearly every plan, and explain only an empty one. */
+    private static List<String> summarized(List<MoveObstacle> obstacles, boolean isEmptyPlan) {
+        List<String> texts = new ArrayList<>();
+        obstacles.stream()
+                .filter(obstacle -> obstacle.count() > 0)
+                .filter(obstacle -> isEmptyPlan || obstacle.kind() != MoveObstacle.Kind.THRESHOLD)
+                .limit(SUMMARIZED_MAX)
+                .forEach(obstacle -> texts.add("held back: " + obstacle));
+        obstacles.stream().filter(obstacle -> obstacle.count() == 0).forEach(obstacle -> texts.add(obstacle.reason()));
+        return texts;
+    }
+
+    /** The same for moves that are made all at once, so that only the final arrangement is valid. */
+    public List<Move> arrange(StateView view, RebalanceGoal goal, int movesMax) {
+        return search(view, Mode.ARRANGEMENT, goal, roomOf(goal, view), movesMax)
+                .moves();
+    }
+
+    private @Nullable RoomRequest roomOf(RebalanceGoal goal, StateView view) {
+        return goal.job().map(job -> new RoomRequest(job, view, checks)).orElse(null);
+    }
+
+    private FleetSearch search(
+            StateView view, Mode mode, RebalanceGoal goal, @Nullable RoomRequest room, int movesMax) {
         if (movesMax < 0) {
             throw new IllegalArgumentException("the greatest number of moves is " + movesMax + "; give 0 or more");
         }
-        MoveDraft draft = new MoveDraft(view, new PlacementTrial(view, scorers, checks), movesMax);
-        return switch (goal.kind()) {
-            case EVEN -> new EvenSearch(draft, goal.measure()).plan();
-            case COMPACT -> CompactSearch.plan(draft);
-            case REPAIR -> new RepairSearch(draft, checks.seeNeighbours()).plan();
-            case ROOM -> new RoomSearch(draft, versionOf(goal.job().orElseThrow(), view)).plan();
-        };
+        Claims claimed = claims.apply(view);
+        Job waiting = goal.job().orElse(null);
+        FleetSearch.Request request = new FleetSearch.Request(
+                view,
+                mode,
+                goal.terms(),
+                room == null ? List.of() : room.wanted,
+                checks,
+                own,
+                node -> isClaimed(claimed.on(node), waiting));
+        return new FleetSearch(request, movesMax, defaults);
     }
 
-    private static JobVersion versionOf(Job job, StateView view) {
-        JobVersion current = view.job(job.key());
-        String violation = job.type().isOnEveryNode()
-                ? "it runs on every node; let it preempt instead"
-                : SubmissionRules.refusal(job, current == null ? null : current.spec());
-        if (violation.isEmpty()
-                && Topology.of(job).isRequired()
-                && !view.cursorOfJob(job.key()).hasLive(row -> true)) {
-            violation = "it requires a topology, and no member runs yet; let it reserve or preempt instead";
-        }
-        Refusal unknown = violation.isEmpty() ? JobReferences.check(view, job) : null;
-        if (!violation.isEmpty() || unknown != null) {
-            throw new IllegalArgumentException("no room can be made for job " + job.key() + ": "
-                    + (unknown == null ? violation : unknown.message()));
-        }
-        if (current != null) {
-            return current.spec().equals(job)
-                    ? current
-                    : current.toBuilder()
-                            .spec(job)
-                            .version(current.version() + 1)
-                            .build();
-        }
-        long index = view.index() + 1;
-        return new JobVersion(job, 0, 0, 0, false, false, 0, new JobVersion.Indexes(index, index, index, 0));
-    }
-
-    /** The sum of the parts, each at most 1, that {@code amounts} has of the positive amounts of {@code whole}. */
-    static double partOf(NodeAmounts amounts, NodeAmounts whole) {
-        double sum = 0;
-        for (String dimension : NodeAmounts.dimensionsOf(List.of(whole))) {
-            long all = whole.get(dimension);
-            sum += all <= 0 ? 0 : Math.min(1, (double) amounts.get(dimension) / all);
-        }
-        return sum;
+    /** Room for a job is made in spite of the claims of jobs that are no more important. */
+    private static boolean isClaimed(@Nullable NodeClaim claim, @Nullable Job waiting) {
+        return claim != null
+                && claim.reservations().stream()
+                        .anyMatch(reservation -> waiting == null
+                                || (!reservation.precedence().job().equals(waiting.key())
+                                        && reservation.precedence().position().priority() > waiting.priority()));
     }
 }

@@ -257,10 +257,11 @@ public final class RegionServer implements AutoCloseable {
         return DryRunPlanner.planIn(region, Required.value("job", job), dryRunBasis(view()));
     }
 
-    /** Plans moves with the scorers and checks of this server. */
+    /** Plans moves with the checks of this server, and on a leader around what waiting jobs reserve. */
     @Internal
     public Rebalancer rebalancer() {
-        return ServerWiring.rebalancer(tuning.environment());
+        return ServerWiring.rebalancer(
+                tuning.environment(), view -> dryRunBasis(view).claims());
     }
 
     MoveRequests moveRequests() {

@@ -15,6 +15,7 @@ import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.retention.HistoryLimits;
+import dev.steppe.planner.Claims;
 import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
 import dev.steppe.raft.api.machine.StateMachine;
@@ -47,6 +48,7 @@ import java.util.Objects;
 import java.util.ServiceLoader;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.agrona.concurrent.Agent;
 import org.jspecify.annotations.Nullable;
@@ -383,8 +385,8 @@ final class ServerWiring {
         return new MoveRequests(scorers(environment), checks(environment));
     }
 
-    /** Plans moves by the checks and scorers of the planners. */
-    static Rebalancer rebalancer(EngineEnvironment environment) {
-        return new Rebalancer(scorers(environment), checks(environment));
+    /** Plans moves by the checks of the planners. */
+    static Rebalancer rebalancer(EngineEnvironment environment, Function<StateView, Claims> claims) {
+        return new Rebalancer(checks(environment), claims);
     }
 }

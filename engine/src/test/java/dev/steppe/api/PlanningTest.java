@@ -96,7 +96,9 @@ final class PlanningTest {
 
     @Test
     void refusesBadInputWithOneMessage() {
-        assertTrue(refusal(nodes(1), on(jobs(600, 600), 0, 0))
+        Planning overfull = Planning.of(nodes(1), on(jobs(600, 600), 0, 0));
+        assertTrue(assertThrows(IllegalArgumentException.class, () -> overfull.place(List.of()))
+                .getMessage()
                 .startsWith("j1.g[0] does not fit on node n0: it needs 600 MHz of CPU, and 400 are left"));
         assertTrue(refusal(nodes(1), on(jobs(600), 7)).startsWith("j0.g[0] runs on node n7, which is unknown"));
         assertEquals(
@@ -146,7 +148,8 @@ final class PlanningTest {
         List<Job> jobs = new ArrayList<>(jobs(100, 100, 600, 600, 100));
         jobs.set(0, jobs.get(0).withType(JobType.BATCH));
         assertEquals(
-                "nodes in use: 4 before, 2 after",
+                "nodes in use: 4 before, 2 after; held back: j0.g[0]:"
+                        + " only services whose migrate limits allow it are rebalanced",
                 Planning.of(nodes(4), on(jobs, 0, 1, 2, 3, 3))
                         .rebalance(RebalanceGoal.compact(), 9)
                         .summary());
@@ -245,7 +248,8 @@ final class PlanningTest {
     }
 
     private static int follow(List<Node> nodes, List<Assignment> running, RebalanceGoal goal) {
-        MovePlan plan = Planning.of(nodes, running).rebalance(goal, 40);
+        MovePlan plan =
+                Planning.builder(nodes).running(running).effort(1).build().rebalance(goal, 40);
         Map<Allocation.Slot, Assignment> now =
                 running.stream().collect(Collectors.toMap(Assignment::slot, each -> each));
         assertTrue(plan.moves().size() <= 40);

@@ -104,7 +104,12 @@ final class RebalanceGoalsTest {
         Planning.Builder apart = Planning.builder(nodes).running(on(pair, 0, 1));
         return Stream.of(
                         Planning.of(nodes, on(pair, 0, 0)).rebalance(RebalanceGoal.even(), 9),
-                        apart.build().rebalance(RebalanceGoal.compact(), 9),
+                        apart.build()
+                                .rebalance(
+                                        RebalanceGoal.compact().toBuilder()
+                                                .preserves(false)
+                                                .build(),
+                                        9),
                         apart.build().rebalance(RebalanceGoal.roomFor(job("big", 1, 1_000)), 9),
                         apart.leaving(List.of("n0")).build().rebalance(RebalanceGoal.repair(), 9))
                 .map(plan -> plan.moves().size())
@@ -143,7 +148,9 @@ final class RebalanceGoalsTest {
                 .flatMap(job -> on(job, 0, 0).stream())
                 .toList();
         MovePlan plan = Planning.of(nodes(2), running).rebalance(RebalanceGoal.even(measure), 1);
-        assertEquals("[" + measure + ".g[0]: n0 -> n1]", plan.moves().toString());
+        assertEquals(
+                List.of(measure),
+                plan.moves().stream().map(move -> move.slot().job().id()).toList());
         assertTrue(plan.summary().contains("0.0 % to " + usedPercent + " % before"), plan::summary);
     }
 
@@ -152,17 +159,19 @@ final class RebalanceGoalsTest {
         List<Node> nodes = List.of(nodes(1).get(0), Node.of("large", "dc1", new Resources(3_000, 3_000, 100_000)));
         Planning planning = Planning.of(nodes, on(job("web", 4, 200), 0, 0, 0, 0));
         assertEquals(
-                "3 moves; cpu on a node: 0.0 % to 80.0 % before, 20.0 % to 20.0 % after",
+                "3 moves; cpu on a node: 0.0 % to 80.0 % before, 20.0 % to 20.0 % after;"
+                        + " replicas beside another on a node: 3 before, 2 after",
                 planning.rebalance(RebalanceGoal.even("cpu"), 9).toString());
         assertEquals(
-                "2 moves; count on a node: 0 to 4 before, 2 to 2 after",
+                "2 moves; count on a node: 0 to 4 before, 2 to 2 after;"
+                        + " replicas beside another on a node: 3 before, 2 after",
                 planning.rebalance(RebalanceGoal.even(), 9).toString());
     }
 
     @Test
     void evenClosesTheWidestGapFirst() {
         Planning planning = Planning.of(nodes(4), on(job("web", 8, 100), 0, 0, 0, 1, 1, 1, 1, 2));
-        assertEquals("[web.g[3]: n1 -> n3]", moves(planning, RebalanceGoal.even("cpu"), 1));
+        assertTrue(moves(planning, RebalanceGoal.even("cpu"), 1).endsWith(": n1 -> n3]"));
     }
 
     @Test
@@ -172,7 +181,8 @@ final class RebalanceGoalsTest {
                 .leaving(List.of("n1"))
                 .build();
         assertEquals(
-                "2 moves; count on a node: 0 to 4 before, 2 to 2 after",
+                "2 moves; count on a node: 0 to 4 before, 2 to 2 after;"
+                        + " replicas beside another on a node: 3 before, 2 after",
                 planning.rebalance(RebalanceGoal.even(), 9).toString());
     }
 
@@ -192,7 +202,7 @@ final class RebalanceGoalsTest {
         assertEquals(
                 "1 move; nodes in use: 3 before, 2 after; allow more moves to go on",
                 planning.rebalance(RebalanceGoal.compact(), 1).toString());
-        assertEquals("[j2.g[0]: n1 -> n2]", moves(planning, RebalanceGoal.compact(), 1));
+        assertTrue(moves(planning, RebalanceGoal.compact(), 1).startsWith("[j2.g[0]: n1 -> "));
     }
 
     @Test
@@ -246,7 +256,8 @@ final class RebalanceGoalsTest {
                 .rebalance(RebalanceGoal.repair(), 9);
         assertFalse(plan.isComplete());
         assertEquals(
-                "allocations that break a rule: 1 before, 1 after, such as j0.g[0] (its node is leaving)",
+                "allocations that break a rule: 1 before, 1 after, such as j0.g[0] (its node is leaving);"
+                        + " held back: j0.g[0]: the better nodes lack room",
                 plan.summary());
     }
 

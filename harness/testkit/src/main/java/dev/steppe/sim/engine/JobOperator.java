@@ -20,6 +20,7 @@ import dev.steppe.model.quota.QuotaLimit;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
+import dev.steppe.planner.Claims;
 import dev.steppe.rebalance.MoveRequests;
 import dev.steppe.rebalance.Rebalancer;
 import java.util.ArrayList;
@@ -38,7 +39,7 @@ final class JobOperator {
     private static final Set<RefusalCode> UNKNOWN_NAMES =
             EnumSet.of(RefusalCode.AMOUNT_UNKNOWN, RefusalCode.DEPENDENCY_UNKNOWN);
 
-    private static final Rebalancer REBALANCER = new Rebalancer(List.of(), new PluginChecks(List.of()));
+    private static final Rebalancer REBALANCER = new Rebalancer(new PluginChecks(List.of()), view -> Claims.NONE);
     private static final int MOVES_MAX = 12;
     private static final long RETRY_MS = 100;
 

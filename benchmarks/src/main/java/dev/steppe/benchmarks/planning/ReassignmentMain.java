@@ -1,0 +1,152 @@
+package dev.steppe.benchmarks.planning;
+
+import dev.steppe.base.OperatingFault;
+import dev.steppe.benchmarks.fixture.BenchmarkProgram;
+import dev.steppe.benchmarks.fixture.Positional;
+import dev.steppe.console.Range;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.DoubleSummaryStatistics;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** How much of the best known improvement the search reaches on Google's machine reassignment problem. */
+@Command(
+        description = "Solves instances of machine reassignment, checks the results, and prints their costs.",
+        footer = {
+            "Instances of the ROADEF/EURO challenge 2012, which Steppe does not contain, or one that the benchmark"
+                    + " generates. The instances are published at",
+            ReassignmentMain.SOURCE
+        })
+@Positional("--directory")
+public final class ReassignmentMain extends BenchmarkProgram {
+    static final String SOURCE = "https://github.com/wjaskowski/roadef-challange-2012-public";
+
+    private static final String MODEL = "model_";
+
+    @Option(
+            names = "--directory",
+            paramLabel = "DIR",
+            description = "Has model_NAME.txt and assignment_NAME.txt. An optional published.csv has the columns"
+                    + " instance, original_cost, lower_bound and best_of_challenge;"
+                    + " without it, the lower bound counts.")
+    private @Nullable Path directory;
+
+    @Option(names = "--only", paramLabel = "NAME", split = ",", description = "Solve only these instances.")
+    private List<String> only = new ArrayList<>();
+
+    @Option(
+            names = "--machines",
+            paramLabel = "N",
+            description = "Without a directory: generate so many machines, with 10 processes for each.")
+    @Range(from = 2, to = 20_000)
+    private int machineCount = 5_000;
+
+    @Option(names = "--effort", paramLabel = "N", description = "Of the search.")
+    @Range(to = SIZE_MAX)
+    private int effort = 1_000;
+
+    @Option(names = "--seed", paramLabel = "N", description = "Of the search.")
+    private long seed;
+
+    @Option(names = "--timefold", description = "Also give Timefold each instance, for the time that Steppe took.")
+    private boolean withTimefold;
+
+    private final DoubleSummaryStatistics ours = new DoubleSummaryStatistics();
+    private final DoubleSummaryStatistics theirs = new DoubleSummaryStatistics();
+
+    ReassignmentMain() {}
+
+    /** Runs the program, and exits. */
+    public static void main(String[] arguments) {
+        new ReassignmentMain().launch(arguments);
+    }
+
+    @Override
+    protected void checkOptions() throws IOException {
+        if (directory != null
+                && (!Files.isDirectory(directory) || namesIn(directory).isEmpty())) {
+            throw usageError(directory + " has no such file model_NAME.txt: get some from " + SOURCE);
+        }
+    }
+
+    private List<String> namesIn(Path folder) throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.map(file -> file.getFileName().toString())
+                    .filter(name -> name.startsWith(MODEL) && name.endsWith(".txt"))
+                    .map(name -> name.substring(MODEL.length(), name.length() - ".txt".length()))
+                    .filter(name -> only.isEmpty() || only.contains(name))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    @Override
+    protected void measure() throws IOException, OperatingFault {
+        println("| instance | s | processor s | moves | cost | of the best improvement | Timefold |");
+        println("|---|--:|--:|--:|--:|--:|--:|");
+        if (directory == null) {
+            Reassignment instance = ReassignmentGenerator.generate(10 * machineCount, machineCount, 1);
+            solve("generated", instance, instance.lowerBound());
+        } else {
+            for (String name : namesIn(directory)) {
+                Reassignment instance = Reassignment.read(
+                        directory.resolve(MODEL + name + ".txt"), directory.resolve("assignment_" + name + ".txt"));
+                solve(name, instance, bestOf(name, instance, directory.resolve("published.csv")));
+            }
+        }
+        printf("| mean | | | | | %.1f %% | %s |%n", ours.getAverage(), percent(theirs.getAverage()));
+    }
+
+    /** Also holds the checker against the published original cost. */
+    private static long bestOf(String name, Reassignment instance, Path published) throws IOException, OperatingFault {
+        for (String line : Files.exists(published) ? Files.readAllLines(published) : List.<String>of()) {
+            List<String> columns = List.of(line.split(",", -1));
+            if (columns.size() == 4 && columns.get(0).equals(name)) {
+                long original = instance.checkedCost(instance.origins());
+                if (original != Long.parseLong(columns.get(1))) {
+                    throw new OperatingFault(name + " costs " + original + ", but " + published + " has " + line);
+                }
+                return Long.parseLong(columns.get(3));
+            }
+        }
+        return instance.lowerBound();
+    }
+
+    private void solve(String name, Reassignment instance, long best) {
+        long original = instance.checkedCost(instance.origins());
+        long startNs = System.nanoTime();
+        long startCpuNs = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+        int[] solution = SteppeReassignment.solve(instance, seed, effort);
+        long cpuNs = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - startCpuNs;
+        Duration time = Duration.ofNanos(System.nanoTime() - startNs);
+        long cost = instance.checkedCost(solution);
+        long rival = withTimefold ? instance.checkedCost(TimefoldReassignment.solve(instance, seed, time)) : original;
+        double unit = Math.max(1, original - best) / 100.0;
+        ours.accept((original - cost) / unit);
+        theirs.accept((original - rival) / unit);
+        printf(
+                "| %s | %.1f | %.1f | %d | %d | %.1f %% | %s |%n",
+                name,
+                time.toMillis() / 1e3,
+                cpuNs / 1e9,
+                IntStream.range(0, solution.length)
+                        .filter(process -> solution[process] != instance.origins()[process])
+                        .count(),
+                cost,
+                (original - cost) / unit,
+                percent((original - rival) / unit));
+    }
+
+    private String percent(double ofTimefold) {
+        return withTimefold ? format("%.1f %%", ofTimefold) : "";
+    }
+}

@@ -1,0 +1,357 @@
+package dev.steppe.search;
+
+import static dev.steppe.search.Problem.NO_NODE;
+
+import java.util.Arrays;
+import org.agrona.collections.IntArrayList;
+
+/**
+ * A long chain: finds nodes for a pool of items by ejection. An item goes where it displaces the least weight, and the
+ * displaced items join the pool. An item gains weight with each insertion, so the items that are hard to place end up
+ * keeping their nodes. Owned by one search.
+ *
+ * <p>Example: two nodes of 10 hold {4, 4} and {3, 3, 3}, and the pool has a 3. It displaces a 4, which displaces a 3 on
+ * the other node, which then fits on the first.
+ */
+final class EjectionPool {
+    private static final int NONE = -1;
+    /** Of a large fleet, one insertion compares so many nodes. */
+    private static final int NODES_MAX = 512;
+    /** Of the nodes that have room at once, it compares the costs of so many. */
+    private static final int FITTING_MAX = 16;
+    /** Of a node with many items, so many are tried in pairs. */
+    private static final int PAIRED_MAX = 24;
+    /** The part of its first weight by which an item's weight grows. */
+    private static final double GROWTH = 0.02;
+    /** An inserted item stays for up to so many rounds for each item of the pool. */
+    private static final int TENURE = 3;
+    /** An item that has a home weighs so many mean items more, since it takes a move to displace it. */
+    private static final double MOVE_WEIGHT = 2;
+
+    /** The nodes that may be used. */
+    final IndexSet open;
+
+    /** Whether an insertion has failed for the number of moves. */
+    boolean hasLackedMoves;
+
+    private final Arrangement now;
+    private final Layout layout;
+    private final Problem problem;
+    private final SearchRandom random;
+    private final Candidates candidates;
+    private final IntArrayList pool = new IntArrayList();
+    private final double moveWeight;
+    private final double[] weights;
+    private final IndexSet reweighted;
+    /** The round until which an item that was inserted is not ejected, which would undo that. */
+    private final long[] keptUntil;
+    /** By item of the pool, the change of its own cost when it left its node. */
+    private final double[] departureChanges;
+
+    private final long[] lack;
+    private final IntArrayList victims = new IntArrayList();
+    private final IntArrayList bestVictims = new IntArrayList();
+    private long round;
+    private double stake;
+    private double leastWeight;
+    private double leastChange;
+    private int bestNode;
+    private int fittingCount;
+    /** The item whose latest insertions the {@link #refusedNodes} have refused. */
+    private int refusedItem = NONE;
+
+    private final IndexSet refusedNodes;
+
+    EjectionPool(Arrangement now, Candidates candidates) {
+        this.now = now;
+        this.candidates = candidates;
+        layout = now.layout;
+        problem = now.problem;
+        random = now.random;
+        open = new IndexSet(problem.nodeCount);
+        refusedNodes = new IndexSet(problem.nodeCount);
+        reweighted = new IndexSet(problem.itemCount);
+        moveWeight = MOVE_WEIGHT
+                * Arrays.stream(layout.variables)
+                        .mapToDouble(item -> layout.sizes[item])
+                        .average()
+                        .orElse(0);
+        weights = new double[problem.itemCount];
+        Arrays.setAll(weights, this::firstWeightOf);
+        keptUntil = new long[problem.itemCount];
+        departureChanges = new double[problem.itemCount];
+        lack = new long[layout.dimensionCount];
+    }
+
+    private double firstWeightOf(int item) {
+        return Double.MIN_NORMAL + layout.sizes[item] + (problem.homes[item] == NO_NODE ? 0 : moveWeight);
+    }
+
+    /** Takes the item from its node, if it has one. */
+    void add(int item) {
+        departureChanges[item] = now.costs.ownChange(item, NO_NODE);
+        now.move(item, NO_NODE);
+        now.commit();
+        pool.addInt(item);
+    }
+
+    /**
+     * Tries to find nodes for all items, and forgets the rest. Returns whether none is left.
+     *
+     * @param gain what that is worth; no insertion may raise the own cost of an item by more
+     */
+    boolean empty(double gain, long roundsMax, long endStep) {
+        stake = gain;
+        for (long end = round + roundsMax; !pool.isEmpty() && round < end && layout.stepCount < endStep; ) {
+            insertOne();
+        }
+        boolean isEmptied = pool.isEmpty();
+        pool.clear();
+        refusedItem = NONE;
+        round += TENURE * (problem.itemCount + 1L);
+        return isEmptied;
+    }
+
+    void resetWeights() {
+        for (int i = 0; i < reweighted.size(); i++) {
+            weights[reweighted.get(i)] = firstWeightOf(reweighted.get(i));
+        }
+        reweighted.clear();
+    }
+
+    private void insertOne() {
+        round++;
+        int position = random.below(pool.size());
+        int item = pool.getInt(position);
+        if (item != refusedItem) {
+            refusedNodes.clear();
+        }
+        choose(item);
+        weights[item] += GROWTH * firstWeightOf(item);
+        reweighted.add(item);
+        if (bestNode == NO_NODE) {
+            refusedItem = NONE;
+            candidates.targetFor(item); // Lists the nodes of a kind that has few.
+        } else if (exchange(item)) {
+            pool.fastUnorderedRemove(position);
+            keptUntil[item] = round + 1 + random.below(TENURE * (pool.size() + 1));
+            refusedItem = NONE;
+        } else {
+            refusedItem = item;
+            refusedNodes.add(bestNode);
+        }
+    }
+
+    private void choose(int item) {
+        leastWeight = Double.MAX_VALUE;
+        leastChange = Double.MAX_VALUE;
+        bestNode = NO_NODE;
+        fittingCount = 0;
+        layout.stepCount += 10;
+        int[] few = candidates.nodesFor(item);
+        boolean isFew = few.length < open.size();
+        int count = isFew ? few.length : open.size();
+        int first = random.below(count);
+        int home = problem.homes[item];
+        if (home != NO_NODE && !problem.isMisplaced[item] && open.contains(home) && layout.fits(item, home)) {
+            compare(item, home, false);
+        }
+        for (int pass = 0; pass == 0 || (pass == 1 && bestNode == NO_NODE); pass++) {
+            for (int i = 0, at = first; i < Math.min(NODES_MAX, count) && fittingCount < FITTING_MAX; i++) {
+                int node = isFew ? few[at] : open.get(at);
+                if (!isFew || open.contains(node)) {
+                    compare(item, node, pass == 1);
+                }
+                at = at + 1 == count ? 0 : at + 1;
+            }
+        }
+    }
+
+    private boolean exchange(int item) {
+        for (int i = 0; i < bestVictims.size(); i++) {
+            int victim = bestVictims.getInt(i);
+            departureChanges[victim] = now.costs.ownChange(victim, NO_NODE);
+            now.move(victim, NO_NODE);
+        }
+        long violationCount = now.violationCount();
+        now.move(item, bestNode);
+        boolean hasMoves = layout.moved.size() <= now.movesMax;
+        hasLackedMoves |= !hasMoves;
+        if (!hasMoves || (now.violationCount() > violationCount && !now.keepsRules()) || !now.findTurns()) {
+            now.rollBack(0);
+            return false;
+        }
+        now.commit();
+        for (int i = 0; i < bestVictims.size(); i++) {
+            pool.addInt(bestVictims.getInt(i));
+        }
+        return true;
+    }
+
+    /** Notes the lightest items whose ejection makes room on the node, if they are the lightest so far. */
+    private void compare(int item, int node, boolean ejectsMany) {
+        long[] free = layout.free[node];
+        long[] need = problem.needsOn(item, node);
+        layout.stepCount += 2;
+        victims.clear();
+        for (int i = 0; i < lack.length; i++) {
+            lack[i] = need[i] == 0 ? 0 : need[i] - free[i];
+        }
+        double weight = problem.setsOf[item].length == 0 ? 0 : ejectRivals(item, node);
+        if (weight >= leastWeight && weight > 0) {
+            return;
+        }
+        int worst = 0;
+        for (int i = 1; i < lack.length; i++) {
+            worst = lack[i] > lack[worst] ? i : worst;
+        }
+        if (lack[worst] <= 0 && !refusedNodes.contains(node)) {
+            offer(item, node, NONE, NONE, weight);
+            return;
+        } else if (leastWeight == 0) {
+            return;
+        }
+        if (refusedNodes.contains(node)) {
+            compareAtRandom(item, node, weight, ejectsMany);
+        } else if (ejectsMany) {
+            compareMany(item, node, weight);
+        } else {
+            comparePairs(item, node, weight, worst);
+        }
+    }
+
+    /** Adds the siblings that are in the way to the victims, and returns their weight. */
+    private double ejectRivals(int item, int node) {
+        double weight = 0;
+        for (SiblingSet set : problem.setsOf[item]) {
+            if (set.isFull(NO_NODE, node)) {
+                int rival = layout.rivalOf(item, set, node, random);
+                if (rival == NONE || keptUntil[rival] > round) {
+                    return Double.MAX_VALUE;
+                }
+                weight += victims.containsInt(rival) ? 0 : eject(rival, node);
+            }
+        }
+        return weight;
+    }
+
+    private double eject(int victim, int node) {
+        victims.addInt(victim);
+        if (layout.nodeOf[victim] == node) {
+            Layout.add(lack, layout.taken[victim], -1);
+        }
+        return weights[victim];
+    }
+
+    private boolean mayEject(int item) {
+        return keptUntil[item] <= round && (victims.isEmpty() || !victims.containsInt(item));
+    }
+
+    private void comparePairs(int item, int node, double weightSoFar, int worst) {
+        long[][] taken = layout.taken;
+        int[] content = layout.contents[node];
+        int count = layout.counts[node];
+        layout.stepCount += count;
+        for (int i = 0; i < count; i++) {
+            int first = content[i];
+            double weight = weightSoFar + weights[first];
+            if (weight >= leastWeight || !mayEject(first)) {
+                continue;
+            }
+            long rest = lack[worst] - taken[first][worst];
+            if (rest <= 0 && covers(taken[first], now.costs.nothing)) {
+                offer(item, node, first, NONE, weight);
+                continue;
+            }
+            layout.stepCount += Math.min(i, PAIRED_MAX) / 2;
+            for (int k = Math.max(0, i - PAIRED_MAX); k < i; k++) {
+                int second = content[k];
+                if (weight + weights[second] < leastWeight
+                        && taken[second][worst] >= rest
+                        && mayEject(second)
+                        && covers(taken[first], taken[second])) {
+                    offer(item, node, first, second, weight + weights[second]);
+                }
+            }
+        }
+    }
+
+    private boolean covers(long[] first, long[] second) {
+        layout.stepCount++;
+        for (int i = 0; i < lack.length; i++) {
+            if (first[i] + second[i] < lack[i]) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Ejects the item that frees most for its weight, and so on. */
+    private void compareMany(int item, int node, double weightSoFar) {
+        double weight = weightSoFar;
+        boolean isOption = layout.couldTake(node, item);
+        while (isOption && !covers(now.costs.nothing, now.costs.nothing)) {
+            int best = NONE;
+            double bestRelief = 0;
+            for (int i = 0; i < layout.counts[node]; i++) {
+                int other = layout.contents[node][i];
+                double relief = reliefBy(other) / weights[other];
+                if (relief > bestRelief && mayEject(other)) {
+                    best = other;
+                    bestRelief = relief;
+                }
+            }
+            layout.stepCount += layout.counts[node];
+            weight += best == NONE ? 0 : eject(best, node);
+            isOption = best != NONE && weight < leastWeight;
+        }
+        if (isOption) {
+            offer(item, node, NONE, NONE, weight);
+        }
+    }
+
+    private double reliefBy(int item) {
+        double relief = 0;
+        for (int i = 0; i < lack.length; i++) {
+            relief += lack[i] <= 0 ? 0 : Math.min(1, (double) layout.taken[item][i] / lack[i]);
+        }
+        return relief;
+    }
+
+    /** The amounts do not tell why the node has refused the item, so any other item may be the cause. */
+    private void compareAtRandom(int item, int node, double weightSoFar, boolean isLastResort) {
+        int other = isLastResort && layout.counts[node] > 0 ? candidates.itemOn(node) : NONE;
+        if (other != NONE && mayEject(other)) {
+            double weight = weightSoFar + eject(other, node);
+            if (weight < leastWeight) {
+                compareMany(item, node, weight);
+            }
+        }
+    }
+
+    private void offer(int item, int node, int first, int second, double weight) {
+        layout.stepCount++;
+        if (!layout.allows(item, node) || (problem.isMisplaced[item] && node == problem.homes[item])) {
+            return;
+        }
+        double ownChange = now.costs.ownChange(item, node);
+        double change = weight > 0 ? 0 : ownChange + now.costs.arrivalChange(item, node);
+        fittingCount += weight > 0 ? 0 : 1;
+        if (ownChange + departureChanges[item] > stake || (weight == 0 && change >= leastChange)) {
+            return;
+        }
+        leastWeight = weight;
+        leastChange = weight > 0 ? Double.MAX_VALUE : change;
+        bestNode = node;
+        bestVictims.clear();
+        for (int i = 0; i < victims.size(); i++) {
+            bestVictims.addInt(victims.getInt(i));
+        }
+        if (first != NONE) {
+            bestVictims.addInt(first);
+        }
+        if (second != NONE) {
+            bestVictims.addInt(second);
+        }
+    }
+}

@@ -1,0 +1,143 @@
+package dev.steppe.search;
+
+import static dev.steppe.search.Problem.NO_NODE;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * Mends one fault after another: the item at fault goes into an {@link EjectionPool}, and the result is kept if all
+ * items find a node. Every item first gets a short attempt, so that a hopeless one cannot use up the steps of the
+ * others. Owned by one search.
+ */
+final class FaultRepair {
+    /** A short attempt has so many insertions for each item that it begins with. */
+    private static final int SHORT_ROUNDS = 40;
+
+    private final Arrangement now;
+    private final Layout layout;
+    private final Problem problem;
+    private final EjectionPool pool;
+    /** By dimension, what the open nodes have free together. */
+    private final long[] slack;
+
+    FaultRepair(Arrangement now, EjectionPool pool) {
+        this.now = now;
+        this.pool = pool;
+        layout = now.layout;
+        problem = now.problem;
+        slack = new long[layout.dimensionCount];
+    }
+
+    /** Ends at the best arrangement. Returns whether a fault is left that is not plainly hopeless. */
+    boolean run(long endStep) {
+        List<Integer> left = new ArrayList<>();
+        for (int item : begin()) {
+            if (layout.stepCount < endStep && isWorthTrying(item)) {
+                if (attempt(item, SHORT_ROUNDS, endStep)) {
+                    keep();
+                } else {
+                    left.add(item);
+                }
+            }
+        }
+        for (int item : left) {
+            long end = layout.stepCount + (endStep - layout.stepCount) / 2;
+            if (layout.stepCount < end && isWorthTrying(item) && attempt(item, Integer.MAX_VALUE, end)) {
+                keep();
+            }
+        }
+        return left.stream().anyMatch(now::isAtFault);
+    }
+
+    /** Whether any fault can be mended. Changes nothing. */
+    boolean probe(long endStep) {
+        for (int item : begin()) {
+            if (layout.stepCount < endStep && isWorthTrying(item) && attempt(item, SHORT_ROUNDS, endStep)) {
+                now.revert();
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The items at fault: the most important, then the smallest, then the youngest first. */
+    private List<Integer> begin() {
+        pool.open.clear();
+        for (int node = 0; node < problem.nodeCount; node++) {
+            if (problem.isOpen[node]) {
+                pool.open.add(node);
+            }
+        }
+        Arrays.fill(slack, -1);
+        return Arrays.stream(layout.variables)
+                .filter(item ->
+                        now.isAtFault(item) && (layout.nodeOf[item] != NO_NODE || problem.bundles[item] == item))
+                .boxed()
+                .sorted(Comparator.comparingInt((Integer item) -> -problem.priorities[item])
+                        .thenComparingDouble(item -> isOnOverfullNode(item) ? -layout.sizes[item] : layout.sizes[item])
+                        .thenComparing(Comparator.reverseOrder()))
+                .toList();
+    }
+
+    /** There the largest item relieves most. */
+    private boolean isOnOverfullNode(int item) {
+        return layout.nodeOf[item] != NO_NODE && layout.lacksFor(item);
+    }
+
+    private void keep() {
+        now.save();
+        Arrays.fill(slack, -1);
+    }
+
+    private boolean isWorthTrying(int item) {
+        if (!now.isAtFault(item)) {
+            return false;
+        } else if (layout.movedChange(item, NO_NODE) + layout.moved.size() > now.movesMax) {
+            pool.hasLackedMoves = true;
+            return false;
+        }
+        for (int i = 0; i < pool.open.size(); i++) {
+            layout.stepCount++;
+            int node = pool.open.get(i);
+            if (node != layout.nodeOf[item] && layout.couldTake(node, item)) {
+                return layout.fits(item, node) || layout.nodeOf[item] != NO_NODE || hasSlackFor(item);
+            }
+        }
+        return false;
+    }
+
+    private boolean hasSlackFor(int item) {
+        if (slack[0] < 0) {
+            Arrays.fill(slack, 0);
+            for (int i = 0; i < pool.open.size(); i++) {
+                for (int k = 0; k < slack.length; k++) {
+                    slack[k] += Math.max(0, layout.free[pool.open.get(i)][k]);
+                }
+            }
+            layout.stepCount += pool.open.size();
+        }
+        return Layout.covers(slack, problem.needs[item]);
+    }
+
+    /** Leaves a better arrangement unsaved, or reverts. */
+    private boolean attempt(int first, int roundsPerItem, long endStep) {
+        int end = first + 1;
+        while (layout.nodeOf[first] == NO_NODE && end < problem.itemCount && problem.bundles[end] == first) {
+            end++;
+        }
+        for (int item = first; item < end; item++) {
+            pool.add(item);
+        }
+        boolean isBetter = pool.empty(Double.MAX_VALUE, (long) roundsPerItem * (end - first), endStep)
+                && now.keepsRules()
+                && now.beatsSaved(now.tolerance());
+        if (!isBetter) {
+            now.revert();
+            pool.resetWeights();
+        }
+        return isBetter;
+    }
+}

@@ -1,0 +1,265 @@
+package dev.steppe.search;
+
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * Seeks the arrangement of a {@link Problem} with the fewest faults, and among those the lowest cost. Its result
+ * depends only on the problem, the seed and the effort. Used by one thread.
+ *
+ * <p>All parts work on one {@link Arrangement}, which is valid between any two steps and has an order of its moves.
+ * {@link FaultRepair} places what is wanted or misplaced, and {@link NodeClosing} saves prices; both use long chains of
+ * ejections. {@link Annealing} then lowers the cost by shifts, swaps and short chains. Last, each move that gains
+ * nothing is taken back.
+ *
+ * <p>Example: a node is leaving, and its item fits nowhere. The repair puts it on a second node, from which a smaller
+ * item goes to a third, one turn earlier. Annealing finds that an item with less data would do as well.
+ */
+public final class Search {
+    private static final long STEPS_PER_EFFORT = 1_000_000;
+    /** A small problem gets less: for each unit of effort, so many steps of long chains for each pair of items. */
+    private static final long POOL_STEPS_PER_PAIR = 100;
+    /** The same for annealing, and each pair of an item and a node. */
+    private static final long ANNEALING_STEPS_PER_PAIR = 40;
+    /** Its steps reach all over the memory, and take so many times as long as those of the long chains. */
+    private static final int ANNEALING_STEP_COST = 3;
+    /** Annealing begins again as long as a round has so many steps for each such pair. */
+    private static final long ROUND_STEPS_PER_PAIR = 100;
+    /** Larger problems gain more from one slow round. */
+    private static final int REPEATED_PAIRS_MAX = 2_000;
+    /** Among more items, a random walk finds nothing. */
+    private static final int WANDERING_ITEMS_MAX = 32;
+
+    private static final long WALK_STEPS_PER_ITEM = 1_000;
+    /** The last descent, and each probe, has this part of the steps. */
+    private static final int DESCENT_DIVISOR = 20;
+
+    private final Problem problem;
+    private final Arrangement now;
+    private final Layout layout;
+    private final Candidates candidates;
+    private final Steps steps;
+    private final Annealing annealing;
+    private final EjectionPool pool;
+    private final boolean hasPrices;
+    private final double startCost;
+    private final long startFaults;
+    private long poolSteps;
+    private long descentSteps;
+
+    /** What more of something would achieve. */
+    public enum Shortage {
+        NONE,
+        MOVES,
+        EFFORT
+    }
+
+    /** Begins with each item at its start. */
+    public Search(Problem problem, long seed) {
+        this.problem = problem;
+        now = new Arrangement(problem, seed);
+        layout = now.layout;
+        candidates = new Candidates(now);
+        steps = new Steps(now, candidates);
+        annealing = new Annealing(now, candidates, steps);
+        pool = new EjectionPool(now, candidates);
+        hasPrices = Arrays.stream(problem.prices).anyMatch(price -> price > 0);
+        startCost = now.cost();
+        startFaults = now.faults();
+    }
+
+    /** Searches for up to about {@code effort} million steps. */
+    public void improve(int effort) {
+        long itemCount = layout.variables.length;
+        if (itemCount == 0 || problem.nodeCount == 0 || effort == 0) {
+            return;
+        }
+        long end = layout.stepCount + effort * STEPS_PER_EFFORT;
+        now.surcharge = problem.threshold / 2;
+        poolSteps = effort * Math.min(STEPS_PER_EFFORT, POOL_STEPS_PER_PAIR * itemCount * itemCount);
+        boolean anneals = problem.seeksGains || problem.roles[layout.variables[0]] == Problem.Role.MOVABLE;
+        long poolEnd = layout.stepCount + Math.min(poolSteps, effort * STEPS_PER_EFFORT * (anneals ? 2 : 3) / 3);
+        boolean mayWander = problem.isOrdered && itemCount <= WANDERING_ITEMS_MAX;
+        if (new FaultRepair(now, pool).run(mayWander ? (layout.stepCount + poolEnd) / 2 : poolEnd) && mayWander) {
+            wander(layout.stepCount + poolSteps);
+        }
+        if (hasPrices) {
+            new NodeClosing(now, pool).run(poolEnd);
+        }
+        anneal(effort, Math.max(end - layout.stepCount, effort * STEPS_PER_EFFORT / DESCENT_DIVISOR));
+        prune();
+        applyThreshold();
+    }
+
+    /**
+     * The long chains choose turns as they go, and may miss the only order in which a tight problem can be solved.
+     * Random walks from the start, whose every step is a valid plan, find it.
+     */
+    private void wander(long endStep) {
+        while (layout.stepCount < endStep && Arrays.stream(layout.variables).anyMatch(now::isAtFault)) {
+            for (int item : layout.variables) {
+                now.move(item, problem.homes[item]);
+            }
+            now.commit();
+            candidates.findUrgent();
+            annealing.wander(WALK_STEPS_PER_ITEM * layout.variables.length);
+        }
+    }
+
+    private void anneal(int effort, long stepsLeft) {
+        candidates.findUrgent();
+        boolean isOpenEnded = problem.seeksGains || now.hasRulesToRepair();
+        long itemCount = Math.min(layout.variables.length, isOpenEnded ? Long.MAX_VALUE : 4L * candidates.focusCount());
+        long pairCount = itemCount * (isOpenEnded ? problem.nodeCount : Math.min(problem.nodeCount, 100));
+        long stepCount = Math.min(stepsLeft, effort * Math.min(STEPS_PER_EFFORT, ANNEALING_STEPS_PER_PAIR * pairCount))
+                / ANNEALING_STEP_COST;
+        descentSteps = stepCount / DESCENT_DIVISOR;
+        if (stepCount > 0) {
+            long roundCount = pairCount > REPEATED_PAIRS_MAX ? 1 : stepCount / (ROUND_STEPS_PER_PAIR * pairCount);
+            annealing.run(stepCount - descentSteps, (int) Math.max(1, Math.min(roundCount, 8)));
+            prune();
+            annealing.descend(descentSteps);
+        }
+    }
+
+    /**
+     * The search has charged half of the threshold for each move. Moves that do not gain the whole of it together are
+     * dropped. A search of the result finds only such moves, so planning again moves nothing.
+     */
+    private void applyThreshold() {
+        now.surcharge = problem.threshold;
+        if (!layout.moved.isEmpty() && !beatsStart()) {
+            prune();
+            annealing.descend(descentSteps);
+            prune();
+            if (!beatsStart()) {
+                keepOnly(new int[0]);
+            }
+        }
+    }
+
+    private boolean beatsStart() {
+        return now.faults() < startFaults || (now.faults() == startFaults && now.cost() < startCost - now.tolerance());
+    }
+
+    /** Sends each item home whose move gains nothing, if need be in exchange for a visitor there. */
+    private void prune() {
+        for (boolean hasPruned = true; hasPruned; ) {
+            hasPruned = false;
+            for (int item : layout.moved.toArray()) {
+                hasPruned |= layout.moved.contains(item) && sendsHome(item);
+            }
+        }
+        now.save();
+    }
+
+    private boolean sendsHome(int item) {
+        int home = problem.homes[item];
+        steps.begin();
+        now.move(item, home);
+        if (steps.conclude(now.tolerance())) {
+            return true;
+        }
+        for (int other : Arrays.copyOf(layout.contents[home], layout.counts[home])) {
+            if (problem.homes[other] != home && steps.swap(item, other, now.tolerance())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The node of the item, or {@link Problem#NO_NODE}. */
+    public int nodeOf(int item) {
+        return layout.nodeOf[item];
+    }
+
+    /** The items that leave their homes or get a node, in a valid order; by number as far as that is free. */
+    public int[] changes() {
+        int[] changed = IntStream.range(0, problem.itemCount)
+                .filter(item -> layout.nodeOf[item] != problem.homes[item])
+                .toArray();
+        for (int i = 0; problem.isOrdered && i < changed.length; i++) {
+            if (problem.roles[changed[i]] == Problem.Role.MOVABLE) {
+                tryLast(changed[i]);
+            }
+        }
+        now.save();
+        return Arrays.stream(changed)
+                .boxed()
+                .sorted(Comparator.comparingLong(item -> now.order.turns[item]))
+                .mapToInt(item -> item)
+                .toArray();
+    }
+
+    private void tryLast(int item) {
+        now.move(item, layout.nodeOf[item]);
+        now.order.makeLast(item);
+        if (now.isInOrder()) {
+            now.commit();
+        } else {
+            now.rollBack(0);
+        }
+    }
+
+    /** The item may not go to its present node again. */
+    public void forbid(int item) {
+        layout.forbid(item, layout.nodeOf[item]);
+    }
+
+    /** Takes back all changes but these, which are valid in this order, and then those that no longer gain. */
+    public void keepOnly(int[] accepted) {
+        IndexSet kept = new IndexSet(problem.itemCount);
+        for (int item : accepted) {
+            kept.add(item);
+            if (problem.isVariable(item)) {
+                now.move(item, layout.nodeOf[item]);
+                now.order.makeLast(item);
+                now.commit();
+            }
+        }
+        for (int item : layout.variables) {
+            if (!kept.contains(item) && layout.nodeOf[item] != problem.homes[item]) {
+                now.move(item, problem.homes[item]);
+                now.commit();
+            }
+        }
+        prune();
+        if (!layout.moved.isEmpty() && !beatsStart()) {
+            keepOnly(new int[0]);
+        }
+    }
+
+    /** Finds out by a short search without the limit of moves. Changes nothing. */
+    public Shortage shortage() {
+        now.movesMax = Integer.MAX_VALUE;
+        long end = layout.stepCount + poolSteps / DESCENT_DIVISOR;
+        boolean lacksMoves = pool.hasLackedMoves
+                && (new FaultRepair(now, pool).probe(end) || (hasPrices && new NodeClosing(now, pool).probe(end)));
+        Shortage shortage = lacksMoves ? Shortage.MOVES : Shortage.NONE;
+        if (!lacksMoves && problem.seeksGains && descentSteps > 0) {
+            annealing.probe(descentSteps);
+            // A search that has converged still finds crumbs.
+            double crumbs = Math.max(now.tolerance(), (startCost - now.cost()) / 1_000);
+            if (layout.moved.size() > problem.movesMax && now.beatsSaved(now.tolerance())) {
+                shortage = Shortage.MOVES;
+            } else if (now.beatsSaved(crumbs + problem.threshold)) {
+                shortage = Shortage.EFFORT;
+            }
+            now.revert();
+        }
+        now.movesMax = problem.movesMax;
+        return shortage;
+    }
+
+    /** Whether the item lacks a node, is misplaced, or shares the blame for another fault. */
+    public boolean isAtFault(int item) {
+        return problem.roles[item] != Problem.Role.RETIRING && now.isAtFault(item);
+    }
+
+    /** The items that would be better on another node, and what holds each back; of a large problem only a part. */
+    public List<Hindrance> hindrances() {
+        return new Diagnosis(now, candidates).run();
+    }
+}

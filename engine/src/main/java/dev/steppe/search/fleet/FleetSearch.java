@@ -1,0 +1,146 @@
+package dev.steppe.search.fleet;
+
+import dev.steppe.feasible.PluginChecks;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.GoalTerms;
+import dev.steppe.model.placement.Move;
+import dev.steppe.model.placement.MoveObstacle;
+import dev.steppe.planner.PlacementTrial;
+import dev.steppe.search.Search;
+import dev.steppe.search.fleet.ChangeCheck.Accepted;
+import dev.steppe.search.fleet.Roster.Entry;
+import dev.steppe.state.StateView;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.IntPredicate;
+import java.util.stream.Stream;
+
+/**
+ * One search for moves or placements on a view, and its result. The search knows the planner's rules only as far as
+ * numbers can state them, so the planner checks each change. What it refuses is forbidden, and the search goes on from
+ * the rest. Used by one thread.
+ */
+public final class FleetSearch {
+    /**
+     * So often the search goes on after a refusal, with this part of its effort. Then refused changes are only dropped.
+     */
+    private static final int RETRIES_MAX = 4;
+
+    private final FleetProblem fleet;
+    private final Request request;
+    private final Search search;
+    private final ChangeCheck checked;
+
+    /** What is sought. */
+    public enum Mode {
+        /** Moves in a valid order, after which the wanted allocations fit. */
+        MOVES,
+        /** The same without an order. */
+        ARRANGEMENT,
+        /** Nodes for the wanted allocations, beside the live ones. */
+        PLACEMENT,
+        /** The same without regard to the distance between replicas. */
+        PACKING;
+
+        boolean places() {
+            return this == PLACEMENT || this == PACKING;
+        }
+    }
+
+    /** {@code isClaimed}: the nodes that take nothing, as waiting jobs claim them. */
+    public record Request(
+            StateView view,
+            Mode mode,
+            GoalTerms goal,
+            List<Wanted> wanted,
+            PluginChecks checks,
+            OwnTerms own,
+            IntPredicate isClaimed) {}
+
+    /** The seed and the effort of a goal that states none. */
+    public record Defaults(long seed, int effort) {
+        public static final Defaults STANDARD = new Defaults(0, GoalTerms.DEFAULT_EFFORT);
+    }
+
+    /**
+     * Runs the search.
+     *
+     * @throws IllegalArgumentException if the goal names what the fleet lacks, or a term of the embedder fails
+     */
+    public FleetSearch(Request request, int movesMax, Defaults defaults) {
+        this.request = request;
+        GoalTerms goal = request.goal;
+        PlacementTrial trial = new PlacementTrial(request.view, List.of(), request.checks);
+        fleet = new FleetProblem(request, trial);
+        fleet.problem.limitMoves(movesMax, goal.threshold());
+        search = new Search(fleet.problem, Objects.requireNonNullElse(goal.seed(), defaults.seed));
+        int effort = Objects.requireNonNullElse(goal.effort(), defaults.effort);
+        search.improve(effort);
+        ChangeCheck check = check(trial);
+        for (int retryCount = 0; !check.refused.isEmpty(); retryCount++) {
+            check.refused.forEach(entry -> search.forbid(entry.item));
+            search.keepOnly(
+                    check.accepted.stream().mapToInt(each -> each.entry().item).toArray());
+            search.improve(retryCount < RETRIES_MAX ? (effort + RETRIES_MAX - 1) / RETRIES_MAX : 0);
+            check = check(trial);
+        }
+        checked = check;
+    }
+
+    private ChangeCheck check(PlacementTrial trial) {
+        trial.reset(request.view);
+        ChangeCheck check = new ChangeCheck(trial, search, request.own.newRules(fleet.measures));
+        check.run(
+                Arrays.stream(search.changes())
+                        .mapToObj(fleet.roster.entries::get)
+                        .filter(Entry::isVariable)
+                        .toList(),
+                request.mode == Mode.MOVES);
+        return check;
+    }
+
+    /** In their order. */
+    public List<Move> moves() {
+        return moved().map(FleetSearch::moveOf).toList();
+    }
+
+    /** The moves that leave a group without a serving allocation. */
+    public List<Move> outages() {
+        return moved().filter(each -> each.entry().isOutage)
+                .map(FleetSearch::moveOf)
+                .toList();
+    }
+
+    private Stream<Accepted> moved() {
+        return checked.accepted.stream().filter(each -> !each.entry().isWanted());
+    }
+
+    private static Move moveOf(Accepted move) {
+        return new Move(
+                move.entry().slot,
+                move.entry().live().nodeId(),
+                move.successor().nodeId());
+    }
+
+    /** The provisional rows of the wanted allocations that have a node. */
+    public List<Allocation> placements() {
+        return checked.accepted.stream()
+                .filter(each -> each.entry().isWanted())
+                .map(Accepted::successor)
+                .toList();
+    }
+
+    /** What the moves achieve, and what they leave. Searches a little more, to find out what is lacking. */
+    public Outcome outcome() {
+        return new OutcomeReport(fleet, search, request.goal).of(checked.meetsRules);
+    }
+
+    /**
+     * The result in words.
+     *
+     * @param figures empty if the goal has none
+     * @param isReached whether no fault is left among the live allocations, and the moves and the effort were enough
+     */
+    public record Outcome(List<String> figures, List<MoveObstacle> obstacles, boolean isReached) {}
+}

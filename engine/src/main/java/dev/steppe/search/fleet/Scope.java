@@ -1,0 +1,91 @@
+package dev.steppe.search.fleet;
+
+import dev.steppe.fsm.Disruption;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.node.NodeStatus;
+import dev.steppe.model.placement.GoalTerms;
+import dev.steppe.search.fleet.Roster.Cohort;
+import dev.steppe.search.fleet.Roster.Entry;
+import dev.steppe.state.StateView;
+import java.util.BitSet;
+import org.jspecify.annotations.Nullable;
+
+/** Which nodes and allocations a goal concerns, and which of these allocations may move. Immutable. */
+final class Scope {
+    private final Roster roster;
+    private final GoalTerms goal;
+    private final BitSet inPool = new BitSet();
+    private final BitSet ready = new BitSet();
+
+    /** Throws IllegalArgumentException if the goal's pool or namespace is unknown. */
+    Scope(Roster roster, GoalTerms goal) {
+        this.roster = roster;
+        this.goal = goal;
+        StateView view = roster.view;
+        boolean isWhole = goal.pool().isEmpty() || goal.pool().equals(Job.ALL_POOL);
+        for (int node = 0; node < view.nodeCount(); node++) {
+            NodeRow row = view.nodeAt(node);
+            inPool.set(node, isWhole || row.node().nodePool().equals(goal.pool()));
+            ready.set(node, inPool.get(node) && row.isReady());
+        }
+        if (!isWhole && inPool.isEmpty()) {
+            throw new IllegalArgumentException("no node is in the pool \"" + goal.pool() + "\"; correct its name");
+        } else if (!goal.namespace().isEmpty() && roster.entries.stream().noneMatch(this::isInNamespace)) {
+            throw new IllegalArgumentException(
+                    "nothing runs in the namespace \"" + goal.namespace() + "\"; correct its name");
+        }
+    }
+
+    boolean has(int node) {
+        return inPool.get(node);
+    }
+
+    /** Whether the node is in the scope, and takes allocations. */
+    boolean isReady(int node) {
+        return ready.get(node);
+    }
+
+    private boolean isInNamespace(Entry entry) {
+        return goal.namespace().isEmpty() || entry.slot.job().namespace().equals(goal.namespace());
+    }
+
+    /** Whether the goal concerns the live allocation. */
+    boolean has(Entry entry) {
+        return has(entry.home) && isInNamespace(entry) && !entry.cohort.isOnEveryNode();
+    }
+
+    /** No live allocation moves. */
+    void pinAll() {
+        roster.entries.forEach(entry -> entry.pin = entry.isWanted() ? null : Pin.UNCONCERNED);
+    }
+
+    /** Pins the live allocations that must stay; {@code waiting} is the job that needs room. */
+    void pin(@Nullable JobKey waiting) {
+        for (Cohort cohort : roster.cohorts) {
+            Pin ofGroup = cohort.sample == null
+                    ? Pin.because("it is about to be stopped")
+                    : cohort.work().version().key().equals(waiting)
+                            ? Pin.UNCONCERNED
+                            : Pin.of(cohort.job(), cohort.group());
+            for (Entry entry : cohort.members) {
+                if (!entry.isWanted()) {
+                    entry.pin = !has(entry) ? Pin.UNCONCERNED : ofGroup != null ? ofGroup : pinOf(entry);
+                }
+            }
+        }
+    }
+
+    private @Nullable Pin pinOf(Entry entry) {
+        StateView view = roster.view;
+        if (!isReady(entry.home) && !goal.repairs() && goal.nodeCost() == 0) {
+            return Pin.UNCONCERNED;
+        } else if (!isReady(entry.home) && view.nodeAt(entry.home).status() != NodeStatus.READY) {
+            return Pin.because("its node is not ready");
+        }
+        Pin pin = Pin.of(entry.live(), view);
+        entry.isOutage = pin == null && Disruption.isOutage(view, entry.live());
+        return entry.isOutage && !goal.allowsOutages() ? Pin.OUTAGE : pin;
+    }
+}
