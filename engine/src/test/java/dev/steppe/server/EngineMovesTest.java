@@ -56,8 +56,9 @@ final class EngineMovesTest {
     }
 
     private List<Move> rebalance() {
-        List<Move> moves =
-                manual.done(manual.engine.planMoves(RebalanceGoal.even(), 10)).moves();
+        List<Move> moves = IntStream.range(0, 4)
+                .mapToObj(i -> new Move(CROWDED.get(i).slot(), "a", i % 2 == 0 ? "b" : "c"))
+                .toList();
         manual.must(manual.engine.rebalance(moves));
         return moves;
     }
@@ -104,12 +105,12 @@ final class EngineMovesTest {
 
     @Test
     void movesOneAtATimeAlsoUnderTheNextLeader() {
-        List<Move> moves = rebalance();
         assertEquals(
                 Planning.of(List.of(node("a"), node("b"), node("c")), CROWDED)
                         .rebalance(RebalanceGoal.even(), 10)
                         .moves(),
-                moves);
+                manual.done(manual.engine.planMoves(RebalanceGoal.even(), 10)).moves());
+        List<Move> moves = rebalance();
         manual.pass(5_000);
         assertEquals("MWWW", states());
         assertTrue(manual.refusal(manual.engine.rebalance(moves.subList(1, 2)))
