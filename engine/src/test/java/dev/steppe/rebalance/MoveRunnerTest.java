@@ -1,11 +1,13 @@
 package dev.steppe.rebalance;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ChangeMoves;
 import dev.steppe.feasible.PluginChecks;
+import dev.steppe.fsm.GarbageCollectionRules;
 import dev.steppe.keyvalue.MoveReport;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -21,6 +23,7 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.MoveStatus;
 import dev.steppe.model.placement.Plan;
+import dev.steppe.model.retention.Cutoffs;
 import dev.steppe.planner.EngineWorld;
 import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
@@ -129,6 +132,25 @@ final class MoveRunnerTest {
 
         assertEquals(1, plan.stops().size());
         assertEquals(rows, world.live(JobKey.of("web")));
+    }
+
+    @Test
+    void keepsAnEndedPredecessorFromCollectionUntilItsMoveIsOver() {
+        Allocation predecessor = run(web(1, 10, Update.NONE)).get(0);
+        change(ChangeMoves.Step.FORCE, List.of(predecessor));
+        world.commit(nextPlan());
+        world.report(predecessor, ClientStatus.COMPLETE, Health.UNKNOWN);
+        assertFalse(isCollectable(predecessor));
+
+        world.heal(JobKey.of("web"));
+
+        assertTrue(isCollectable(predecessor));
+    }
+
+    private boolean isCollectable(Allocation row) {
+        long index = world.view().index();
+        return new GarbageCollectionRules(world.view(), new Cutoffs(index, index, index, index, index), world.nowMs())
+                .isCollectable(Objects.requireNonNull(world.view().allocation(row.id())));
     }
 
     @Test

@@ -211,10 +211,9 @@ final class MoveSuccessorTest extends MoveScene {
                 node("e").withMeta("zone", "1"),
                 node("f").withMeta("zone", "1"),
                 node("g").withMeta("zone", "2"),
-                node("h").withMeta("zone", "3"));
-        Constraint zoned = new Constraint("${meta.zone}", "!=", "3");
+                node("h").withMeta("zone", "2"));
         Job spread = web.withGroups(List.of(web.groups().get(0).withCount(2).withSpread("${meta.zone}")))
-                .withConstraints(List.of(zoned, new Constraint("${meta.zone}", "is_set", "")));
+                .withConstraints(List.of(new Constraint("${meta.zone}", "is_set", "")));
         adopt(spread, "e", "f");
         rebalance(move("web", 0, "g"));
 
