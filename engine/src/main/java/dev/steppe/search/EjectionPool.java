@@ -14,9 +14,16 @@ import org.agrona.collections.IntArrayList;
  * the other node, which then fits on the first.
  */
 final class EjectionPool {
+    /** An attempt that succeeds earns up to so many steps for each item, so that a long plan needs no more effort. */
+    static final int EARNED_STEPS = 50_000;
+
     private static final int NONE = -1;
     /** Of a large fleet, one insertion compares so many nodes. */
     private static final int NODES_MAX = 512;
+    /** Once it has found a node, it compares others for so many steps at most. */
+    private static final int COMPARISON_STEPS = 10_000;
+    /** Where two victims are not enough, each node that it compares is the emptiest of up to so many. */
+    private static final int EMPTIEST_OF = 32;
     /** Of the nodes that have room at once, it compares the costs of so many. */
     private static final int FITTING_MAX = 16;
     /** Of a node with many items, so many are tried in pairs. */
@@ -33,6 +40,9 @@ final class EjectionPool {
 
     /** Whether an insertion has failed for the number of moves. */
     boolean hasLackedMoves;
+
+    /** Whether the steps have run out before each fault or node had one attempt. */
+    boolean hasLackedSteps;
 
     private final Arrangement now;
     private final Layout layout;
@@ -151,20 +161,43 @@ final class EjectionPool {
         int[] few = candidates.nodesFor(item);
         boolean isFew = few.length < open.size();
         int count = isFew ? few.length : open.size();
-        int first = random.below(count);
         int home = problem.homes[item];
-        if (home != NO_NODE && !problem.isMisplaced[item] && open.contains(home) && layout.fits(item, home)) {
+        if (home != NO_NODE && !problem.isMisplaced[item] && layout.fits(item, home)) {
             compare(item, home, false);
         }
-        for (int pass = 0; pass == 0 || (pass == 1 && bestNode == NO_NODE); pass++) {
-            for (int i = 0, at = first; i < Math.min(NODES_MAX, count) && fittingCount < FITTING_MAX; i++) {
-                int node = isFew ? few[at] : open.get(at);
-                if (!isFew || open.contains(node)) {
-                    compare(item, node, pass == 1);
-                }
-                at = at + 1 == count ? 0 : at + 1;
-            }
+        long end = layout.stepCount + COMPARISON_STEPS;
+        for (int i = 0, at = random.below(count); i < Math.min(NODES_MAX, count) && !hasEnough(end); i++) {
+            compare(item, isFew ? few[at] : open.get(at), false);
+            at = at + 1 == count ? 0 : at + 1;
         }
+        if (bestNode != NO_NODE) {
+            return;
+        }
+        end = layout.stepCount + COMPARISON_STEPS;
+        for (int i = 0, at = random.below(count); i < Math.min(NODES_MAX, count) && !hasEnough(end); i++) {
+            int emptiest = isFew ? few[at] : open.get(at);
+            for (int k = Math.min(count / EMPTIEST_OF, EMPTIEST_OF); k > 0; k--) {
+                int node = isFew ? few[random.below(count)] : open.get(random.below(count));
+                emptiest = lackOf(item, node) < lackOf(item, emptiest) ? node : emptiest;
+            }
+            compare(item, emptiest, true);
+            at = at + 1 == count ? 0 : at + 1;
+        }
+    }
+
+    private boolean hasEnough(long endStep) {
+        return fittingCount >= FITTING_MAX || (bestNode != NO_NODE && layout.stepCount > endStep);
+    }
+
+    /** The sum of the parts of the item's needs that are not free on the node. */
+    private double lackOf(int item, int node) {
+        long[] need = problem.needs[item];
+        double sum = 0;
+        for (int i = 0; i < need.length; i++) {
+            sum += need[i] > Math.max(0, layout.free[node][i]) ? 1 - (double) layout.free[node][i] / need[i] : 0;
+        }
+        layout.stepCount++;
+        return sum;
     }
 
     private boolean exchange(int item) {
@@ -190,6 +223,9 @@ final class EjectionPool {
 
     /** Notes the lightest items whose ejection makes room on the node, if they are the lightest so far. */
     private void compare(int item, int node, boolean ejectsMany) {
+        if (!open.contains(node)) {
+            return;
+        }
         long[] free = layout.free[node];
         long[] need = problem.needsOn(item, node);
         layout.stepCount += 2;
@@ -252,13 +288,16 @@ final class EjectionPool {
         int[] content = layout.contents[node];
         int count = layout.counts[node];
         layout.stepCount += count;
+        long largest = 0;
         for (int i = 0; i < count; i++) {
             int first = content[i];
             double weight = weightSoFar + weights[first];
-            if (weight >= leastWeight || !mayEject(first)) {
+            long rest = lack[worst] - taken[first][worst];
+            boolean mayCover = rest <= largest;
+            largest = Math.max(largest, taken[first][worst]);
+            if (!mayCover || weight >= leastWeight || !mayEject(first)) {
                 continue;
             }
-            long rest = lack[worst] - taken[first][worst];
             if (rest <= 0 && covers(taken[first], now.costs.nothing)) {
                 offer(item, node, first, NONE, weight);
                 continue;

@@ -34,10 +34,15 @@ final class FaultRepair {
     /** Ends at the best arrangement. Returns whether a fault is left that is not plainly hopeless. */
     boolean run(long endStep) {
         List<Integer> left = new ArrayList<>();
+        long shortEnd = endStep;
         for (int item : begin()) {
-            if (layout.stepCount < endStep && isWorthTrying(item)) {
-                if (attempt(item, SHORT_ROUNDS, endStep)) {
+            long before = layout.stepCount;
+            if (before >= shortEnd) {
+                pool.hasLackedSteps |= now.isAtFault(item);
+            } else if (isWorthTrying(item)) {
+                if (attempt(item, SHORT_ROUNDS, shortEnd + EjectionPool.EARNED_STEPS)) {
                     keep();
+                    shortEnd += Math.min(layout.stepCount - before, EjectionPool.EARNED_STEPS);
                 } else {
                     left.add(item);
                 }

@@ -86,10 +86,15 @@ final class NodeClosing {
 
     /** Gives each node a short attempt, so that one that rules hold cannot use up the steps of the others. */
     private void closeEasyNodes(long endStep) {
+        long end = endStep;
         for (int node : closable) {
-            if (layout.stepCount < endStep && layout.counts[node] > 0 && closes(node, endStep)) {
+            long before = layout.stepCount;
+            long earned = (long) layout.counts[node] * EjectionPool.EARNED_STEPS;
+            pool.hasLackedSteps |= before >= end && layout.counts[node] > 0;
+            if (before < end && layout.counts[node] > 0 && closes(node, end + earned)) {
                 now.save();
                 sumSlack();
+                end += Math.min(layout.stepCount - before, earned);
             }
         }
         survey();

@@ -237,7 +237,7 @@ public final class Search {
         long end = layout.stepCount + poolSteps / DESCENT_DIVISOR;
         boolean lacksMoves = pool.hasLackedMoves
                 && (new FaultRepair(now, pool).probe(end) || (hasPrices && new NodeClosing(now, pool).probe(end)));
-        Shortage shortage = lacksMoves ? Shortage.MOVES : Shortage.NONE;
+        Shortage shortage = lacksMoves ? Shortage.MOVES : pool.hasLackedSteps ? Shortage.EFFORT : Shortage.NONE;
         if (!lacksMoves && problem.seeksGains && descentSteps > 0) {
             annealing.probe(descentSteps);
             // A search that has converged still finds crumbs.
