@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
  * Items therefore stay at home until their gain is among the largest that are left, and small gains do not use up the
  * room and the moves that large ones need.
  *
- * <p>Example: the sample has gains of up to 30 and changes down to 0.01. At first a move must gain about 6 to be kept,
+ * <p>Example: the sample has gains of up to 30 and changes down to 0.01. At first a move must gain about 15 to be kept,
  * which only a move from a crowded node to an empty one does. Swaps that gain 0.1 follow in the last third.
  */
 final class Annealing {
@@ -24,9 +24,9 @@ final class Annealing {
     /** The last, as a part of the change that a twentieth of the sample stays below. */
     private static final double COLD = 0.05;
     /** The toll, in temperatures. */
-    private static final double TOLL = 2;
+    private static final double TOLL = 5;
     /** The part of the work that goes into chains. */
-    private static final double CHAIN_PART = 0.5;
+    private static final double CHAIN_PART = 0.3;
     /** The quantiles of the exponential distribution, which spare each step a logarithm. */
     private static final double[] ALLOWANCES = IntStream.range(0, 1_024)
             .mapToDouble(i -> -StrictMath.log((i + 0.5) / 1_024))

@@ -89,6 +89,7 @@ final class Candidates {
         if (layout.stepCount >= nextRankingStep) {
             rank();
         }
+        // In sixteenths: 3 moved, 1 urgent, 5 from a costly node, 6 large and 1 any. An empty choice goes to the next.
         int choice = random.below(problem.seeksGains ? 16 : 5);
         if (choice < 3 && !layout.moved.isEmpty()) {
             return layout.moved.draw(random);
@@ -100,7 +101,7 @@ final class Candidates {
                 return itemOn(node);
             }
         }
-        return largestFirst[choice < 13 ? random.lowBelow(largestFirst.length) : random.below(largestFirst.length)];
+        return choice < 15 ? largestFirst[random.lowBelow(largestFirst.length)] : anyItem();
     }
 
     int anyItem() {
@@ -116,7 +117,7 @@ final class Candidates {
     int targetFor(int item) {
         int from = layout.nodeOf[item];
         int home = problem.homes[item];
-        int choice = random.below(8);
+        int choice = random.below(8); // In eighths: 2 home, 3 cheap and 3 any.
         if (choice < 2 && home != from && home != NO_NODE) {
             return home;
         }

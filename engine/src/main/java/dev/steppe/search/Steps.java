@@ -46,9 +46,9 @@ final class Steps {
         random = now.random;
     }
 
-    /** The change of the cost by a shift; NaN if it is plainly invalid. */
+    /** The change of the cost by a shift; NaN if the item does not fit. */
     double shiftChange(int item, int to) {
-        return layout.fits(item, to) && !layout.isCrowdedOut(item, to) ? costs.shiftChange(item, to) : Double.NaN;
+        return layout.fits(item, to) ? costs.shiftChange(item, to) : Double.NaN;
     }
 
     /** The same for a swap. */
@@ -63,7 +63,7 @@ final class Steps {
     boolean shift(int item, int to, double allowance) {
         int movedChange = layout.movedChange(item, to);
         double slack = slack(shiftChange(item, to), movedChange, allowance);
-        if (Double.isNaN(slack) || (slack <= 0 && !mayRepair(item))) {
+        if (Double.isNaN(slack) || (slack <= 0 && !mayRepair(item)) || layout.isCrowdedOut(item, to)) {
             return false;
         }
         boolean needsMove = layout.moved.size() + movedChange > now.movesMax;
@@ -92,7 +92,8 @@ final class Steps {
     }
 
     private double lossOf(int item) {
-        return problem.isMisplaced[item] ? Double.NaN : shiftChange(item, problem.homes[item]);
+        int home = problem.homes[item];
+        return problem.isMisplaced[item] || !layout.fits(item, home) || layout.isCrowdedOut(item, home) ? Double.NaN : costs.shiftChange(item, home);
     }
 
     boolean swap(int item, int other, double allowance) {
@@ -210,13 +211,14 @@ final class Steps {
                     && layout.fits(item, node)
                     && node != layout.nodeOf[item]
                     && layout.allows(item, node)
-                    && !(problem.isMisplaced[item] && node == problem.homes[item])
-                    && !layout.isCrowdedOut(item, node)) {
+                    && !(problem.isMisplaced[item] && node == problem.homes[item])) {
                 double change = costs.arrivalChange(item, node)
                         + costs.ownChange(item, node)
                         + (toll + now.surcharge) * layout.movedChange(item, node);
-                best = change < targetChange ? node : best;
-                targetChange = Math.min(change, targetChange);
+                if (change < targetChange && !layout.isCrowdedOut(item, node)) {
+                    best = node;
+                    targetChange = change;
+                }
             }
         }
         return best;
