@@ -14,9 +14,6 @@ import org.agrona.collections.IntArrayList;
  * the other node, which then fits on the first.
  */
 final class EjectionPool {
-    /** An attempt that succeeds earns up to so many steps for each item, so that a long plan needs no more effort. */
-    static final int EARNED_STEPS = 50_000;
-
     private static final int NONE = -1;
     /** Of a large fleet, one insertion compares so many nodes. */
     private static final int NODES_MAX = 512;

@@ -16,6 +16,9 @@ final class FaultRepair {
     /** A short attempt has so many insertions for each item that it begins with. */
     private static final int SHORT_ROUNDS = 40;
 
+    /** One that succeeds earns its steps back, up to so many, so that a long plan needs no more effort. */
+    private static final int EARNED_STEPS = 500_000;
+
     private final Arrangement now;
     private final Layout layout;
     private final Problem problem;
@@ -40,9 +43,9 @@ final class FaultRepair {
             if (before >= shortEnd) {
                 pool.hasLackedSteps |= now.isAtFault(item);
             } else if (isWorthTrying(item)) {
-                if (attempt(item, SHORT_ROUNDS, shortEnd + EjectionPool.EARNED_STEPS)) {
+                if (attempt(item, SHORT_ROUNDS, shortEnd + EARNED_STEPS)) {
                     keep();
-                    shortEnd += Math.min(layout.stepCount - before, EjectionPool.EARNED_STEPS);
+                    shortEnd += Math.min(layout.stepCount - before, EARNED_STEPS);
                 } else {
                     left.add(item);
                 }

@@ -15,6 +15,8 @@ import java.util.stream.IntStream;
 final class NodeClosing {
     /** A short attempt has so many insertions for each item that it begins with. */
     private static final int SHORT_ROUNDS = 6;
+    /** One that succeeds earns its steps back, up to so many for each item. */
+    private static final int EARNED_STEPS = 50_000;
     /** An exchange closes and opens up to so many nodes. */
     private static final int EXCHANGED_MAX = 4;
     /** Each of them is the best of up to so many. */
@@ -89,7 +91,7 @@ final class NodeClosing {
         long end = endStep;
         for (int node : closable) {
             long before = layout.stepCount;
-            long earned = (long) layout.counts[node] * EjectionPool.EARNED_STEPS;
+            long earned = (long) layout.counts[node] * EARNED_STEPS;
             pool.hasLackedSteps |= before >= end && layout.counts[node] > 0;
             if (before < end && layout.counts[node] > 0 && closes(node, end + earned)) {
                 now.save();

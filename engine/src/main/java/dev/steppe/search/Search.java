@@ -29,6 +29,10 @@ public final class Search {
     private static final long ROUND_STEPS_PER_PAIR = 100;
     /** Larger problems gain more from one slow round. */
     private static final int REPEATED_PAIRS_MAX = 2_000;
+    /** If less than this part of the items may move, the choice is wide, and a shorter search finds as good a one. */
+    private static final int FEW_MOVES_DIVISOR = 20;
+    /** It has so many steps for each unit of effort, and for each move or ten nodes. */
+    private static final long STEPS_PER_FEW_MOVE = 50;
     /** Among more items, a random walk finds nothing. */
     private static final int WANDERING_ITEMS_MAX = 32;
 
@@ -115,6 +119,10 @@ public final class Search {
         long pairCount = itemCount * (isOpenEnded ? problem.nodeCount : Math.min(problem.nodeCount, 100));
         long stepCount = Math.min(stepsLeft, effort * Math.min(STEPS_PER_EFFORT, ANNEALING_STEPS_PER_PAIR * pairCount))
                 / ANNEALING_STEP_COST;
+        if (problem.movesMax < itemCount / FEW_MOVES_DIVISOR) {
+            long needed = STEPS_PER_FEW_MOVE * (problem.movesMax + 100L + problem.nodeCount / 10);
+            stepCount = Math.min(stepCount, effort * needed);
+        }
         descentSteps = stepCount / DESCENT_DIVISOR;
         if (stepCount > 0) {
             long roundCount = pairCount > REPEATED_PAIRS_MAX ? 1 : stepCount / (ROUND_STEPS_PER_PAIR * pairCount);

@@ -93,7 +93,9 @@ final class Steps {
 
     private double lossOf(int item) {
         int home = problem.homes[item];
-        return problem.isMisplaced[item] || !layout.fits(item, home) || layout.isCrowdedOut(item, home) ? Double.NaN : costs.shiftChange(item, home);
+        return problem.isMisplaced[item] || !layout.fits(item, home) || layout.isCrowdedOut(item, home)
+                ? Double.NaN
+                : costs.shiftChange(item, home);
     }
 
     boolean swap(int item, int other, double allowance) {

@@ -146,6 +146,8 @@ final class WorkCommandsTest {
 
         JsonNode shown = steppe("operator rebalance even mbit --json").document();
         assertEquals(List.of(node), shown.findValuesAsText("ToNodeID"));
+        prints("operator rebalance even mbit --threshold 9", "a move would gain too little");
+        prints("operator rebalance custom --weight overload:mbit:50=1", "above 50 % of their mbit: 1 before, 0 after");
         steppe("operator rebalance even mbit --apply 0").isRefused(1, "nothing was moved");
         prints("operator rebalance --cancel", "there are no moves");
 
@@ -200,6 +202,13 @@ final class WorkCommandsTest {
         rebalance room nothing          | 1  | needs a job that waits
         rebalance room                  | 1  | name the job
         rebalance even --max-moves=-1   | 1  | MaxMoves must be
+        rebalance even cpu,watts        | 1  | watts
+        rebalance even --weight tidy=1  | 1  | there is no term
+        rebalance even --weight move=-1 | 1  | the weight of a move is -1
+        rebalance even --node-pool none | 1  | no node is in the pool
+        rebalance even --effort 0       | 1  | Effort must be
+        rebalance compact --price x     | 1  | no node has the attribute
+        rebalance --allow-outages       | 64 | need a GOAL
         rebalance --yes                 | 64 | need a GOAL
         """)
     void refusesBadInput(String line, int exitCode, String message) {

@@ -9,6 +9,7 @@ import dev.steppe.api.ClusterMember;
 import dev.steppe.api.DryRun;
 import dev.steppe.api.EngineAnswer;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.placement.RebalanceGoal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.server.ServerConfig;
 import java.io.IOException;
@@ -123,6 +124,18 @@ final class JsonValuesTest {
         String json = SampleValues.STRICT.writeValueAsString(new EngineAnswer.Refused("no", RefusalCode.JOB_INVALID));
         assertEquals(RefusalCode.JOB_INVALID, codeIn(json));
         assertEquals(RefusalCode.UNSPECIFIED, codeIn(json.replace("JOB_INVALID", "OF_A_LATER_RELEASE")));
+    }
+
+    @Test
+    void aGoalKeepsItsOwnSettings() throws IOException {
+        RebalanceGoal goal = RebalanceGoal.even("cpu").toBuilder()
+                .overload("cpu", 0.8, 2)
+                .seed(7)
+                .build();
+        String json = SampleValues.STRICT.writeValueAsString(goal);
+        assertEquals(
+                goal.terms(),
+                SampleValues.STRICT.readValue(json, RebalanceGoal.class).terms());
     }
 
     private static RefusalCode codeIn(String json) throws IOException {

@@ -69,9 +69,18 @@ final class Scope {
                     : cohort.work().version().key().equals(waiting)
                             ? Pin.UNCONCERNED
                             : Pin.of(cohort.job(), cohort.group());
+            BitSet ordinals = new BitSet();
+            BitSet doubled = new BitSet();
+            for (Entry entry : cohort.members) {
+                doubled.set(entry.slot.ordinal(), ordinals.get(entry.slot.ordinal()));
+                ordinals.set(entry.slot.ordinal());
+            }
             for (Entry entry : cohort.members) {
                 if (!entry.isWanted()) {
                     entry.pin = !has(entry) ? Pin.UNCONCERNED : ofGroup != null ? ofGroup : pinOf(entry);
+                }
+                if (entry.pin == null && !entry.isWanted() && doubled.get(entry.slot.ordinal())) {
+                    entry.pin = Pin.because("it runs beside another allocation of its name");
                 }
             }
         }

@@ -1,7 +1,6 @@
 package dev.steppe.cli.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.object.ApiMove;
@@ -18,6 +17,7 @@ import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -34,14 +34,19 @@ final class RebalanceCommand extends RemoteCommand {
 
     private static final int POLLS_MAX = 10;
 
-    @Parameters(index = "0", arity = "0..1", paramLabel = "GOAL", description = "even, compact, repair or room.")
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "GOAL",
+            description = "even, compact, repair, room or custom.")
     private @Nullable String goal;
 
     @Parameters(
             index = "1",
             arity = "0..1",
             paramLabel = "WHAT",
-            description = "For even: count (the default), cpu, memory, disk or an amount. For room: the job.")
+            description = "For even: count (the default), cpu, memory, disk or an amount; several with commas."
+                    + " For room: the job.")
     private String subject = "";
 
     @Option(
@@ -64,12 +69,18 @@ final class RebalanceCommand extends RemoteCommand {
     @Option(names = "--cancel", description = "Give up the moves that have not begun.")
     private boolean cancels;
 
+    @Mixin
+    private GoalOptions options = new GoalOptions();
+
     RebalanceCommand() {}
 
     @Override
     int execute(AgentClient agent) throws OperatingFault, InterruptedException {
         if (goal == null ? isConfirmed || shownId != null || movesMax != null : cancels) {
             throw misused("--max-moves, --apply and --yes need a GOAL, and --cancel takes none");
+        }
+        if (goal == null && !options.toJson().isEmpty()) {
+            throw misused("the options that change a goal need a GOAL");
         }
         if (goal != null) {
             return plan(agent, goal);
@@ -98,10 +109,8 @@ final class RebalanceCommand extends RemoteCommand {
     }
 
     private int plan(AgentClient agent, String kind) throws OperatingFault, InterruptedException {
-        ObjectNode request = JsonNodeFactory.instance
-                .objectNode()
-                .put("Goal", kind)
-                .put("MaxMoves", Objects.requireNonNullElse(movesMax, MOVES_DEFAULT));
+        ObjectNode request =
+                options.toJson().put("Goal", kind).put("MaxMoves", Objects.requireNonNullElse(movesMax, MOVES_DEFAULT));
         if (kind.equals("room")) {
             request.put("Namespace", agent.namespace()).put("JobID", subject);
         } else {
@@ -124,6 +133,10 @@ final class RebalanceCommand extends RemoteCommand {
                         .set("plan", json),
                 text -> {
                     table(text, moves);
+                    // An agent of an earlier release sends no outages.
+                    for (ApiMove outage : Objects.requireNonNullElse(plan.outages(), List.<ApiMove>of())) {
+                        text.line("outage: " + nameOf(outage) + " leaves its group without a serving allocation");
+                    }
                     text.line(plan.summary() + (plan.complete() ? "" : "; the goal is not reached"));
                     if (isSkipped) {
                         text.line("nothing was moved: all moves were skipped");
@@ -185,11 +198,15 @@ final class RebalanceCommand extends RemoteCommand {
         }
     }
 
+    private static String nameOf(ApiMove move) {
+        return move.jobId() + "." + move.taskGroup() + "[" + move.index() + "]";
+    }
+
     private List<String> row(ApiMove move) {
         String reason = Objects.requireNonNullElse(move.reason(), "");
         return List.of(
                 move.namespace(),
-                move.jobId() + "." + move.taskGroup() + "[" + move.index() + "]",
+                nameOf(move),
                 id(move.fromNodeId()),
                 id(move.toNodeId()),
                 Objects.requireNonNullElse(move.state(), "planned") + (reason.isEmpty() ? "" : ": " + reason));

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import dev.steppe.jobspec.PublicIds;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Move;
+import dev.steppe.model.placement.MoveObstacle;
 import dev.steppe.model.placement.MovePlan;
 import dev.steppe.model.placement.MoveStatus;
 import java.util.List;
@@ -29,6 +30,28 @@ public record ApiMove(
     @Schema("MoveBeneficiary")
     public record Beneficiary(String namespace, String jobId) {}
 
+    /** One reason why a plan achieves no more. */
+    @Schema("MoveObstacle")
+    public record Obstacle(
+            @JsonPropertyDescription("pinned, outage, rule, capacity, threshold, moves_max or effort")
+            String kind,
+
+            String reason,
+
+            @JsonPropertyDescription("how many allocations it holds back; 0 if that is unknown")
+            int count,
+
+            @JsonPropertyDescription("the names of the first few")
+            List<String> examples) {
+        static Obstacle of(MoveObstacle obstacle) {
+            return new Obstacle(
+                    obstacle.kind().name().toLowerCase(Locale.ROOT),
+                    obstacle.reason(),
+                    obstacle.count(),
+                    obstacle.examples().stream().map(Allocation.Slot::name).toList());
+        }
+    }
+
     /** Moves towards a goal, in their order. */
     @Schema("MovePlan")
     public record Plan(
@@ -43,7 +66,10 @@ public record ApiMove(
             List<ApiMove> outages,
 
             @JsonPropertyDescription("the job that gets the room which the moves free") @Omitted @Nullable
-            Beneficiary roomFor) {
+            Beneficiary roomFor,
+
+            @JsonPropertyDescription("what prevents a better result")
+            List<Obstacle> obstacles) {
         public static Plan of(MovePlan plan, PublicIds ids) {
             return new Plan(
                     plan.moves().stream()
@@ -56,7 +82,8 @@ public record ApiMove(
                             .toList(),
                     plan.roomFor()
                             .map(job -> new Beneficiary(job.namespace(), job.id()))
-                            .orElse(null));
+                            .orElse(null),
+                    plan.obstacles().stream().map(Obstacle::of).toList());
         }
     }
 

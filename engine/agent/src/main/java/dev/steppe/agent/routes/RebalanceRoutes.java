@@ -16,11 +16,7 @@ import dev.steppe.agent.state.RegionState;
 import dev.steppe.agent.state.RegionState.Table;
 import dev.steppe.command.Command;
 import dev.steppe.keyvalue.MoveReport;
-import dev.steppe.keyvalue.Namespace;
 import dev.steppe.keyvalue.StoredMove;
-import dev.steppe.model.job.Job;
-import dev.steppe.model.job.JobKey;
-import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Move;
 import dev.steppe.model.placement.RebalanceGoal;
@@ -43,18 +39,13 @@ import java.util.stream.Stream;
 /** Routes that plan moves and carry them out ({@code engine/docs/operate/rebalancing.md}). Any thread. */
 final class RebalanceRoutes {
     private static final String PATH = "/v1/operator/rebalance";
-    private static final List<Field> GOAL = List.of(
-            Field.text("Goal"),
-            Field.text("Measure"),
-            Field.text("Namespace"),
-            Field.text("JobID"),
-            Field.number("MaxMoves"));
     private static final List<Field> PLAN = List.of(
             moves("Moves"),
             moves("Outages"),
             Field.object("RoomFor", Field.text("Namespace"), Field.text("JobID")),
             Field.computed("Complete"),
-            Field.computed("Summary"));
+            Field.computed("Summary"),
+            Field.computed("Obstacles"));
 
     private final ThreadFactory threads = new NamedThreads("api-rebalance", HaltSwitch.log());
     private final Semaphore turn = new Semaphore(1);
@@ -68,7 +59,7 @@ final class RebalanceRoutes {
                                         "plans moves towards a goal, and changes nothing",
                                         ApiMove.Plan.class,
                                         this::plan)
-                                .reading(GOAL),
+                                .reading(GoalRequest.FIELDS),
                         Route.write("PUT", PATH, "carries out the moves of a plan", void.class, RebalanceRoutes::queue)
                                 .reading(PLAN),
                         Route.read(
@@ -90,7 +81,7 @@ final class RebalanceRoutes {
         Rebalancer rebalancer = call.region().access().rebalancer();
         return call.region().newestState().thenCompose(state -> {
             StateView view = state.view();
-            RebalanceGoal goal = goal(body, view);
+            RebalanceGoal goal = GoalRequest.read(body, view);
             if (!turn.tryAcquire()) {
                 throw new RequestRefused(
                         TOO_MANY_REQUESTS, "other moves are being planned: try again in a few seconds");
@@ -102,40 +93,6 @@ final class RebalanceRoutes {
                     .thenApply(plan -> new Written(
                             view.index(), ApiMove.Plan.of(plan, call.region().ids())));
         });
-    }
-
-    private static RebalanceGoal goal(Description body, StateView view) {
-        String measure = body.text("Measure");
-        RebalanceGoal goal = switch (body.text("Goal")) {
-            case "even" -> measure.isEmpty() ? RebalanceGoal.even() : RebalanceGoal.even(measure);
-            case "compact" -> RebalanceGoal.compact();
-            case "repair" -> RebalanceGoal.repair();
-            case "room" -> RebalanceGoal.roomFor(submitted(jobOf(body), view));
-            default -> throw Description.refusal("the goal must be even, compact, repair or room");
-        };
-        if (!measure.isEmpty() && goal.measure().isEmpty()) {
-            throw Description.refusal("only the goal even has a measure; leave it out");
-        }
-        if (goal.job().isEmpty() && !(body.text("JobID") + body.text("Namespace")).isEmpty()) {
-            throw Description.refusal("only the goal room names a job and its namespace; leave them out");
-        }
-        return goal;
-    }
-
-    private static JobKey jobOf(Description body) {
-        if (body.text("JobID").isEmpty()) {
-            throw Description.refusal("JobID is missing; name the job");
-        }
-        String namespace = body.text("Namespace");
-        return new JobKey(namespace.isEmpty() ? Namespace.DEFAULT : namespace, body.text("JobID"));
-    }
-
-    private static Job submitted(JobKey key, StateView view) {
-        JobVersion job = view.job(key);
-        if (job == null || job.stopped()) {
-            throw Description.refusal("the goal room needs a job that waits; submit job \"" + key.id() + "\" first");
-        }
-        return job.spec();
     }
 
     private static CompletionStage<Written> queue(Call call) {
@@ -156,7 +113,8 @@ final class RebalanceRoutes {
             if (!Set.copyOf(all).containsAll(allowed)) {
                 throw Description.refusal("Outages has a move that Moves lacks; send the plan as it was shown");
             }
-            return MoveRequests.queue(view, all, allowed, roomFor.isObject() ? jobOf(new Description(roomFor)) : null);
+            return MoveRequests.queue(
+                    view, all, allowed, roomFor.isObject() ? GoalRequest.jobOf(new Description(roomFor)) : null);
         });
     }
 
@@ -181,8 +139,8 @@ final class RebalanceRoutes {
         String from = move.text("FromNodeID");
         String to = move.text("ToNodeID");
         return new Move(
-                new Allocation.Slot(
-                        jobOf(move), move.text("TaskGroup"), (int) move.whole("Index", 0, Integer.MAX_VALUE)),
+                new Allocation.Slot(GoalRequest.jobOf(move), move.text("TaskGroup"), (int)
+                        move.whole("Index", 0, Integer.MAX_VALUE)),
                 nodeIds.getOrDefault(from, from),
                 nodeIds.getOrDefault(to, to));
     }

@@ -18,10 +18,21 @@ const GOALS = [
   ['compact', 'Empty as many nodes as possible'],
   ['repair', 'Repair broken constraints'],
   ['room', 'Make room for a job'],
+  ['custom', 'Only the weights below'],
 ];
 /** The name of an amount is a measure too. */
-const MEASURES = ['count', 'cpu', 'memory', 'disk'];
+const MEASURES = ['count', 'cpu', 'memory', 'disk', 'cpu,memory'];
 const TONES = { waiting: 'wait', moving: 'busy', done: 'ok', failed: 'bad', skipped: 'idle' };
+
+/** A weight that is no number stays text, so that the agent's refusal can quote it. */
+const weightsOf = (text) => Object.fromEntries(text.trim().split(/[\s,]+/).map((pair) => {
+  const [term, weight = ''] = pair.split('=');
+  return [term, weight !== '' && Number.isFinite(Number(weight)) ? Number(weight) : weight];
+}));
+const PARSERS = {
+  MaxMoves: Number, Threshold: Number, Seed: Number, Effort: Number,
+  AllowOutages: Boolean, AllowWorse: Boolean, Weights: weightsOf,
+};
 
 export function MovesPage() {
   return html`
@@ -56,13 +67,14 @@ function GoalForm({ isBusy, onPlan, onChange }) {
   const [goal, setGoal] = useState(GOALS[0][0]);
   const submit = (event) => {
     event.preventDefault();
-    const fields = Object.fromEntries(new FormData(event.target));
-    onPlan({ ...fields, MaxMoves: Number(fields.MaxMoves) });
+    const given = [...new FormData(event.target)].filter(([, text]) => text !== '');
+    onPlan(Object.fromEntries(given.map(([name, text]) => [name, (PARSERS[name] ?? String)(text)])));
   };
   const field = (label, name, attributes) => html`
     <label class="field" key=${name}>
       ${label}<input name=${name} required disabled=${isBusy} ...${attributes} />
     </label>`;
+  const option = (label, name, attributes) => field(label, name, { required: false, ...attributes });
   return html`
     <form class="row moves-form" onSubmit=${submit} onInput=${onChange}>
       <label class="field">
@@ -76,13 +88,28 @@ function GoalForm({ isBusy, onPlan, onChange }) {
       ${field('Moves at most', 'MaxMoves', { type: 'number', min: 1, max: 10_000, defaultValue: 100 })}
       <datalist id="measures">${MEASURES.map((name) => html`<option value=${name} />`)}</datalist>
       <button disabled=${isBusy}>${isBusy ? 'Planning…' : 'Plan'}</button>
+      <details class="moves-options">
+        <summary>Terms and limits</summary>
+        <div class="row moves-form">
+          ${option('Weights', 'Weights', { placeholder: 'overload:cpu:80=5 spreads=2', size: 36 })}
+          ${option('Price of a node', 'Price', { placeholder: '${meta.price}' })}
+          ${option('Least gain of a move', 'Threshold', { type: 'number', min: 0, step: 'any', placeholder: '0.01' })}
+          ${option('Only node pool', 'NodePool')}
+          ${option('Only namespace', 'OnlyNamespace')}
+          ${option('Seed', 'Seed', { type: 'number', min: 0, placeholder: '0' })}
+          ${option('Effort', 'Effort', { type: 'number', min: 1, max: 1_000, placeholder: '30' })}
+          ${option('Allow outages', 'AllowOutages', { type: 'checkbox' })}
+          ${option('Let other aims get worse', 'AllowWorse', { type: 'checkbox' })}
+        </div>
+      </details>
     </form>`;
 }
 
 const nodeLink = (nodes, id) => html`<a href=${href(['clients', id])}>${nodes.get(id)?.name ?? shortId(id)}</a>`;
 
-const allocationLink = (move) => html`
-  <a href=${jobHref(move.JobID, move.Namespace)}>${move.JobID}.${move.TaskGroup}[${move.Index}]</a>`;
+const nameOf = (move) => `${move.JobID}.${move.TaskGroup}[${move.Index}]`;
+
+const allocationLink = (move) => html`<a href=${jobHref(move.JobID, move.Namespace)}>${nameOf(move)}</a>`;
 
 const moveColumns = (nodes) => [
   { title: 'Allocation', cell: allocationLink },
@@ -105,6 +132,7 @@ function LongTable({ rows, columns }) {
 
 function Plan({ plan, nodes, onStarted }) {
   const { Moves: moves, Summary: summary, Complete: isComplete, atMs } = plan;
+  const heldBack = plan.Obstacles.filter((obstacle) => obstacle.Count > 0);
   const title = plural(moves.length, 'move');
   const body = { Moves: moves, Outages: plan.Outages, RoomFor: plan.RoomFor };
   const run = () => request('PUT', PATH, { body }).then(onStarted);
@@ -119,6 +147,16 @@ function Plan({ plan, nodes, onStarted }) {
         ${summary}. ${isComplete ? '' : 'The goal is not reached. '}
         <span class="muted">Planned <${Ago} ms=${atMs} />.</span>
       </p>
+      ${plan.Outages.length > 0 && html`
+        <${Notice} tone="bad">
+          These moves leave a group without a serving allocation: ${plan.Outages.map(nameOf).join(', ')}.
+        <//>`}
+      ${heldBack.length > 0 && html`
+        <ul class="moves-note">${heldBack.map((obstacle) => html`
+          <li>
+            ${plural(obstacle.Count, 'allocation')} held back (${obstacle.Examples.join(', ')}): ${obstacle.Reason}
+          </li>`)}
+        </ul>`}
       ${moves.length > 0 && html`<${LongTable} rows=${moves} columns=${moveColumns(nodes)} />`}
     <//>`;
 }
