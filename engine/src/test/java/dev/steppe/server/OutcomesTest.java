@@ -439,7 +439,7 @@ final class OutcomesTest {
                         + "|a canary of a version that is given up|another one of its name goes on|the job is gone"
                         + "|its job has lost an allocation, and restarts all at once"
                         + "|makes room for a more important one|its node no longer has room for it"
-                        + "|time-limit|interrupted|abandoned|after-success|hung|other",
+                        + "|time-limit|interrupted|abandoned|after-success|hung|move-given-up|other",
                 String.join(
                         "|",
                         Arrays.stream(StopCause.values())

@@ -34,6 +34,7 @@ import dev.steppe.model.node.DrainSpec;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.MovePlan;
 import dev.steppe.model.placement.RebalanceGoal;
 import dev.steppe.model.quota.QuotaLimit;
 import dev.steppe.model.volume.Volume;
@@ -228,6 +229,7 @@ final class TokenEngineTest {
                         JOB.key(),
                         allocation,
                         ServerFixture.node("n2"),
+                        new MovePlan(List.of(), true, ""),
                         WorkerRequest.first(ServerFixture.node("n2"), "first"),
                         new String[0],
                         new byte[0],
