@@ -7,10 +7,8 @@ import dev.steppe.feasible.FeasibilityMemo;
 import dev.steppe.feasible.GroupFeasibility;
 import dev.steppe.feasible.MemberValues;
 import dev.steppe.feasible.PluginChecks;
-import dev.steppe.model.condition.Preferences;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.Topology;
 import dev.steppe.model.placement.Allocation;
@@ -47,7 +45,6 @@ public final class PlacementTrial {
     private final Map<List<Object>, GroupContext> contexts = new HashMap<>(); // look-up only
     private ProposedState proposal;
     private @Nullable GroupContext latest;
-    private boolean packs;
 
     /** Allocation {@code ordinal} of a group. */
     public record Work(JobVersion version, TaskGroup group, int ordinal) {
@@ -62,14 +59,6 @@ public final class PlacementTrial {
 
         public Allocation.Slot slot() {
             return new Allocation.Slot(version.key(), group.name(), ordinal);
-        }
-
-        /** Whether it has affinities or spreads. */
-        public boolean hasPreferences() {
-            return !version.spec().preferences().equals(Preferences.NONE)
-                    || !group.preferences().equals(Preferences.NONE)
-                    || group.tasks().stream()
-                            .anyMatch(task -> !task.affinities().isEmpty());
         }
     }
 
@@ -92,11 +81,6 @@ public final class PlacementTrial {
         latest = null;
     }
 
-    /** Lets {@link #choose} prefer full nodes, whatever the region's algorithm. Call it first. */
-    public void preferFullNodes() {
-        packs = true;
-    }
-
     /** Answers which nodes meet the requirements of the work that depend on no other allocation. */
     public GroupFeasibility feasibilityOf(Work work) {
         return memo.of(work.version(), work.group(), proposal.view());
@@ -116,21 +100,6 @@ public final class PlacementTrial {
     public @Nullable String refusal(Work work, int node) {
         String reason = proposal.view().nodeAt(node).isReady() ? violation(work, node) : "it takes no allocations";
         return reason != null ? reason : search.shortage(wishOn(node, work), node);
-    }
-
-    /** Whether the node has these amounts free. Cheaper than a {@link #refusal}. */
-    public boolean hasRoom(int node, Resources amount) {
-        return search.hasCapacity(node, amount);
-    }
-
-    /** What is free on the node, in at least the dimensions that {@code need} has. */
-    public NodeAmounts freeFor(NodeAmounts need, int node) {
-        return need.freeOf(search.free(node), node, proposal);
-    }
-
-    /** The sum of the terms for affinities and spreads on the node. */
-    public long preference(Work work, int node) {
-        return search.preference(wishOn(node, work), node);
     }
 
     /** The best of the nodes that {@code isOption} accepts, or {@link #NO_NODE}. */
@@ -200,11 +169,6 @@ public final class PlacementTrial {
         search.keep(live);
     }
 
-    /** How many nodes its searches have looked at. */
-    public long visitedCount() {
-        return search.visitedCount();
-    }
-
     private Wish wishOn(int node, Work work) {
         return use(work).request(work.ordinal(), Wish.Where.only(search.nodeId(node)), false);
     }
@@ -234,9 +198,7 @@ public final class PlacementTrial {
         StateView view = proposal.view();
         SchedulerConfig config =
                 view.config().in(view.pool(work.version().spec().nodePool()));
-        SchedulerConfig packing = new SchedulerConfig(
-                SchedulerConfig.Algorithm.BINPACK, config.preemption(), config.memoryOversubscription(), false, false);
-        return new GroupContext(work.version(), work.group(), packs ? packing : config, withMembers(work), null, null);
+        return new GroupContext(work.version(), work.group(), config, withMembers(work), null, null);
     }
 
     private GroupFeasibility withMembers(Work work) {

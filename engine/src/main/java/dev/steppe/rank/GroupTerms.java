@@ -545,12 +545,6 @@ final class GroupTerms implements NodeSearch.Judge {
         return score(ordinal, attempt.nodes().fullness(ordinal, requestedOn(ordinal)), devices, victims, names);
     }
 
-    /** The sum of the node's terms for affinities and spreads. */
-    long preference(int ordinal) {
-        countAllocations();
-        return (affinity == null ? 0L : affinity.on(ordinal)) + (spread == null ? 0 : spread.on(ordinal));
-    }
-
     /** Whether the score depends on which devices the node offers. */
     boolean isAboutDevices() {
         return needs.deviceWeights() > 0;

@@ -442,11 +442,6 @@ public final class PlacementSearch {
                 : null;
     }
 
-    /** The sum of the node's terms for affinities and spreads, in millionths. */
-    public long preference(Wish request, int nodeOrdinal) {
-        return termsOf(request).preference(nodeOrdinal);
-    }
-
     /** Adds a row of {@code placements} to the plan; it must fit on its node. Updates the proposal. */
     public void place(PlanPlacements placements, int row) {
         PlanPlacements.Kind kind = placements.kind(row);

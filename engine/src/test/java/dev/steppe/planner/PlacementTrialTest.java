@@ -3,23 +3,15 @@ package dev.steppe.planner;
 import static dev.steppe.planner.PlannerFixture.onNode;
 import static dev.steppe.planner.PlannerFixture.service;
 import static dev.steppe.planner.PlannerFixture.withTask;
-import static dev.steppe.planner.SteppedFleet.each;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.steppe.command.Command;
 import dev.steppe.feasible.FeasibilityCheck;
 import dev.steppe.feasible.PluginChecks;
-import dev.steppe.model.condition.Affinity;
 import dev.steppe.model.condition.Constraint;
-import dev.steppe.model.condition.Preferences;
-import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
-import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.planner.PlacementTrial.Work;
@@ -56,19 +48,6 @@ final class PlacementTrialTest {
         assertEquals(0, trial.choose(bound, node -> node < 2));
         assertEquals(PlacementTrial.NO_NODE, trial.choose(bound, node -> node == 1));
         assertEquals(2, trial.choose(bound, node -> true), "an earlier refusal is forgotten");
-        assertTrue(trial.visitedCount() > 0);
-    }
-
-    @Test
-    void prefersFullNodesOnRequestWhateverTheRegionDoes() {
-        region.write(new Command.SetSchedulerConfig(new SchedulerConfig(
-                SchedulerConfig.Algorithm.SPREAD, SchedulerConfig.DEFAULT.preemption(), false, false, false)));
-        Work work = work(service("web", 1, 2));
-        PlacementTrial packing = trial();
-        packing.preferFullNodes();
-
-        assertEquals(0, trial().choose(work, node -> true));
-        assertEquals(1, packing.choose(work, node -> true));
     }
 
     @Test
@@ -87,7 +66,7 @@ final class PlacementTrialTest {
     }
 
     @Test
-    void aPlacementTakesRoomAndExcludesSiblingsUntilItIsWithdrawn() {
+    void aPlacementExcludesSiblingsUntilItIsWithdrawn() {
         Work work = work(service("web", 2, 3).withConstraints(List.of(APART)));
         Work sibling = new Work(work.version(), work.group(), 1);
         PlacementTrial trial = trial();
@@ -95,12 +74,8 @@ final class PlacementTrialTest {
 
         assertEquals(new Allocation.Slot(JobKey.of("web"), "g", 0), placed.slot());
         assertEquals("n0", placed.nodeId());
-        assertEquals(NodeAmounts.of(5_000, 9_900, 99_700), trial.freeFor(NodeAmounts.NONE, 0));
-        assertTrue(trial.hasRoom(0, Resources.cores(5)));
-        assertFalse(trial.hasRoom(0, Resources.cores(6)));
         assertEquals("distinct_hosts", trial.violation(sibling, 0));
         trial.withdraw(placed);
-        assertEquals(8_000, trial.freeFor(NodeAmounts.NONE, 0).cpuMhz());
         assertNull(trial.violation(sibling, 0));
     }
 
@@ -150,27 +125,6 @@ final class PlacementTrialTest {
         assertNull(trial.refusal(successor, 1));
         trial.keep(running);
         assertEquals("cpu", trial.refusal(successor, 1));
-    }
-
-    @Test
-    void findsPreferencesInJobGroupAndTask() {
-        Affinity affinity = new Affinity(onNode("=", "n2").get(0), 50);
-        Job plain = service("web", 1, 1);
-        List<Job> jobs = List.of(
-                plain.toBuilder()
-                        .preferences(new Preferences(List.of(affinity), List.of()))
-                        .build(),
-                each(plain, group -> group.withAffinity(affinity.condition(), 50)),
-                withTask(
-                        plain,
-                        task -> task.toBuilder().affinities(List.of(affinity)).build()));
-
-        assertFalse(work(plain).hasPreferences());
-        for (Job job : jobs) {
-            Work work = work(job);
-            assertTrue(work.hasPreferences());
-            assertTrue(trial().preference(work, 2) > trial().preference(work, 0));
-        }
     }
 
     @Test
