@@ -84,8 +84,8 @@ final class DrainCommands {
     }
 
     /**
-     * The allocations of the command that may be marked. A drainer and the planner of an update decide on different
-     * states, so during an update the budget is checked again, and plans that have not seen the marks are refused.
+     * The allocations of the command that may be marked. The drainer has decided on an earlier state, so the budget is
+     * checked again. During an update, plans that have not seen the marks are refused.
      */
     static List<AllocationId> spared(EntryTx entry, Command.MarkAllocations command) {
         StateTx state = entry.state();
@@ -98,12 +98,16 @@ final class DrainCommands {
             Allocation row = state.allocation(id);
             Optional<DisruptionBudget> budget = row == null || !isPaced(entry, row)
                     ? Optional.empty()
-                    : budgets.computeIfAbsent(row.slot().job(), key -> budgetOfUpdate(state, key));
+                    : budgets.computeIfAbsent(row.slot().job(), key -> budgetOf(state, key));
             if (budget.isEmpty() || budget.get().takeForDrain(Objects.requireNonNull(state.cursorAt(id)))) {
                 spared.add(id);
             }
         }
-        budgets.forEach((key, budget) -> budget.ifPresent(unused -> state.putPlacementIndex(key, entry.index())));
+        for (JobKey key : budgets.keySet()) {
+            if (isBeingUpdated(state, key)) {
+                state.putPlacementIndex(key, entry.index());
+            }
+        }
         return spared;
     }
 
@@ -117,16 +121,20 @@ final class DrainCommands {
                 && !row.history().transition().migrate();
     }
 
-    /** Empty unless the job is a service that is being updated. */
-    private static Optional<DisruptionBudget> budgetOfUpdate(StateTx state, JobKey key) {
+    /** Empty unless the job is a service. */
+    private static Optional<DisruptionBudget> budgetOf(StateTx state, JobKey key) {
         JobVersion job = state.job(key);
-        return job != null
-                        && job.spec().type() == JobType.SERVICE
-                        && (state.activeDeployment(job) != null
-                                || state.cursorOfJob(key)
-                                        .hasLive(row -> !row.origin().isOf(job)))
+        return job != null && job.spec().type() == JobType.SERVICE
                 ? Optional.of(new DisruptionBudget(state, job, MovesUnderWay.ofJob(state, key)))
                 : Optional.empty();
+    }
+
+    private static boolean isBeingUpdated(StateTx state, JobKey key) {
+        JobVersion job = state.job(key);
+        return job != null
+                && job.spec().type() == JobType.SERVICE
+                && (state.activeDeployment(job) != null
+                        || state.cursorOfJob(key).hasLive(row -> !row.origin().isOf(job)));
     }
 
     /** The drains of a node after an operator set its eligibility. */

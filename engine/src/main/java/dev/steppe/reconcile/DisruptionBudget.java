@@ -53,7 +53,10 @@ public final class DisruptionBudget {
         /** The names that have a healthy allocation. */
         private final BitSet serving = new BitSet();
 
-        /** The allocations on which a drain may rely. */
+        /** The names on which a drain may rely. */
+        private final BitSet settled = new BitSet();
+
+        /** Their number, less what the drain has taken. */
         private int settledCount;
 
         private boolean isDrained;
@@ -72,11 +75,16 @@ public final class DisruptionBudget {
         this.isTaken = isTaken;
         active = state.activeDeployment(job);
         moves.pairs().forEach(pair -> onTrial.add(pair.successor()));
+        // A canary has the name of an allocation that stops at its promotion.
+        boolean countsNames = state.follows(ApplyRule.MOVES_SECURE_SUCCESSORS);
         for (AllocationCursor row = state.cursorOfJob(job.key()); row.nextLive(row.position() + 1); ) {
             Tally tally = tallyOf(row.group());
             NodeRow node = state.node(row.nodeId());
             tally.isDrained |= node != null && node.eligibility() == NodeRow.Eligibility.DRAINING;
-            tally.settledCount += isSettled(row) ? 1 : 0;
+            if (isSettled(row) && !(countsNames && tally.settled.get(row.ordinal()))) {
+                tally.settled.set(row.ordinal());
+                tally.settledCount++;
+            }
             if (isServing(row)) {
                 tally.serving.set(row.ordinal());
             } else {

@@ -165,6 +165,34 @@ final class MoveRunnerTest {
         assertEquals(1, countIn(MoveStatus.State.WAITING));
     }
 
+    /** Marks the allocations as a drain of node a does, and returns how many of the job's are marked. */
+    private long drain(List<Allocation> rows) {
+        world.apply(new Command.DrainNodes(List.of("a"), DrainSpec.withoutDeadline()));
+        world.apply(new Command.MarkAllocations(
+                rows.stream().map(Allocation::id).toList(),
+                new History.Transition(true, false, false, false),
+                Evaluation.Trigger.NODE_DRAIN));
+        return world.view().countOfJob(JobKey.of("web"), row -> row.transition().migrate());
+    }
+
+    @Test
+    void ignoresTheMarkOfADrainIfASiblingFailsBeforeIt() {
+        List<Allocation> rows = run(web(2, 10, Update.NONE));
+        world.report(rows.get(1), ClientStatus.FAILED, Health.HEALTHY);
+
+        assertEquals(0, drain(rows.subList(0, 1)));
+    }
+
+    @Test
+    void drainCountsACanaryAndTheAllocationThatItIsToReplaceOnce() {
+        List<Allocation> rows = run(web(3, 10, Update.NONE));
+        world.commit(planOf(world.submit(web(3, 20, Update.DEFAULT.withCanary(1, false)))));
+        world.heal(JobKey.of("web"));
+
+        assertEquals(4, world.live(JobKey.of("web")).size());
+        assertEquals(1, drain(rows.subList(1, 3)));
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void commitsOnlyOneOfADrainAndAnUpdateThatHaveNotSeenEachOther(boolean isMarkFirst) {
