@@ -12,6 +12,7 @@ import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Move;
 import dev.steppe.model.placement.RebalanceGoal;
 import dev.steppe.rebalance.MoveRequests;
 import dev.steppe.sim.Fault;
@@ -96,37 +97,61 @@ sealed interface Action {
     }
 
     /** Plans and queues moves that even out a measure; empty = the default measure. */
-    record Even(String measure) implements Action {
+    record Even(String measure, boolean allowsOutages) implements Action {
         @Override
         public void applyTo(EngineRun run) {
-            run.jobs().rebalance(measure.isEmpty() ? RebalanceGoal.even() : RebalanceGoal.even(measure));
+            run.jobs().rebalance(measure.isEmpty() ? RebalanceGoal.even() : RebalanceGoal.even(measure), allowsOutages);
         }
     }
 
     /** Plans and queues moves that empty nodes. */
-    record Compact() implements Action {
+    record Compact(boolean allowsOutages) implements Action {
         @Override
         public void applyTo(EngineRun run) {
-            run.jobs().rebalance(RebalanceGoal.compact());
+            run.jobs().rebalance(RebalanceGoal.compact(), allowsOutages);
         }
     }
 
     /** Plans and queues moves of allocations that violate their constraints. */
-    record Repair() implements Action {
+    record Repair(boolean allowsOutages) implements Action {
         @Override
         public void applyTo(EngineRun run) {
-            run.jobs().rebalance(RebalanceGoal.repair());
+            run.jobs().rebalance(RebalanceGoal.repair(), allowsOutages);
         }
     }
 
     /** Plans and queues moves that make room for a job. */
-    record MakeRoom(JobKey job) implements Action {
+    record MakeRoom(JobKey job, boolean allowsOutages) implements Action {
         @Override
         public void applyTo(EngineRun run) {
             JobVersion stored = run.world().view().job(job);
             if (stored != null && JobReferences.check(run.world().view(), stored.spec()) == null) {
-                run.jobs().rebalance(RebalanceGoal.roomFor(stored.spec()));
+                run.jobs().rebalance(RebalanceGoal.roomFor(stored.spec()), allowsOutages);
             }
+        }
+    }
+
+    /** Queues moves that no search has planned. */
+    record Queue(List<Move> moves, boolean allowsOutages) implements Action {
+        @Override
+        public void applyTo(EngineRun run) {
+            run.jobs().queue(moves, allowsOutages);
+        }
+    }
+
+    /** Moves one allocation at once, as an embedder may; an empty target = the best other node. */
+    record Force(Move move) implements Action {
+        @Override
+        public void applyTo(EngineRun run) {
+            run.jobs().force(move);
+        }
+    }
+
+    /** For a while, no allocation that is assigned to the node works. */
+    record Break(String node, SimClient.Defect defect, long durationMs) implements Action {
+        @Override
+        public void applyTo(EngineRun run) {
+            run.fleet().clients(List.of(node)).forEach(client -> client.breakFor(durationMs, defect));
         }
     }
 

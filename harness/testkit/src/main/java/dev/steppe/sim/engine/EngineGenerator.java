@@ -42,6 +42,7 @@ final class EngineGenerator {
     private final JobGenerator jobs;
     private final @Nullable MixedGenerator mixed;
     private final @Nullable QueueGenerator queue;
+    private final @Nullable MoveGenerator moves;
 
     EngineGenerator(EngineRun run, Script script) {
         this.script = script;
@@ -55,6 +56,7 @@ final class EngineGenerator {
         jobs = new JobGenerator(run, script, random);
         mixed = work == null ? null : new MixedGenerator(run, script, random, work);
         queue = work == null ? null : new QueueGenerator(run, script, work, seed);
+        moves = work == null ? null : new MoveGenerator(run, script, seed);
     }
 
     /** Draws the first nodes, and the settings of the mixed workload. */
@@ -86,6 +88,9 @@ final class EngineGenerator {
         repeat(rates.budget(), () -> script.act(new Action.LimitState((int) random.between(80, 160))));
         if (queue != null) {
             queue.act();
+        }
+        if (moves != null) {
+            moves.start();
         }
     }
 

@@ -88,7 +88,34 @@ enum EngineMark {
     /** Members were added to the live members of such a gang. */
     GANG_JOINED,
     DEPENDENCY_MET,
-    MOVE_BEGUN;
+    MOVE_BEGUN,
+    MOVE_STARTED_FIRST,
+    /** A move stopped its allocation first, while another of the group served. */
+    MOVE_STOPPED_FIRST,
+    MOVE_WAS_OUTAGE,
+    MOVE_FORCED,
+    /** A move had to stop first, since a quota or a limit had no room for both. */
+    MOVE_LACKED_QUOTA,
+    /** An allocation ended or had to leave before its successor was healthy. */
+    MOVE_CUT_SHORT,
+    /** A move failed, and its allocation stayed. */
+    MOVE_FAILED,
+    MOVE_FAILED_AFTER_STOP,
+    MOVE_TIMED_OUT,
+    MOVE_CANCELED,
+    MOVES_HALTED,
+    MOVES_MAKE_ROOM,
+    /** As many moves as allowed were under way to one node. */
+    TARGET_AT_ITS_PACE,
+    UPDATED_DURING_MOVE,
+    SCALED_DURING_MOVE,
+    PURGED_DURING_MOVE,
+    ELECTED_DURING_MOVE,
+    /** A drain began on the source of a move that was under way. */
+    SOURCE_DRAINED,
+    TARGET_DRAINED,
+    /** A drain took a serving allocation while another of its job moved. */
+    DRAINED_BESIDE_MOVE;
 
     static final List<EngineMark> ONLY_BASIC = List.of(LEVEL_RAISED);
     static final List<EngineMark> ONLY_MIXED = List.of(
@@ -113,5 +140,25 @@ enum EngineMark {
             GANG_CONFINED,
             GANG_JOINED,
             DEPENDENCY_MET,
-            MOVE_BEGUN);
+            MOVE_BEGUN,
+            MOVE_STARTED_FIRST,
+            MOVE_STOPPED_FIRST,
+            MOVE_WAS_OUTAGE,
+            MOVE_FORCED,
+            MOVE_LACKED_QUOTA,
+            MOVE_CUT_SHORT,
+            MOVE_FAILED,
+            MOVE_FAILED_AFTER_STOP,
+            MOVE_TIMED_OUT,
+            MOVE_CANCELED,
+            MOVES_HALTED,
+            MOVES_MAKE_ROOM,
+            TARGET_AT_ITS_PACE,
+            UPDATED_DURING_MOVE,
+            SCALED_DURING_MOVE,
+            PURGED_DURING_MOVE,
+            ELECTED_DURING_MOVE,
+            SOURCE_DRAINED,
+            TARGET_DRAINED,
+            DRAINED_BESIDE_MOVE);
 }

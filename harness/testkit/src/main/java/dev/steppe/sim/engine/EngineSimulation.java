@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  *       and periodic jobs launch every six. The operator also changes quotas, limits, weights, reservations, the
  *       queue's policy and single-writer volumes. Large and small jobs contend for each resource of a node, for quotas
  *       and for a limit, and some raise their time limits. Clients send task states before their reports. Two in five
- *       seeds also have named amounts and chains of jobs, and hold jobs, shrink nodes and rebalance.
+ *       seeds also have named amounts and chains of jobs, and hold jobs and shrink nodes. Four in five move
+ *       allocations, also to broken nodes, and just before other changes of their jobs, their nodes or the leader.
  *   <li>Only the basic workload has regions that begin at an older apply level.
  * </ul>
  *

@@ -51,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  *       time.
  *   <li>for a deployment, but only while it has its canaries and awaits promotion; or while it is paused or has failed,
  *       unless a group without canaries has lost an allocation of that version.
- *   <li>for queued moves, but only on the source and the target of one that holds room.
+ *   <li>for queued moves, but only beside the room that {@link MoveClaims} allows them.
  *   <li>after lost races, but only for a minute.
  *   <li>as a system job, but only on a node where it has failed, until it is submitted or evaluated by hand; and during
  *       a deployment.
@@ -397,7 +397,10 @@ final class JobDemand {
                 List<Outlook.Hold> placed = List.of(new Outlook.Hold(gang.spec(), first, here, here, outlook));
                 Outlook.Load load = new Outlook.Load(outlook.nodes().stay(), placed);
                 long left = fittingCount(
-                        gang, second, ordinal, new Outlook(outlook.census(), load, load, 0, outlook.isOpen()));
+                        gang,
+                        second,
+                        ordinal,
+                        new Outlook(outlook.census(), load, load, 0, outlook.isOpen(), outlook.kept()));
                 for (int sum = here; sum <= firstCount; sum++) {
                     room[sum] = Math.max(room[sum], before[sum - here] + Math.min(left, secondCount));
                 }

@@ -18,6 +18,7 @@ import dev.steppe.model.placement.MovePlan;
 import dev.steppe.model.placement.RebalanceGoal;
 import dev.steppe.model.quota.QuotaLimit;
 import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.model.refusal.RefusedArgument;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.planner.Claims;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /** Sends the requests of the operator, and helps the region to rest. A request that fails is not repeated. */
 final class JobOperator {
@@ -39,7 +41,8 @@ final class JobOperator {
     private static final Set<RefusalCode> UNKNOWN_NAMES =
             EnumSet.of(RefusalCode.AMOUNT_UNKNOWN, RefusalCode.DEPENDENCY_UNKNOWN);
 
-    private static final Rebalancer REBALANCER = new Rebalancer(new PluginChecks(List.of()), view -> Claims.NONE);
+    private static final PluginChecks NO_CHECKS = new PluginChecks(List.of());
+    private static final Rebalancer REBALANCER = new Rebalancer(NO_CHECKS, view -> Claims.NONE);
     private static final int MOVES_MAX = 12;
     private static final long RETRY_MS = 100;
 
@@ -94,7 +97,9 @@ final class JobOperator {
                 .live().stream().filter(row -> row.slot().equals(slot)).toList();
     }
 
-    void rebalance(RebalanceGoal goal) {
+    void rebalance(RebalanceGoal preset, boolean allowsOutages) {
+        RebalanceGoal goal =
+                preset.toBuilder().allowsOutages(allowsOutages).effort(1).build();
         Job job = goal.job().orElse(null);
         if (job != null
                 && GangDomains.isRequired(job)
@@ -108,6 +113,33 @@ final class JobOperator {
             propose(MoveRequests.queue(
                     world.view(), moves, plan.outages(), plan.roomFor().orElse(null)));
         }
+    }
+
+    /** Queues those of the moves whose allocations exist. */
+    void queue(List<Move> moves, boolean allowsOutages) {
+        List<Move> known = moves.stream().filter(move -> sourceOf(move) != null).toList();
+        if (!known.isEmpty()) {
+            propose(MoveRequests.queue(world.view(), known, allowsOutages ? known : List.of(), null));
+        }
+    }
+
+    void force(Move move) {
+        Allocation row = sourceOf(move);
+        try {
+            if (row != null) {
+                propose(new MoveRequests(List.of(), NO_CHECKS).moveNow(world.view(), row, move.toNodeId()));
+            }
+        } catch (RefusedArgument refused) {
+            world.tell("operator", String.valueOf(refused.getMessage()));
+        }
+    }
+
+    private @Nullable Allocation sourceOf(Move move) {
+        return liveIn(move.slot()).stream()
+                .filter(row ->
+                        row.nodeId().equals(move.fromNodeId()) && world.view().node(row.nodeId()) != null)
+                .findFirst()
+                .orElse(null);
     }
 
     /** Resumes and promotes the deployments that wait for the operator. */

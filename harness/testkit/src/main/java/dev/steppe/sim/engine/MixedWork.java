@@ -191,7 +191,7 @@ final class MixedWork {
         return quick.build();
     }
 
-    private static TaskGroup withEnv(TaskGroup group, String name, String value) {
+    static TaskGroup withEnv(TaskGroup group, String name, String value) {
         List<Task> tasks = new ArrayList<>(group.tasks());
         SortedMap<String, String> env = new TreeMap<>(tasks.get(0).env());
         env.put(name, value);

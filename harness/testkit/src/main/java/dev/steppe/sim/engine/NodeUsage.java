@@ -82,6 +82,7 @@ final class NodeUsage {
                 usage.addParts(ending.held());
             }
         }
+        outlook.kept().apply(ordinal).forEach(moved -> usage.hold(moved, 1));
         // Holds only take more, and are costly to count.
         long count = usage.fittingCount(group);
         if (count > 0 && !outlook.nodes().holds().isEmpty()) {

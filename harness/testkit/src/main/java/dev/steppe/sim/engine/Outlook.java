@@ -5,6 +5,7 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Allocation;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 
@@ -14,10 +15,17 @@ import java.util.function.Predicate;
  * @param accounts the load of quotas and limits
  * @param closedCount so many nodes are lost to reservations, and nobody knows which
  * @param isOpen by ordinal; nothing fits on the other nodes
+ * @param kept by ordinal, an item for each allocation whose room moves keep free
  */
-record Outlook(Census census, Load nodes, Load accounts, int closedCount, IntPredicate isOpen) {
+record Outlook(
+        Census census,
+        Load nodes,
+        Load accounts,
+        int closedCount,
+        IntPredicate isOpen,
+        IntFunction<List<TaskGroup>> kept) {
     Outlook(Census census, Load nodes, Load accounts, int closedCount) {
-        this(census, nodes, accounts, closedCount, ordinal -> true);
+        this(census, nodes, accounts, closedCount, ordinal -> true, ordinal -> List.of());
     }
 
     /** What takes capacity: the allocations that {@code stay}, and the {@code holds}. */
@@ -51,7 +59,11 @@ record Outlook(Census census, Load nodes, Load accounts, int closedCount, IntPre
 
     /** The same for a gang that is kept on these nodes. */
     Outlook within(BitSet domain) {
-        return new Outlook(census, nodes, accounts, closedCount, isOpen.and(domain::get));
+        return new Outlook(census, nodes, accounts, closedCount, isOpen.and(domain::get), kept);
+    }
+
+    Outlook keeping(IntFunction<List<TaskGroup>> newKept) {
+        return new Outlook(census, nodes, accounts, closedCount, isOpen, newKept);
     }
 
     /** Whether the quota and the limits allow the job one more allocation for each item of the list. */

@@ -77,8 +77,7 @@ import java.util.function.LongSupplier;
  *       on what is shutting down, and they start when it has ended. At rest, no stopped allocation holds any.
  *   <li>PL25: A job that is held, or awaits others, gets no allocation. A dependency is met only by a job that has
  *       ended as required, and at rest none is left undecided that could be decided.
- *   <li>PL26: Each planned move is valid after those before it. It begins only if its group can spare the allocation,
- *       and at rest the first waiting move is one whose group cannot.
+ *   <li>PL26: Each planned move is valid after those before it.
  *   <li>PL27: Whatever the budget, only a job whose single version has succeeded is collected before its retention is
  *       over, unless an operator asks for it.
  *   <li>PL28: The past use of a namespace is stored only after a change, and not again and again. The stored value
@@ -86,6 +85,15 @@ import java.util.function.LongSupplier;
  *   <li>PL29: A gang that requires a topology is placed on one value, which is that of a member that stays. The live
  *       members of its current version have one value, unless the node of a member has changed during that version, or
  *       during the one before if the time limit differs.
+ *   <li>PL30: A move leaves its group with neither fewer nor more allocations. It stops an allocation only once the
+ *       successor is placed on the target. Where job, quota and limits allow both, the successor is healthy by then,
+ *       unless the move is forced or the allocation must leave. A successor that is given up is stopped.
+ *   <li>PL31: A move, a drain before its deadline and a rolling update take a serving allocation only within the one
+ *       budget of the job. Its groups move one after another, and a move is an outage only if its request allows that.
+ *   <li>PL32: An allocation and its successor are both live only while the job allows two at once.
+ *   <li>PL33: A move is done only if its successor is healthy. At most three are under way to a node, and three
+ *       failures in a row halt them.
+ *   <li>PL34: At rest a move is over, or waits for the budget of its job, an earlier move or a reservation.
  * </ul>
  */
 final class PlacementChecker {

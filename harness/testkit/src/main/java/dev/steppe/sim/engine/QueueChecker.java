@@ -1,23 +1,17 @@
 package dev.steppe.sim.engine;
 
-import dev.steppe.keyvalue.StoredMove;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.placement.Allocation;
-import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.sim.engine.Outlook.Hold;
 import dev.steppe.sim.engine.Outlook.Load;
 import dev.steppe.state.StateView;
-import java.util.BitSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,8 +69,8 @@ final class QueueChecker {
         Census census = possible.census();
         JobVersion job = view.job(key);
         JobDemand demand = new JobDemand(view, key);
-        BitSet open = nodesWithoutHolds(view);
-        String nodeId = demand.unusedNode(Outlook.present(census).within(open), nowMs);
+        MoveClaims moves = new MoveClaims(view);
+        String nodeId = demand.unusedNode(moves.restrict(Outlook.present(census), key), nowMs);
         if (job == null || nodeId == null) {
             return null;
         }
@@ -99,11 +93,11 @@ final class QueueChecker {
             }
             // Either the holds fill every node on which they may lie, or each of their allocations closes one node.
             Load held = new Load(row -> true, holds);
-            String unneededId = demand.unusedNode(new Outlook(census, held, held, 0).within(open), nowMs);
+            String unneededId = demand.unusedNode(moves.restrict(new Outlook(census, held, held, 0), key), nowMs);
             if (unneededId == null) {
                 int closedCount = (int) Math.min(usable.length, possible.heldNodeCount(holds, nodeCount, nowMs));
-                unneededId =
-                        demand.unusedNode(new Outlook(census, Load.PRESENT, held, closedCount).within(open), nowMs);
+                unneededId = demand.unusedNode(
+                        moves.restrict(new Outlook(census, Load.PRESENT, held, closedCount), key), nowMs);
             }
             if (unneededId == null) {
                 boolean hasAccounts = demand.unusedNode(new Outlook(census, Load.PRESENT, held, 0), nowMs) != null;
@@ -113,22 +107,6 @@ final class QueueChecker {
             first = first == null || first.rule().equals("PL13") ? new Unused("PL20", unneededId) : first;
         }
         return first;
-    }
-
-    private static BitSet nodesWithoutHolds(StateView view) {
-        BitSet open = new BitSet();
-        open.set(0, view.nodeCount());
-        for (AllocationId id : StoredMove.TABLE.keys(view)) {
-            StoredMove move = StoredMove.of(view, id);
-            Allocation row = view.allocation(id);
-            if (move != null && row != null && move.holdsRoom()) {
-                Stream.of(row.nodeId(), move.phase().isOver() ? row.nodeId() : move.toNodeId())
-                        .map(view::node)
-                        .filter(Objects::nonNull)
-                        .forEach(node -> open.clear(node.ordinal()));
-            }
-        }
-        return open;
     }
 
     private void noteExcuse(Job job, boolean hasAccounts, List<Hold> holds) {

@@ -35,6 +35,8 @@ final class ReferenceReplica {
     private final PlacementChecker placement;
     private final EvictionChecker evictions;
     private final DeploymentChecker deployments;
+    private final MoveChecker moves;
+    private final BudgetChecker budgets;
     private final QueueHistory queueHistory;
     private final OvertakingChecker overtaking;
     private final RetentionChecker retention;
@@ -50,6 +52,8 @@ final class ReferenceReplica {
         placement = new PlacementChecker(findings, world::wallClockMs);
         evictions = new EvictionChecker(findings, history);
         deployments = new DeploymentChecker(findings);
+        moves = new MoveChecker(findings);
+        budgets = new BudgetChecker(findings);
         queueHistory = new QueueHistory(findings, world.setup().hasServerFaults());
         overtaking = new OvertakingChecker(findings, queueHistory);
         retention = new RetentionChecker(
@@ -58,6 +62,10 @@ final class ReferenceReplica {
 
     StateView view() {
         return view;
+    }
+
+    MoveChecker moves() {
+        return moves;
     }
 
     QueueHistory queueHistory() {
@@ -94,9 +102,15 @@ final class ReferenceReplica {
         }
         listener.accept(entry, bytes);
         reads.check(entry);
+        if (before.follows(ApplyRule.MOVES_SECURE_SUCCESSORS)) {
+            moves.check(entry);
+        }
         placement.check(entry);
         evictions.check(entry);
         deployments.check(entry);
+        if (world.setup().level() == ApplyRule.NEWEST_LEVEL) { // Plans from before an upgrade know no budget.
+            budgets.check(entry);
+        }
         queueHistory.follow(entry);
         overtaking.check(entry);
         retention.check(entry);

@@ -1,12 +1,9 @@
 package dev.steppe.sim.engine;
 
 import dev.steppe.check.InvariantViolated;
-import dev.steppe.fsm.UntrackedMoves;
 import dev.steppe.keyvalue.DependencyRows;
 import dev.steppe.keyvalue.JobGate;
-import dev.steppe.keyvalue.MoveReport;
 import dev.steppe.keyvalue.ProgressReader;
-import dev.steppe.keyvalue.StoredMove;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -14,15 +11,12 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
-import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
-import dev.steppe.model.placement.MoveStatus;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -237,7 +231,7 @@ final class RestPhase {
                                         ProgressReader.derivedOf(view, other).outcome()));
     }
 
-    private static @Nullable Unrest unrestOfWork(StateView view) {
+    private @Nullable Unrest unrestOfWork(StateView view) {
         for (JobKey key : JobGate.TABLE.keys(view)) {
             JobGate gate = JobGate.of(view, key);
             JobVersion job = view.job(key);
@@ -245,44 +239,15 @@ final class RestPhase {
                 return new Unrest("PL25", key + " still waits for " + gate.reasons(view, key));
             }
         }
-        Unrest ofMoves = unrestOfMoves(view);
-        if (ofMoves != null) {
-            return ofMoves;
+        String ofMoves = world.reference().moves().unrest(view);
+        if (!ofMoves.isEmpty()) {
+            return new Unrest("PL34", ofMoves);
         }
         boolean areLimitsFree = IntStream.range(0, view.nodeCount())
                 .mapToObj(view::shuttingDownOn)
                 .flatMap(List::stream)
                 .allMatch(row -> row.held().limits().isEmpty());
         return areLimitsFree ? null : new Unrest("PL24", "stopped allocations keep their parts of limits");
-    }
-
-    /** The first waiting move may only wait for its job, or for a reason that the leader has stored. */
-    private static @Nullable Unrest unrestOfMoves(StateView view) {
-        boolean isFirst = true; // Later moves may await earlier ones.
-        for (Map.Entry<AllocationId, MoveStatus> move : MoveReport.of(view).entrySet()) {
-            StoredMove stored = Objects.requireNonNull(StoredMove.of(view, move.getKey()));
-            Allocation row = Objects.requireNonNull(view.allocation(move.getKey()));
-            if (stored.phase().isUnderWay()) {
-                return new Unrest("PL26", "does not end: " + move.getValue(), true);
-            } else if (isFirst && move.getValue().state() == MoveStatus.State.WAITING) {
-                boolean mayBegin = stored.phase() == StoredMove.Phase.UNTRACKED
-                        ? UntrackedMoves.canSpare(view, row)
-                        : stored.reason().isEmpty() && isWhole(view, row.slot().job());
-                if (mayBegin) {
-                    return new Unrest("PL26", "does not begin: " + move.getValue());
-                }
-            }
-            isFirst &= move.getValue().isOver();
-        }
-        return null;
-    }
-
-    /** Whether the job has no deployment, and all its allocations are healthy. */
-    private static boolean isWhole(StateView view, JobKey key) {
-        JobVersion job = Objects.requireNonNull(view.job(key));
-        return view.activeDeployment(job) == null
-                && view.countOfJob(key, row -> !row.isTerminal() && row.status().health() == Allocation.Health.HEALTHY)
-                        >= job.spec().totalCount();
     }
 
     private @Nullable Unrest unrestOfClients(StateView view) {

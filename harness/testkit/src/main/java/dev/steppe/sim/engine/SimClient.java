@@ -54,6 +54,14 @@ final class SimClient {
         CRASHES
     }
 
+    /** What a broken node does to new allocations. */
+    enum Defect {
+        CRASHES,
+        UNHEALTHY,
+        /** They start only when the node is repaired. */
+        HANGS
+    }
+
     /** An allocation that was assigned, until the servers know of its end. */
     private static final class Run {
         private final AllocationId id;
@@ -89,6 +97,8 @@ final class SimClient {
     private final Probes probes;
     private Node node;
     private long silentUntilMs;
+    private Defect defect = Defect.CRASHES;
+    private long brokenUntilMs;
     private long assignedIndex;
     private long ttlMs;
     private long scheduledBeatCount;
@@ -144,6 +154,11 @@ final class SimClient {
         if (losesTasks) {
             List.copyOf(runs.keySet()).forEach(this::crash);
         }
+    }
+
+    void breakFor(long durationMs, Defect newDefect) {
+        brokenUntilMs = world.nowMs() + durationMs;
+        defect = newDefect;
     }
 
     boolean isSilent() {
@@ -276,6 +291,11 @@ final class SimClient {
     }
 
     private void begin(Run run, Assignment assignment, Job job) {
+        boolean isBroken = world.nowMs() < brokenUntilMs;
+        if (isBroken && defect == Defect.HANGS) {
+            later(run, brokenUntilMs - world.nowMs(), () -> begin(run, assignment, job));
+            return;
+        }
         List<Task> tasks = job.group(assignment.slot().group()).orElseThrow().tasks();
         Map<String, String> env = tasks.get(0).env();
         if (world.setup().isMixed()) {
@@ -285,7 +305,9 @@ final class SimClient {
             run.states = new TreeMap<>();
             tasks.forEach(task -> run.states.put(task.name(), running));
         }
-        Fate fate = world.isResting() ? Fate.WORKS : Fate.valueOf(env.getOrDefault(RandomJobs.FATE, "WORKS"));
+        Fate fate = world.isResting()
+                ? Fate.WORKS
+                : Fate.valueOf(isBroken ? defect.name() : env.getOrDefault(RandomJobs.FATE, "WORKS"));
         run.status = ClientStatus.RUNNING;
         run.tasks = new History.Tasks(0, false, world.view().logTimeMs());
         changed(run);

@@ -4,9 +4,7 @@ import dev.steppe.command.Command;
 import dev.steppe.keyvalue.DependencyRows;
 import dev.steppe.keyvalue.DependencyRows.Role;
 import dev.steppe.keyvalue.JobGate;
-import dev.steppe.keyvalue.MovesUnderWay;
 import dev.steppe.keyvalue.RunOutcomes;
-import dev.steppe.keyvalue.StoredMove;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.Job;
@@ -15,7 +13,6 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
-import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Move;
 import dev.steppe.model.placement.Progress;
 import dev.steppe.state.StateView;
@@ -26,21 +23,16 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 
-/** Checks holds and dependencies (PL25), and moves (PL26). */
+/** Checks holds and dependencies (PL25), and plans of moves (PL26). */
 final class WorkChecker {
     private WorkChecker() {}
 
     static void check(AppliedEntry entry, Findings findings) {
         StateView before = entry.before();
         for (Allocation row : entry.after().journal().allocationRows()) {
-            Allocation old = before.allocation(row.id());
-            if (old == null) {
+            if (before.allocation(row.id()) == null) {
                 findings.check(
                         !JobGate.of(before, row.slot().job()).isClosed(), "PL25", "placed for a job that waits", row);
-            } else if (entry.command() instanceof Command.ChangeMoves
-                    && row.history().transition().migrate()
-                    && !old.history().transition().migrate()) {
-                checkBegun(entry.after(), row, findings);
             }
         }
         boolean hasOutcomes = before.follows(ApplyRule.RUNS_HAVE_OUTCOMES);
@@ -48,10 +40,7 @@ final class WorkChecker {
             JobKey job = JobGate.TABLE.keyOf(key);
             DependencyRows.Key link = DependencyRows.TABLE.keyOf(key);
             JobKey ended = RunOutcomes.TABLE.keyOf(key);
-            AllocationId moved = StoredMove.TABLE.keyOf(key);
-            if (moved != null) {
-                checkMove(entry, moved, findings);
-            } else if (job != null && !hasOutcomes && entry.command() instanceof Command.SettleDependencies) {
+            if (job != null && !hasOutcomes && entry.command() instanceof Command.SettleDependencies) {
                 checkSettled(entry, job, findings);
             } else if (link != null && link.role() == Role.FOLLOWS && hasOutcomes) {
                 checkMet(entry, link, findings);
@@ -128,52 +117,6 @@ final class WorkChecker {
                         .filter(Allocation::hasSucceeded)
                         .count()
                 >= job.spec().totalCount();
-    }
-
-    /** A move begins only if its group can spare the allocation, and is done only if the successor is healthy. */
-    private static void checkMove(AppliedEntry entry, AllocationId id, Findings findings) {
-        StateView view = entry.after();
-        StoredMove before = StoredMove.of(entry.before(), id);
-        StoredMove after = StoredMove.of(view, id);
-        Allocation row = view.allocation(id);
-        if (after == null || row == null || (before != null && before.phase() == after.phase())) {
-            return;
-        }
-        if (after.phase().isPlacing()) {
-            checkBegun(view, row, findings);
-        } else if (after.phase() == StoredMove.Phase.DONE) {
-            Allocation successor =
-                    view.allocation(Objects.requireNonNull(row.history().next()));
-            boolean isDone = row.isServerTerminal()
-                    && successor != null
-                    && successor.nodeId().equals(after.toNodeId())
-                    && successor.status().health() == Allocation.Health.HEALTHY;
-            findings.check(isDone, "PL26", "is done without a healthy successor", row);
-        }
-    }
-
-    private static void checkBegun(StateView view, Allocation row, Findings findings) {
-        TaskGroup group = Objects.requireNonNull(view.job(row.slot().job()))
-                .spec()
-                .group(row.slot().group())
-                .orElseThrow();
-        long stayingCount =
-                NodeUsage.ofGroup(
-                                view.allocationsOfJob(row.slot().job()),
-                                row.slot().job(),
-                                group.name())
-                        .stream()
-                        .filter(other -> !other.isTerminal()
-                                && !other.history().transition().migrate()
-                                && MovesUnderWay.of(view, other.id()) == null
-                                && !MovesUnderWay.isIn(StoredMove.Phase.PAIRED, view, other.previous()))
-                        .count();
-        findings.check(
-                stayingCount >= group.count() - group.policies().migrate().maxParallel(),
-                "PL26",
-                "its group cannot spare",
-                row);
-        findings.met(EngineMark.MOVE_BEGUN);
     }
 
     /** Each move meets the constraints and finds room, once those before it are made. */

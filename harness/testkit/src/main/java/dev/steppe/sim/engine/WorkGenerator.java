@@ -10,10 +10,8 @@ import dev.steppe.workload.Workload;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Draws holds and chains of jobs, changes of the region's limit and of the sizes of nodes, and rebalancing. */
+/** Draws holds and chains of jobs, and changes of the region's limit and of the sizes of nodes. */
 record WorkGenerator(EngineRun run, Script script, SeededRandom random, MixedWork work) {
-    private static final List<Record> REBALANCINGS =
-            List.of(new Action.Even(""), new Action.Even("cpu"), new Action.Compact(), new Action.Repair());
     private static final long HOLD_MAX_MS = 10_000;
     private static final long MISJUDGEMENT_MAX_MS = 15_000;
 
@@ -27,16 +25,13 @@ record WorkGenerator(EngineRun run, Script script, SeededRandom random, MixedWor
         Job job = random.of(all);
         String node = random.of(run.fleet().clients()).nodeId();
         script.act(
-                switch (random.below(15)) {
+                switch (random.below(10)) {
                     case 0, 1 -> new Action.Hold(job.key(), random.skewed(HOLD_MAX_MS));
                     case 2 -> (Record) RegionLimits.put(Workload.LICENCES, random.between(1, 20));
                     case 3, 4 ->
                         new Action.Offer(node, Workload.BANDWIDTH, random.hits(600) ? random.between(0, 500) : 2_000);
-                    case 5 -> new Action.CancelMoves();
-                    case 6 -> job.lineage().parentId().isEmpty() ? new Action.MakeRoom(job.key()) : new Action.Repair();
-                    case 7, 8, 9 -> new Action.Submit(behind(job.key().namespace(), all));
-                    case 10, 11 -> misjudgement(node);
-                    default -> random.of(REBALANCINGS);
+                    case 5, 6, 7 -> new Action.Submit(behind(job.key().namespace(), all));
+                    default -> misjudgement(node);
                 });
     }
 

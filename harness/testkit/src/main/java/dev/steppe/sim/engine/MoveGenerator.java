@@ -1,0 +1,250 @@
+package dev.steppe.sim.engine;
+
+import dev.steppe.command.Command;
+import dev.steppe.fault.Nemesis;
+import dev.steppe.fault.SeededRandom;
+import dev.steppe.keyvalue.Namespace;
+import dev.steppe.keyvalue.StoredMove;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.SchedulingMeta;
+import dev.steppe.model.job.Task;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.policy.Disconnect;
+import dev.steppe.model.node.DrainSpec;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.Move;
+import dev.steppe.sim.Fault;
+import dev.steppe.sim.Script;
+import dev.steppe.state.StateView;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/**
+ * Draws moves for the mixed workload, and events that race with them. It has a random stream of its own.
+ *
+ * <p>Most services of a contended fleet lack an allocation or are being updated, so their moves would only wait. The
+ * generator therefore keeps a few small services of its own. The search plans moves of all jobs. Other requests gather
+ * allocations on one node, which is often broken, since that is how moves reach their pace and are halted.
+ */
+final class MoveGenerator {
+    private static final int SERVICE_COUNT = 4;
+    private static final long GAP_MIN_MS = 1_000;
+    private static final long GAP_MAX_MS = 5_000;
+    /** About the time that a move takes. */
+    private static final long RACE_MAX_MS = 900;
+    /** Longer than the time in which a successor must be healthy. */
+    private static final long BROKEN_MS = 7_000;
+
+    private static final long CANCEL_MS = 50;
+    private static final int GATHERED_MAX = 10;
+
+    private final EngineRun run;
+    private final Script script;
+    private final SeededRandom random;
+    private final List<JobKey> services = new ArrayList<>();
+
+    MoveGenerator(EngineRun run, Script script, long seed) {
+        this.run = run;
+        this.script = script;
+        random = new SeededRandom(seed).split().split().split().split().split();
+    }
+
+    /** Draws the first events. A fifth of the seeds have none, since small services spoil contests for whole nodes. */
+    void start() {
+        if (random.hits(200)) {
+            return;
+        }
+        List<String> namespaces = new ArrayList<>(Namespace.TABLE.keys(view()));
+        namespaces.add(Namespace.DEFAULT);
+        for (int i = 0; i < SERVICE_COUNT; i++) {
+            services.add(new JobKey(random.of(namespaces), "moved-" + i));
+            script.act(new Action.Submit(service(services.get(i))));
+        }
+        script.after(2 * GAP_MIN_MS, this::act);
+    }
+
+    private StateView view() {
+        return run.world().view();
+    }
+
+    private Job service(JobKey key) {
+        List<TaskGroup> groups = new ArrayList<>(List.of(group("web")));
+        if (random.hits(300)) {
+            groups.add(group("api"));
+        }
+        return Job.of(key.id(), groups.toArray(TaskGroup[]::new)).toBuilder()
+                .key(key)
+                .nodePool(Job.ALL_POOL)
+                .priority(random.hits(700) ? 50 : 70)
+                .build();
+    }
+
+    private TaskGroup group(String name) {
+        RandomJobs jobs = new RandomJobs(random);
+        TaskGroup.Builder group = TaskGroup.of(
+                        name, random.hits(300) ? 1 : (int) random.between(2, 4), Task.of("main", "exec", 50, 50))
+                .toBuilder()
+                .diskMb(10)
+                .update(jobs.update(JobType.SERVICE))
+                .policies(jobs.policies(JobType.SERVICE));
+        switch (random.below(10)) {
+            case 0, 1 -> group.meta(new TreeMap<>(Map.of(SchedulingMeta.STOPS_FIRST, "true")));
+            case 2 -> group.constraints(List.of(RandomJobs.DISTINCT_HOSTS));
+            default -> {}
+        }
+        return RandomJobs.promotingItself(group.build());
+    }
+
+    private void act() {
+        script.after(random.between(GAP_MIN_MS, GAP_MAX_MS), this::act);
+        JobKey key = random.of(services);
+        JobVersion job = view().job(key);
+        if (job == null || job.stopped()) {
+            script.act(new Action.Submit(service(key)));
+        }
+        if (random.hits(700)) {
+            script.act(new Action.CancelMoves()); // A request is refused while moves wait.
+        }
+        script.after(CANCEL_MS, () -> {
+            request();
+            if (random.hits(600)) {
+                script.after(1 + random.skewed(RACE_MAX_MS), this::race);
+            }
+        });
+    }
+
+    private void request() {
+        boolean allowsOutages = random.hits(500);
+        switch (random.below(12)) {
+            case 0, 1 -> script.act(new Action.Even(random.of(List.of("", "cpu", "memory")), allowsOutages));
+            case 2 -> script.act(new Action.Compact(allowsOutages));
+            case 3 -> script.act(new Action.Repair(allowsOutages));
+            case 4, 5 -> makeRoom(allowsOutages);
+            case 6 -> force();
+            default -> gather(allowsOutages);
+        }
+    }
+
+    private void makeRoom(boolean allowsOutages) {
+        List<JobKey> waiting = new ArrayList<>();
+        view().forEachOpenEvaluation(row -> {
+            JobVersion job = view().job(row.job());
+            if (job != null
+                    && !job.spec().type().isOnEveryNode()
+                    && job.spec().lineage().parentId().isEmpty()) {
+                waiting.add(row.job());
+            }
+        });
+        if (!waiting.isEmpty()) {
+            script.act(new Action.MakeRoom(random.of(waiting), allowsOutages));
+        }
+    }
+
+    private void force() {
+        List<Allocation> all = new ArrayList<>(new Census(view()).all());
+        all.removeIf(Allocation::isTerminal);
+        if (!all.isEmpty()) {
+            Allocation row = random.of(all);
+            script.act(new Action.Force(new Move(row.slot(), row.nodeId(), "")));
+        }
+    }
+
+    private void gather(boolean allowsOutages) {
+        List<String> targets = IntStream.range(0, view().nodeCount())
+                .mapToObj(view()::nodeAt)
+                .filter(NodeUsage::acceptsWork)
+                .map(node -> node.node().id())
+                .toList();
+        if (targets.isEmpty()) {
+            return;
+        }
+        String target = random.of(targets);
+        List<Allocation> movable = new ArrayList<>();
+        for (JobKey key : services) {
+            JobVersion job = view().job(key);
+            new JobDemand(view(), key)
+                    .live().stream()
+                            .filter(row -> job != null
+                                    && row.origin().isOf(job)
+                                    && !row.origin().canary())
+                            .filter(row -> !row.nodeId().equals(target)
+                                    && JobBudget.of(view(), key).stays(row))
+                            .forEach(movable::add);
+        }
+        List<Move> moves = new ArrayList<>();
+        while (!movable.isEmpty() && moves.size() < GATHERED_MAX) {
+            Allocation row = movable.remove(random.below(movable.size()));
+            moves.add(new Move(row.slot(), row.nodeId(), target));
+        }
+        if (random.hits(400)) {
+            script.act(new Action.Break(target, random.of(List.of(SimClient.Defect.values())), BROKEN_MS));
+        }
+        script.act(new Action.Queue(moves, allowsOutages));
+    }
+
+    /** Something happens to the job, the nodes or the leader of a move that is under way. */
+    private void race() {
+        List<AllocationId> moving = StoredMove.TABLE.keys(view()).stream()
+                .filter(id -> JobBudget.isUnderWay(view(), id))
+                .toList();
+        Allocation row = moving.isEmpty() ? null : view().allocation(random.of(moving));
+        JobVersion job = row == null ? null : view().job(row.slot().job());
+        if (row == null || job == null) {
+            return;
+        }
+        Allocation.Slot slot = row.slot();
+        String target = Objects.requireNonNull(StoredMove.of(view(), row.id())).toNodeId();
+        List<Allocation> live = new JobDemand(view(), job.key()).live();
+        Allocation sibling = live.isEmpty() ? row : random.of(live);
+        String node = random.of(List.of(row.nodeId(), target, sibling.nodeId()));
+        switch (random.below(12)) {
+            case 0, 1 -> update(job.spec());
+            case 2, 3, 4 -> drain(node);
+            case 5 ->
+                script.act(new Command.ScaleGroup(job.key(), slot.group(), random.below(5), Command.ANY_INDEX, 0));
+            case 6 ->
+                script.act(random.hits(700) ? new Command.PurgeJob(job.key(), 0) : new Command.StopJob(job.key()));
+            case 7 ->
+                script.act(new Action.Crash(
+                        job.key(), sibling.slot().group(), sibling.slot().ordinal(), random.below(2)));
+            case 8 -> script.act(new Action.Silence(List.of(node), BROKEN_MS, random.hits(400), true));
+            case 9 -> script.act(new Action.CancelMoves());
+            default -> elect();
+        }
+    }
+
+    /** A new release, or a version that keeps the allocations and may change whether two can run at once. */
+    private void update(Job job) {
+        String release = Integer.toString(random.below(1_000));
+        boolean isInPlace = random.hits(300);
+        Disconnect disconnect = new RandomJobs(random).disconnect(job.type());
+        script.act(new Action.Submit(job.withGroups(job.groups().stream()
+                .map(group -> isInPlace
+                        ? group.toBuilder()
+                                .policies(group.policies().withDisconnect(disconnect))
+                                .build()
+                        : MixedWork.withEnv(group, "RELEASE", release))
+                .toList())));
+    }
+
+    private void drain(String node) {
+        long deadlineMs = random.hits(300) ? random.between(100, RACE_MAX_MS) : BROKEN_MS;
+        script.act(new Action.Drain(List.of(node), DrainSpec.within(Duration.ofMillis(deadlineMs))));
+        script.after(BROKEN_MS, () -> script.act(new Action.Open(List.of(node))));
+    }
+
+    private void elect() {
+        if (run.world().setup().hasServerFaults()) {
+            run.world().group().draw(Nemesis.KILL, Fault.LEADER, random).ifPresent(kill -> script.act((Record) kill));
+        }
+    }
+}
