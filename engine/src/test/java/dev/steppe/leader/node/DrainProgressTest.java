@@ -67,7 +67,7 @@ final class DrainProgressTest {
     @ValueSource(strings = {"allocation", "job"})
     void movesOnASecondAfterItsLastRoundWhenAWaitingJobChanges(String change) {
         rows.put(1, web, "n1", SERVING);
-        rows.put(2, web, "n2", Allocation.Status.PENDING);
+        putSibling(Allocation.Status.PENDING);
         assertEquals(List.of(), start(DrainSpec.withoutDeadline()));
         publish(100);
         assertEquals(Long.MAX_VALUE, drainer.nextDeadlineMs());
@@ -75,7 +75,7 @@ final class DrainProgressTest {
         if (change.equals("job")) {
             rows.store.tx().putJob(StateSamples.version(StateSamples.job("web", 1, 10), 1, 3));
         } else {
-            rows.put(2, web, "n2", SERVING);
+            putSibling(SERVING);
         }
 
         assertEquals(List.of(), publish(999));
@@ -164,7 +164,7 @@ final class DrainProgressTest {
     @CsvSource({"READY, RUNNING, 1", "INITIALIZING, RUNNING, 1", "DISCONNECTED, RUNNING, 0", "READY, UNKNOWN, 0"})
     void reliesOnlyOnAllocationsWhoseClientIsConnected(NodeStatus status, ClientStatus client, int markCount) {
         rows.put(1, web, "n1", SERVING);
-        rows.put(2, web, "n2", NodeRows.running(client, Health.HEALTHY));
+        putSibling(NodeRows.running(client, Health.HEALTHY));
         rows.node("n2", status);
 
         assertEquals(Collections.nCopies(markCount, move(1)), start(DrainSpec.withoutDeadline()));
@@ -180,6 +180,13 @@ final class DrainProgressTest {
         rows.put(1, web, "n2", NodeRows.stopped(ClientStatus.COMPLETE));
 
         assertEquals(List.of(new Command.FinishDrain(List.of("n2"))), publish(2_000));
+    }
+
+    /** The second name of the group, on the other node. */
+    private void putSibling(Allocation.Status status) {
+        Allocation.Slot slot =
+                new Allocation.Slot(web.key(), web.groups().get(0).name(), 1);
+        rows.put(2, web, "n2", row -> row.slot(slot).status(status));
     }
 
     private List<Command> start(DrainSpec spec) {

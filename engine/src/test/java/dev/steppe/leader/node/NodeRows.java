@@ -48,7 +48,7 @@ final class NodeRows {
     }
 
     void put(int sequence, Job job, String nodeId, UnaryOperator<Allocation.Builder> change) {
-        Allocation plain = StateSamples.allocation(id(sequence), job, sequence - 1, nodeId, 1);
+        Allocation plain = StateSamples.allocation(id(sequence), job, 0, nodeId, 1);
         store.tx()
                 .putAllocation(
                         change.apply(plain.toBuilder().modifyIndex(index)).build());
