@@ -276,8 +276,13 @@ final class EjectionPool {
         return weights[victim];
     }
 
-    private boolean mayEject(int item) {
-        return keptUntil[item] <= round && (victims.isEmpty() || !victims.containsInt(item));
+    /** A wanted item gains nothing by displacing its own replica, although that is often the lightest victim. */
+    @SuppressWarnings("ReferenceEquality") // Replicas share one array.
+    private boolean mayEject(int victim, int item) {
+        boolean isReplica = problem.needs[victim] == problem.needs[item]
+                && problem.homes[victim] == NO_NODE
+                && problem.kinds[victim] == problem.kinds[item];
+        return keptUntil[victim] <= round && !isReplica && (victims.isEmpty() || !victims.containsInt(victim));
     }
 
     private void comparePairs(int item, int node, double weightSoFar, int worst) {
@@ -292,7 +297,7 @@ final class EjectionPool {
             long rest = lack[worst] - taken[first][worst];
             boolean mayCover = rest <= largest;
             largest = Math.max(largest, taken[first][worst]);
-            if (!mayCover || weight >= leastWeight || !mayEject(first)) {
+            if (!mayCover || weight >= leastWeight || !mayEject(first, item)) {
                 continue;
             }
             if (rest <= 0 && covers(taken[first], now.costs.nothing)) {
@@ -304,7 +309,7 @@ final class EjectionPool {
                 int second = content[k];
                 if (weight + weights[second] < leastWeight
                         && taken[second][worst] >= rest
-                        && mayEject(second)
+                        && mayEject(second, item)
                         && covers(taken[first], taken[second])) {
                     offer(item, node, first, second, weight + weights[second]);
                 }
@@ -332,7 +337,7 @@ final class EjectionPool {
             for (int i = 0; i < layout.counts[node]; i++) {
                 int other = layout.contents[node][i];
                 double relief = reliefBy(other) / weights[other];
-                if (relief > bestRelief && mayEject(other)) {
+                if (relief > bestRelief && mayEject(other, item)) {
                     best = other;
                     bestRelief = relief;
                 }
@@ -357,7 +362,7 @@ final class EjectionPool {
     /** The amounts do not tell why the node has refused the item, so any other item may be the cause. */
     private void compareAtRandom(int item, int node, double weightSoFar, boolean isLastResort) {
         int other = isLastResort && layout.counts[node] > 0 ? candidates.itemOn(node) : NONE;
-        if (other != NONE && mayEject(other)) {
+        if (other != NONE && mayEject(other, item)) {
             double weight = weightSoFar + eject(other, node);
             if (weight < leastWeight) {
                 compareMany(item, node, weight);

@@ -217,6 +217,19 @@ final class PlanningTermsTest {
     }
 
     @Test
+    void makesRoomForManyReplicasThatEachDisplaceSeveralAllocations() {
+        List<Assignment> running = IntStream.range(0, 600)
+                .mapToObj(number -> Assignment.of(job("j" + number, 1, 100), "g", 0, "n" + number % 100))
+                .toList();
+        Planning planning =
+                Planning.builder(nodes(100)).running(running).effort(1).build();
+        assertEquals(
+                "120 moves; room for 30 of the 30 allocations that job default/big lacks",
+                planning.rebalance(RebalanceGoal.roomFor(job("big", 30, 800)), 1_000)
+                        .toString());
+    }
+
+    @Test
     void swapsFullNodesOnlyIfAllMayStopAtOnce() {
         List<Job> jobs = List.of(preferring("r1", job("a", 1, 900)), preferring("r0", job("b", 1, 900)));
         Planning.Builder planning = Planning.builder(nodes(2)).running(on(jobs, 0, 1));
