@@ -224,7 +224,7 @@ final class CapacityMatcher {
         if (node == null) {
             return;
         }
-        if ((hasFreed || (isNew && seesNeighbours)) && node.isReady()) {
+        if ((hasFreed || (isNew && (seesNeighbours || mayLetPreempt(ordinal)))) && node.isReady()) {
             claims.freed(ordinal, view.index());
         }
         Shares shares = parts.shares();
@@ -237,6 +237,21 @@ final class CapacityMatcher {
         if (grant != null) {
             offers.count(grant.demand, ordinal, -1); // The view counts the allocation from now on.
         }
+    }
+
+    /**
+     * A job waits for the parts of an allocation that is shutting down, but takes them over if it has to evict anyway.
+     * So a node that gets fuller may let it start.
+     */
+    private boolean mayLetPreempt(int ordinal) {
+        if (hasPreemptor) {
+            for (AllocationCursor row = parts.view().shuttingDownCursorOn(ordinal); row.next(); ) {
+                if (row.held().hasParts() || row.held().hasAmounts()) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /** The allocation may have become evictable. */

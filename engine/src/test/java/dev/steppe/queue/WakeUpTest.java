@@ -3,8 +3,11 @@ package dev.steppe.queue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.steppe.command.Command;
+import dev.steppe.command.Command.ReportAllocations.Report;
 import dev.steppe.model.condition.Constraint;
+import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.GroupNeeds;
@@ -14,10 +17,13 @@ import dev.steppe.model.job.policy.Update;
 import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Allocation.ClientStatus;
+import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.volume.Volume;
 import dev.steppe.planner.EngineWorld;
 import dev.steppe.reconcile.JobFixture;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -35,6 +41,27 @@ final class WakeUpTest {
         world.register(EngineWorld.node("n2", 500));
         assertEquals(1, respondToAll());
         assertEquals(2, world.live(job.key().id()).size());
+    }
+
+    @Test
+    void wakesAJobThatAwaitsADeviceOnceItHasToEvictAnyway() {
+        SchedulerConfig.Preemption all = new SchedulerConfig.Preemption(true, true, true, true);
+        world.apply(new Command.SetSchedulerConfig(
+                new SchedulerConfig(SchedulerConfig.DEFAULT.algorithm(), all, false, false, false)));
+        world.register(QueueWorld.withGpus(QueueWorld.node("n1", 2), "acme", 1));
+        world.run(
+                QueueWorld.withGpus(QueueWorld.batch("old", 1, 1), 1),
+                QueueWorld.batch("low", 1, 1).withPriority(10));
+        Report running = new Report(world.live("old").get(0).id(), ClientStatus.RUNNING, Health.HEALTHY);
+        world.apply(new Command.ReportAllocations("n1", List.of(running)));
+        world.apply(new Command.StopJob(JobKey.of("old")));
+        world.settle();
+        world.run(QueueWorld.withGpus(QueueWorld.batch("next", 1, 1), 1));
+        assertEquals(Set.of("low"), world.running(), "the device is still in use");
+
+        world.run(QueueWorld.batch("urgent", 1, 1).withPriority(55));
+        assertEquals(Set.of("urgent", "next"), world.running());
+        assertEquals(0, world.repairCount());
     }
 
     @Test
