@@ -118,7 +118,7 @@ final class RebalanceCommand extends RemoteCommand {
         }
         JsonNode json = agent.put(PATH + "/plan", request);
         ApiMove.Plan plan = ApiJson.read(json, ApiMove.Plan.class);
-        String planId = idOf(json.path("Moves"));
+        String planId = idOf(json);
         if (shownId != null && !shownId.equals(planId)) {
             throw new OperatingFault(
                     "the plan is no longer " + shownId + ", and nothing was moved: see the new one without --apply");
@@ -184,9 +184,11 @@ final class RebalanceCommand extends RemoteCommand {
         return is(move, "moving") || is(move, "done") || is(move, "failed");
     }
 
-    private static String idOf(JsonNode moves) {
+    /** Equal moves are another plan if one of them has become an outage. */
+    private static String idOf(JsonNode plan) {
         CRC32C sum = new CRC32C();
-        sum.update(moves.toString().getBytes(StandardCharsets.UTF_8));
+        sum.update(plan.path("Moves").toString().getBytes(StandardCharsets.UTF_8));
+        plan.path("Outages").forEach(outage -> sum.update(outage.toString().getBytes(StandardCharsets.UTF_8)));
         return HexFormat.of().toHexDigits((int) sum.getValue());
     }
 
