@@ -67,7 +67,7 @@ public final class Planning {
                 from.loadCosts, from.placementCosts, from.arrangementCosts, from.rules, List.copyOf(from.transients));
         planner = new BatchPlanner(List.copyOf(from.scorers), checks, own, new Defaults(from.seed, from.effort));
         Defaults ofMoves = new Defaults(from.seed, from.effort == 0 ? DEFAULT_EFFORT : from.effort);
-        rebalancer = new Rebalancer(checks, own, ofMoves);
+        rebalancer = new Rebalancer(checks, planner.scorers(), own, ofMoves);
     }
 
     private OfflineRegion newRegion(boolean mayOverfill) {
@@ -182,7 +182,10 @@ public final class Planning {
             return check(check);
         }
 
-        /** Adds a scorer. Its choices are then changed only to place more, not to save nodes. */
+        /**
+         * Adds a scorer. Its choices are then changed only to place more, not to save nodes. For moves, it chooses
+         * among targets that the goal finds equally good.
+         */
         public Builder scorer(Scorer scorer) {
             scorers.add(Required.value("scorer", scorer));
             return this;

@@ -76,7 +76,7 @@ public record BatchPlanner(List<Scorer> scorers, PluginChecks checks, OwnTerms o
         List<Wanted> wanted = Repacking.prepare(other, first, ordered);
         Mode mode = goal == null ? Mode.PACKING : Mode.PLACEMENT;
         FleetSearch.Request request =
-                new FleetSearch.Request(other.view(), mode, terms, wanted, checks, own, node -> false);
+                new FleetSearch.Request(other.view(), mode, terms, wanted, checks, List.of(), own, node -> false);
         Repacking.store(other, new FleetSearch(request, Integer.MAX_VALUE, defaults).placements());
         if (!own.rules().isEmpty()) {
             return resultOf(other, jobs, before, failuresUnderRules(other, ordered));

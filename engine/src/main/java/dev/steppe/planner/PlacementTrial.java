@@ -169,6 +169,11 @@ public final class PlacementTrial {
         search.keep(live);
     }
 
+    /** What scorers are asked about for the work. */
+    public Wish wishOf(Work work) {
+        return use(work).request(work.ordinal(), Wish.Where.ANYWHERE, false);
+    }
+
     private Wish wishOn(int node, Work work) {
         return use(work).request(work.ordinal(), Wish.Where.only(search.nodeId(node)), false);
     }

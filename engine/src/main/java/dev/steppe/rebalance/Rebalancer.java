@@ -8,6 +8,7 @@ import dev.steppe.model.placement.MovePlan;
 import dev.steppe.model.placement.RebalanceGoal;
 import dev.steppe.planner.Claims;
 import dev.steppe.planner.NodeClaim;
+import dev.steppe.rank.Scorer;
 import dev.steppe.search.fleet.FleetSearch;
 import dev.steppe.search.fleet.FleetSearch.Mode;
 import dev.steppe.search.fleet.OwnTerms;
@@ -23,18 +24,27 @@ import org.jspecify.annotations.Nullable;
  * @param claims what waiting jobs claim of the nodes of a view
  */
 public record Rebalancer(
-        PluginChecks checks, OwnTerms own, FleetSearch.Defaults defaults, Function<StateView, Claims> claims) {
+        PluginChecks checks,
+        List<Scorer> scorers,
+        OwnTerms own,
+        FleetSearch.Defaults defaults,
+        Function<StateView, Claims> claims) {
     /** The summary names so many obstacles that hold allocations back. */
     private static final int SUMMARIZED_MAX = 3;
 
     /** With the built-in terms alone. */
     public Rebalancer(PluginChecks checks, Function<StateView, Claims> claims) {
-        this(checks, OwnTerms.NONE, FleetSearch.Defaults.STANDARD, claims);
+        this(checks, List.of(), claims);
+    }
+
+    /** The same with scorers, which choose among equal targets. */
+    public Rebalancer(PluginChecks checks, List<Scorer> scorers, Function<StateView, Claims> claims) {
+        this(checks, scorers, OwnTerms.NONE, FleetSearch.Defaults.STANDARD, claims);
     }
 
     /** Where no job waits. */
-    public Rebalancer(PluginChecks checks, OwnTerms own, FleetSearch.Defaults defaults) {
-        this(checks, own, defaults, view -> Claims.NONE);
+    public Rebalancer(PluginChecks checks, List<Scorer> scorers, OwnTerms own, FleetSearch.Defaults defaults) {
+        this(checks, scorers, own, defaults, view -> Claims.NONE);
     }
 
     /**
@@ -115,6 +125,7 @@ public record Rebalancer(
                 goal.terms(),
                 room == null ? List.of() : room.wanted,
                 checks,
+                scorers,
                 own,
                 node -> isClaimed(claimed.on(node), waiting));
         return new FleetSearch(request, movesMax, defaults);

@@ -387,6 +387,6 @@ final class ServerWiring {
 
     /** Plans moves by the checks of the planners. */
     static Rebalancer rebalancer(EngineEnvironment environment, Function<StateView, Claims> claims) {
-        return new Rebalancer(checks(environment), claims);
+        return new Rebalancer(checks(environment), scorers(environment), claims);
     }
 }

@@ -28,9 +28,14 @@ import dev.steppe.model.job.policy.Migrate;
 import dev.steppe.model.job.policy.Reschedule;
 import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.Node;
+import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Assignment;
+import dev.steppe.model.placement.Move;
 import dev.steppe.model.placement.MovePlan;
 import dev.steppe.model.placement.RebalanceGoal;
+import dev.steppe.rank.Scorer;
+import dev.steppe.rank.Wish;
+import dev.steppe.state.proposal.ProposedState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which allocations each goal of a rebalancing moves, and which must stay. */
 final class RebalanceGoalsTest {
@@ -313,5 +319,29 @@ final class RebalanceGoalsTest {
                 assertThrows(IllegalArgumentException.class, () -> planning.rebalance(room, 1))
                         .getMessage());
         assertThrows(IllegalArgumentException.class, () -> planning.rebalance(RebalanceGoal.even(), -1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"n1", "n3", "n5"})
+    void aScorerChoosesAmongEqualTargets(String liked) {
+        Scorer scorer = new Scorer() {
+            @Override
+            public String name() {
+                return "liked";
+            }
+
+            @Override
+            public int score(Wish request, NodeRow node, ProposedState proposal) {
+                return node.node().id().equals(liked) ? 1_000_000 : 0;
+            }
+        };
+        Job single = job("single", 1, 300);
+        MovePlan plan = Planning.builder(nodes(6))
+                .running(List.of(Assignment.of(single, single.groups().get(0).name(), 0, "n0")))
+                .leaving(List.of("n0"))
+                .scorer(scorer)
+                .build()
+                .rebalance(RebalanceGoal.repair(), 10);
+        assertEquals(List.of(liked), plan.moves().stream().map(Move::toNodeId).toList());
     }
 }

@@ -131,6 +131,9 @@ final class FleetProblem {
         siblings.addCosts(guard, request.mode() != Mode.PACKING, places);
         figures.addAll(siblings.figures());
         figures.addAll(new AffinityCost(roster, goal.affinities(), guard, places).addTo(problem));
+        if (!request.scorers().isEmpty()) {
+            problem.addPlacementCost(new ScorerCost(roster, request.scorers(), trial));
+        }
     }
 
     /** Returns the highest. A node with work that stays is paid for anyway. */

@@ -6,6 +6,7 @@ import dev.steppe.model.placement.GoalTerms;
 import dev.steppe.model.placement.Move;
 import dev.steppe.model.placement.MoveObstacle;
 import dev.steppe.planner.PlacementTrial;
+import dev.steppe.rank.Scorer;
 import dev.steppe.search.Search;
 import dev.steppe.search.fleet.ChangeCheck.Accepted;
 import dev.steppe.search.fleet.Roster.Entry;
@@ -55,6 +56,7 @@ public final class FleetSearch {
             GoalTerms goal,
             List<Wanted> wanted,
             PluginChecks checks,
+            List<Scorer> scorers,
             OwnTerms own,
             IntPredicate isClaimed) {}
 
