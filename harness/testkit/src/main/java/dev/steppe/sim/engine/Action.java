@@ -17,6 +17,7 @@ import dev.steppe.model.placement.RebalanceGoal;
 import dev.steppe.rebalance.MoveRequests;
 import dev.steppe.sim.Fault;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What operators, nodes and tasks do in this world, besides the {@link Command}s that an operator proposes as they are.
@@ -131,11 +132,14 @@ sealed interface Action {
         }
     }
 
-    /** Queues moves that no search has planned. */
-    record Queue(List<Move> moves, boolean allowsOutages) implements Action {
+    /** Queues moves that no search has planned; {@code roomFor} gets the room that they free. */
+    record Queue(
+            List<Move> moves,
+            boolean allowsOutages,
+            @Nullable JobKey roomFor) implements Action {
         @Override
         public void applyTo(EngineRun run) {
-            run.jobs().queue(moves, allowsOutages);
+            run.jobs().queue(moves, allowsOutages, roomFor);
         }
     }
 

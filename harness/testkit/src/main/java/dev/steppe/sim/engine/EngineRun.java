@@ -87,8 +87,9 @@ final class EngineRun {
                 generator);
     }
 
-    /** Without reservations, no job may wait beside a node that has capacity for it. */
+    /** Without reservations and kept room, no job may wait beside a node that has capacity for it. */
     private void endReservations() {
+        jobs.releaseRoom();
         jobs.propose(new Command.WriteKeyValues(
                 List.of(QueueSettings.OF_REGION.put("", ReservationConfig.OFF, Command.ANY_INDEX))));
         world.run(RESERVATIONS_END_MS, () -> Reservations.configOf(world.view()).equals(ReservationConfig.OFF));

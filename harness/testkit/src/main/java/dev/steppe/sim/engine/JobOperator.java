@@ -6,12 +6,14 @@ import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.keyvalue.JobGate;
 import dev.steppe.keyvalue.Quota;
 import dev.steppe.keyvalue.RegionLimits;
+import dev.steppe.keyvalue.StoredMove;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Move;
 import dev.steppe.model.placement.MovePlan;
@@ -27,6 +29,7 @@ import dev.steppe.rebalance.Rebalancer;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -116,10 +119,24 @@ final class JobOperator {
     }
 
     /** Queues those of the moves whose allocations exist. */
-    void queue(List<Move> moves, boolean allowsOutages) {
+    void queue(List<Move> moves, boolean allowsOutages, @Nullable JobKey roomFor) {
         List<Move> known = moves.stream().filter(move -> sourceOf(move) != null).toList();
         if (!known.isEmpty()) {
-            propose(MoveRequests.queue(world.view(), known, allowsOutages ? known : List.of(), null));
+            propose(MoveRequests.queue(world.view(), known, allowsOutages ? known : List.of(), roomFor));
+        }
+    }
+
+    /** Cancels the moves that are over, so that they keep no room for a job. */
+    void releaseRoom() {
+        List<Command.ChangeMoves.Change> keeping = new ArrayList<>();
+        for (AllocationId id : StoredMove.TABLE.keys(world.view())) {
+            StoredMove move = Objects.requireNonNull(StoredMove.of(world.view(), id));
+            if (move.phase().isOver() && move.holdsRoom()) {
+                keeping.add(new Command.ChangeMoves.Change(id, "it was canceled"));
+            }
+        }
+        if (!keeping.isEmpty()) {
+            propose(new Command.ChangeMoves(Command.ChangeMoves.Step.SKIP, keeping));
         }
     }
 

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Draws moves for the mixed workload, and events that race with them. It has a random stream of its own.
@@ -116,7 +117,7 @@ final class MoveGenerator {
         }
         script.after(CANCEL_MS, () -> {
             request();
-            if (random.hits(600)) {
+            if (random.hits(800)) {
                 script.after(1 + random.skewed(RACE_MAX_MS), this::race);
             }
         });
@@ -135,6 +136,13 @@ final class MoveGenerator {
     }
 
     private void makeRoom(boolean allowsOutages) {
+        JobKey job = waitingJob();
+        if (job != null) {
+            script.act(new Action.MakeRoom(job, allowsOutages));
+        }
+    }
+
+    private @Nullable JobKey waitingJob() {
         List<JobKey> waiting = new ArrayList<>();
         view().forEachOpenEvaluation(row -> {
             JobVersion job = view().job(row.job());
@@ -144,9 +152,7 @@ final class MoveGenerator {
                 waiting.add(row.job());
             }
         });
-        if (!waiting.isEmpty()) {
-            script.act(new Action.MakeRoom(random.of(waiting), allowsOutages));
-        }
+        return waiting.isEmpty() ? null : random.of(waiting);
     }
 
     private void force() {
@@ -188,7 +194,7 @@ final class MoveGenerator {
         if (random.hits(400)) {
             script.act(new Action.Break(target, random.of(List.of(SimClient.Defect.values())), BROKEN_MS));
         }
-        script.act(new Action.Queue(moves, allowsOutages));
+        script.act(new Action.Queue(moves, allowsOutages, random.hits(200) ? waitingJob() : null));
     }
 
     /** Something happens to the job, the nodes or the leader of a move that is under way. */
@@ -206,10 +212,10 @@ final class MoveGenerator {
         List<Allocation> live = new JobDemand(view(), job.key()).live();
         Allocation sibling = live.isEmpty() ? row : random.of(live);
         String node = random.of(List.of(row.nodeId(), target, sibling.nodeId()));
-        switch (random.below(12)) {
+        switch (random.below(13)) {
             case 0, 1 -> update(job.spec());
             case 2, 3, 4 -> drain(node);
-            case 5 ->
+            case 5, 10 ->
                 script.act(new Command.ScaleGroup(job.key(), slot.group(), random.below(5), Command.ANY_INDEX, 0));
             case 6 ->
                 script.act(random.hits(700) ? new Command.PurgeJob(job.key(), 0) : new Command.StopJob(job.key()));

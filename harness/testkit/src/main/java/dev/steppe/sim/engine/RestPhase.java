@@ -84,6 +84,7 @@ final class RestPhase {
             }
             if (world.nowMs() > endMs - REST_MAX_MS + FILLING_MAX_MS) {
                 operator.shortenBacklog();
+                operator.releaseRoom();
             }
             if (world.nowMs() > endMs - FILLING_MAX_MS) {
                 operator.dropBacklog();

@@ -120,7 +120,7 @@ class MoveMutantTest {
             List<Move> moves = rows.stream()
                     .map(row -> new Move(row.slot(), row.nodeId(), "to"))
                     .toList();
-            run.execute(new Action.Queue(moves, false));
+            run.execute(new Action.Queue(moves, false, null));
         }
 
         /** Returns while the first successor hangs. */
