@@ -74,6 +74,9 @@ public final class MoveRunner {
     /** The line of the moves that could start first once other moves have given back their part of an account. */
     private final NavigableSet<Item> forAccounts = OpenMoves.newSet();
 
+    /** The moves whose begin may still be committed. They are decided again before others can take their places. */
+    private final NavigableSet<Item> late = OpenMoves.newSet();
+
     private final Set<Party> changed = new LinkedHashSet<>();
     /** When each move was changed that no view shows yet, the earliest first. */
     private final Map<Item, Long> proposedMs = new LinkedHashMap<>();
@@ -251,10 +254,11 @@ public final class MoveRunner {
             }
             Item lost = first.getKey();
             proposedMs.remove(lost);
+            boolean wasUnderWay = lost.move().phase().isUnderWay();
             Item item = moves.read(lost.id, view);
             changed.addAll(List.of(lost.job, lost.target));
             if (item != null) {
-                due.add(item);
+                (wasUnderWay ? late : due).add(item);
             }
         }
     }
@@ -272,6 +276,8 @@ public final class MoveRunner {
         }
 
         SortedMap<Step, List<ChangeMoves.Change>> run(boolean isSweep) {
+            late.forEach(this::examine);
+            late.clear();
             List<Party> parties = List.copyOf(changed);
             changed.clear();
             parties.forEach(party -> party.progressMs = party.progressMs < 0 ? nowMs : party.progressMs);
@@ -516,8 +522,12 @@ public final class MoveRunner {
             propose(Step.SKIP, item, reason, item.move().in(Phase.SKIPPED, reason));
         }
 
-        /** Later decisions count on {@code expected} until a view shows the row. */
-        private void propose(Step step, Item item, String text, StoredMove expected) {
+        /**
+         * Later decisions count on {@code proposed} until a view shows the row. A move that is under way keeps its
+         * place until then, since apply may find that it has gone on.
+         */
+        private void propose(Step step, Item item, String text, StoredMove proposed) {
+            StoredMove expected = item.move().phase().isUnderWay() ? item.move() : proposed;
             if (expected.phase() != item.move().phase()) {
                 onProgress(item);
             }

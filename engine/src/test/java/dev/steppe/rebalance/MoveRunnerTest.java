@@ -121,6 +121,53 @@ final class MoveRunnerTest {
         assertEquals(1, countIn(MoveStatus.State.MOVING));
     }
 
+    /** Queues a move to node b for each of six jobs. */
+    private List<JobKey> queueSixMoves() {
+        world.nodes(EngineWorld.node("a", 1 << 24));
+        List<JobKey> jobs = new ArrayList<>();
+        for (int i = 0; i < 6; i++) {
+            jobs.add(JobKey.of("web-" + i));
+            Job job = web(1, 10, Update.NONE).toBuilder().key(jobs.get(i)).build();
+            world.commit(planOf(world.submit(job)).concludingAt(world.view().index()));
+            world.heal(jobs.get(i));
+        }
+        world.nodes(EngineWorld.node("b", 1 << 24));
+        change(ChangeMoves.Step.QUEUE, world.view().liveAllocationsOn(0));
+        runner.start(world.view());
+        return jobs;
+    }
+
+    @Test
+    void beginsNoOtherMovesWhileItsProposalIsOnlyLate() {
+        queueSixMoves();
+        List<Command> proposals = new ArrayList<>();
+        runner.doWork(world.view(), world.nowMs(), proposals::add);
+        runner.doWork(world.view(), world.nowMs() + 1_000, proposals::add);
+
+        proposals.forEach(world::apply);
+
+        assertEquals(3, countIn(MoveStatus.State.MOVING));
+    }
+
+    @Test
+    void beginsNoMoveInThePlaceOfOneWhoseEndIsOnlyProposed() {
+        List<JobKey> jobs = queueSixMoves();
+        work();
+        Plan plan = planOf(Objects.requireNonNull(world.view().lastEvaluationOf(jobs.get(0))));
+        world.commit(plan.toBuilder()
+                .places(List.of())
+                .concludesAt(world.view().index())
+                .build());
+        runner.published(world.view());
+        List<ChangeMoves.Step> steps = new ArrayList<>();
+
+        for (int round = 0; round < 2; round++) {
+            runner.doWork(world.view(), world.nowMs(), command -> steps.add(((ChangeMoves) command).operation()));
+        }
+
+        assertEquals(List.of(ChangeMoves.Step.SKIP), steps);
+    }
+
     @Test
     void commitsNoStopOfAMoveWhoseSuccessorLosesItsRace() {
         List<Allocation> rows = run(web(2, 10, Update.NONE));
