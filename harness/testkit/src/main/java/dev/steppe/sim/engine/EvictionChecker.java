@@ -281,11 +281,13 @@ final class EvictionChecker {
                     && census.accounts().quotaOf(job.key().namespace()).isEmpty()
                     && !mayYieldTo(other -> true)
                     && usageWithout(row, Objects.requireNonNull(view.node(row.nodeId())), gone) != null;
+            MoveClaims moves = new MoveClaims(view);
             return isFree
                     && IntStream.range(0, view.nodeCount())
                             .mapToObj(view::nodeAt)
                             .anyMatch(node -> NodeUsage.acceptsWork(node)
                                     && NodeUsage.admits(node.node(), job, group)
+                                    && !moves.mayKeepRoom(node.node().id(), job.key())
                                     && isInDomainOf(row, node.node())
                                     && fits(row, node, gone));
         }

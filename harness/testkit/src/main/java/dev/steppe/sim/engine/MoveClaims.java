@@ -71,6 +71,14 @@ final class MoveClaims {
                 && demand.live().stream().anyMatch(row -> row.createIndex() > sinceIndex && row.previous() == null);
     }
 
+    /** Whether moves may keep any room of the node from the job. */
+    boolean mayKeepRoom(String nodeId, JobKey job) {
+        Set<JobKey> ownersOfNode = owners.getOrDefault(nodeId, Set.of());
+        return arriving.containsKey(nodeId)
+                || !ownersOfNode.stream().allMatch(job::equals)
+                || (sources.contains(nodeId) && ownersOfNode.isEmpty() && freed.containsKey(nodeId));
+    }
+
     /** The outlook of a waiting job beside the moves. */
     Outlook restrict(Outlook outlook, JobKey job) {
         if (sources.isEmpty()) {

@@ -71,7 +71,8 @@ import java.util.function.LongSupplier;
  *       counting what is shutting down as free, the placements would not fit on their nodes, in their quota and in
  *       their limits beside any one victim or victim gang. If no job of at least their priority waits, the last
  *       placement on the victim's node would fit on no other node either, of the same value if one is required; nor
- *       would a gang with a topology fit without any victim. Plans that mount volumes are not judged.
+ *       would a gang with a topology fit without any victim. Plans that mount volumes are not judged, and no node on
+ *       which moves keep room counts as such another node.
  *   <li>PL23: The sweep finds nothing to repair.
  *   <li>PL24: No entry takes a limit of the region beyond its amount. Only successors and jobs that may preempt count
  *       on what is shutting down, and they start when it has ended. At rest, no stopped allocation holds any.
