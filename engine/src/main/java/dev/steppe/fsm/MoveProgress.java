@@ -160,10 +160,9 @@ final class MoveProgress {
         return row.status().cause() == StopCause.NOT_NEEDED;
     }
 
-    /** Whether the deadline of a drain or an operator has told it to leave. */
+    /** Whether the deadline of a drain or an operator has told it to leave. A mark to reschedule awaits its failure. */
     private static boolean isLeaving(Allocation row) {
-        History.Transition transition = row.history().transition();
-        return transition.migrate() || transition.reschedule() || transition.forceReschedule();
+        return row.history().transition().migrate();
     }
 
     private boolean isDraining(Allocation row) {

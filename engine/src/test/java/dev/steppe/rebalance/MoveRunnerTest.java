@@ -110,6 +110,17 @@ final class MoveRunnerTest {
     }
 
     @Test
+    void keepsAPredecessorThatADeploymentHasOnlyAllowedToBeRescheduled() {
+        List<Allocation> rows = run(web(1, 10, Update.NONE));
+        History.Transition reschedule = new History.Transition(false, true, false, false);
+        world.apply(new Command.MarkAllocations(List.of(rows.get(0).id()), reschedule, Evaluation.Trigger.ALLOC_STOP));
+        change(ChangeMoves.Step.QUEUE, rows);
+        change(ChangeMoves.Step.BEGIN, rows);
+        world.commit(nextPlan());
+        assertEquals(2, world.live(JobKey.of("web")).size());
+    }
+
+    @Test
     void repeatsAProposalThatWasLost() {
         change(ChangeMoves.Step.QUEUE, run(web(1, 10, Update.NONE)));
         runner.start(world.view());

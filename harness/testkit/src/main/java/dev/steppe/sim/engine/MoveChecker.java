@@ -14,7 +14,6 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
-import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.Move;
 import dev.steppe.model.placement.MoveStatus;
 import dev.steppe.model.placement.StopCause;
@@ -153,8 +152,7 @@ final class MoveChecker {
         } else if (successor.createIndex() == entry.index()) {
             checkStoppedFirst(entry, old, successor, request);
         } else {
-            History.Transition marks = row.history().transition();
-            boolean mustLeave = marks.migrate() || marks.reschedule() || marks.forceReschedule();
+            boolean mustLeave = row.history().transition().migrate();
             boolean hasEnded = row.status().client().isTerminal();
             findings.check(
                     JobBudget.isHealthy(successor) || ((mustLeave || hasEnded) && !successor.isTerminal()),
