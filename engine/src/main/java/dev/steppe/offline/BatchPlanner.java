@@ -77,7 +77,9 @@ public record BatchPlanner(List<Scorer> scorers, PluginChecks checks, OwnTerms o
         Mode mode = goal == null ? Mode.PACKING : Mode.PLACEMENT;
         FleetSearch.Request request =
                 new FleetSearch.Request(other.view(), mode, terms, wanted, checks, List.of(), own, node -> false);
-        Repacking.store(other, new FleetSearch(request, Integer.MAX_VALUE, defaults).placements());
+        // Only the search knows the embedder's rules, so with rules it runs even at effort 0.
+        FleetSearch.Defaults atLeastOne = new FleetSearch.Defaults(defaults.seed(), Math.max(1, defaults.effort()));
+        Repacking.store(other, new FleetSearch(request, Integer.MAX_VALUE, atLeastOne).placements());
         if (!own.rules().isEmpty()) {
             return resultOf(other, jobs, before, failuresUnderRules(other, ordered));
         }

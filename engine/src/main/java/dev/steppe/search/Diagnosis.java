@@ -161,15 +161,49 @@ final class Diagnosis {
                 .sorted(Comparator.comparingInt(node -> layout.counts[node]))
                 .toList();
         for (int node : inUse) {
-            for (int i = 0; problem.prices[node] > 0 && i < layout.counts[node] && layout.stepCount < endStep; i++) {
-                int item = layout.contents[node][i];
-                Cause cause = ofEmptying(item, inUse);
-                if (cause != null) {
-                    add(item, cause == Cause.CAPACITY ? null : cause); // Full nodes are the goal, not an obstacle.
-                    break;
-                }
+            if (problem.prices[node] > 0) {
+                addUnemptied(node, inUse, endStep);
             }
         }
+    }
+
+    /** Shifts the items away on trial, since the obstacle of one may arise only after others have gone. */
+    private void addUnemptied(int node, List<Integer> inUse, long endStep) {
+        int[] items = Arrays.copyOf(layout.contents[node], layout.counts[node]);
+        for (int i = 0; i < items.length && layout.stepCount < endStep; i++) {
+            Cause cause = ofEmptying(items[i], inUse);
+            if (cause != null) {
+                add(items[i], cause == Cause.CAPACITY ? null : cause); // Full nodes are the goal, not an obstacle.
+                return;
+            }
+        }
+        for (int i = 0; i < items.length && layout.stepCount < endStep; i++) {
+            int to = cheapestTarget(items[i], inUse);
+            if (to == NO_NODE) {
+                break;
+            } else if (costs.ownChange(items[i], to) >= problem.prices[node]) {
+                add(items[i], Cause.PREFERENCE);
+                break;
+            }
+            now.move(items[i], to);
+        }
+        now.rollBack(0);
+    }
+
+    /** The other node in use on which the item's own cost is lowest, or {@code NO_NODE}. */
+    private int cheapestTarget(int item, List<Integer> inUse) {
+        int best = NO_NODE;
+        double lowest = Double.POSITIVE_INFINITY;
+        for (int node : inUse) {
+            layout.stepCount++;
+            boolean isValid = node != layout.nodeOf[item] && layout.fits(item, node) && passesRules(item, node);
+            double change = isValid ? costs.ownChange(item, node) : Double.POSITIVE_INFINITY;
+            if (change < lowest) {
+                best = node;
+                lowest = change;
+            }
+        }
+        return best;
     }
 
     private @Nullable Cause ofEmptying(int item, List<Integer> inUse) {

@@ -3,13 +3,15 @@ package dev.steppe.search;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
  * Saves the prices of nodes. A price falls only with a node's last item, which single steps cannot foresee, so this
- * empties whole nodes into an {@link EjectionPool}: one node into the others in use, or a few in exchange for unused
+ * empties whole nodes into an {@link EjectionPool}: one node into the others in use, or several in exchange for unused
  * ones that cost less. The result is kept if all items find a node and the cost falls. Owned by one search.
  */
 final class NodeClosing {
@@ -52,6 +54,7 @@ final class NodeClosing {
             closeEasyNodes(endStep);
         }
         if (Arrays.stream(problem.prices).filter(price -> price > 0).distinct().count() > 1) {
+            exchangeManyForOne(layout.stepCount + (endStep - layout.stepCount) / 2);
             exchangeAtRandom(layout.stepCount + (endStep - layout.stepCount) * 3 / 4);
         }
         closeHardNodes(endStep);
@@ -169,6 +172,49 @@ final class NodeClosing {
                         && layout.couldTake(node, layout.contents[smallest.get(0)][0]))
                 .max(Comparator.comparingDouble(node -> layout.nodeSizes[node]));
         return larger.stream().toList();
+    }
+
+    /**
+     * Opens one node, the best bargain first, in exchange for all whose items it holds. Random exchanges are too small
+     * to find a node that pays only in place of eight others.
+     */
+    private void exchangeManyForOne(long endStep) {
+        Set<List<Double>> refused = new HashSet<>(); // look-up only
+        List<Integer> bargains = unused.stream()
+                .sorted(Comparator.comparingDouble(node -> problem.prices[node] / layout.nodeSizes[node]))
+                .toList();
+        for (int node : bargains) {
+            List<Double> offer = List.of(problem.prices[node], layout.nodeSizes[node]);
+            if (layout.stepCount >= endStep || refused.contains(offer)) {
+                continue;
+            }
+            List<Integer> closed = replaceableBy(node);
+            List<Integer> opened = List.of(node);
+            if (priceOf(closed) > problem.prices[node]
+                    && isPromising(closed, opened)
+                    && attempt(closed, opened, SHORT_ROUNDS, endStep)) {
+                now.save();
+                survey();
+            } else if (!closed.isEmpty()) { // Else a constraint may bar this node, and not its like.
+                refused.add(offer);
+            }
+        }
+    }
+
+    /** The most promising nodes in use whose items fit on the unused node together. */
+    private List<Integer> replaceableBy(int unusedNode) {
+        long[] room = layout.free[unusedNode].clone();
+        List<Integer> replaceable = new ArrayList<>();
+        for (int node : closable) {
+            long[] load = new long[room.length];
+            itemsOn(node).forEach(item -> Layout.add(load, problem.needs[item], 1));
+            layout.stepCount += 1 + layout.counts[node];
+            if (Layout.covers(room, load) && itemsOn(node).allMatch(item -> layout.allows(item, unusedNode))) {
+                Layout.add(room, load, -1);
+                replaceable.add(node);
+            }
+        }
+        return replaceable;
     }
 
     /** Exchanges nodes that carry little for their price for unused nodes that offer much for theirs. */

@@ -23,6 +23,8 @@ public final class Search {
     private static final long POOL_STEPS_PER_PAIR = 100;
     /** The same for annealing, and each pair of an item and a node. */
     private static final long ANNEALING_STEPS_PER_PAIR = 40;
+    /** With fewer, the last descent and the probes of a tiny problem would miss a plain shift. */
+    private static final long ANNEALING_STEPS_MIN = 20_000;
     /** Its steps reach all over the memory, and take so many times as long as those of the long chains. */
     private static final int ANNEALING_STEP_COST = 3;
     /** Annealing begins again as long as a round has so many steps for each such pair. */
@@ -117,8 +119,9 @@ public final class Search {
         boolean isOpenEnded = problem.seeksGains || now.hasRulesToRepair();
         long itemCount = Math.min(layout.variables.length, isOpenEnded ? Long.MAX_VALUE : 4L * candidates.focusCount());
         long pairCount = itemCount * (isOpenEnded ? problem.nodeCount : Math.min(problem.nodeCount, 100));
-        long stepCount = Math.min(stepsLeft, effort * Math.min(STEPS_PER_EFFORT, ANNEALING_STEPS_PER_PAIR * pairCount))
-                / ANNEALING_STEP_COST;
+        long allowed = effort * Math.min(STEPS_PER_EFFORT, ANNEALING_STEPS_PER_PAIR * pairCount);
+        long stepCount =
+                Math.min(stepsLeft, Math.max(allowed, isOpenEnded ? ANNEALING_STEPS_MIN : 0)) / ANNEALING_STEP_COST;
         if (problem.movesMax < itemCount / FEW_MOVES_DIVISOR) {
             long needed = STEPS_PER_FEW_MOVE * (problem.movesMax + 100L + problem.nodeCount / 10);
             stepCount = Math.min(stepCount, effort * needed);

@@ -263,6 +263,105 @@ final class PlanningTermsTest {
                         .toList());
     }
 
+    @ParameterizedTest
+    @ValueSource(doubles = {0.001, 1, 1_000})
+    void buysTheSameNodesForReplicasInAnyUnitOfPrice(double unit) {
+        List<Node> offers = new ArrayList<>();
+        for (int i = 0; i < 8; i++) {
+            offers.add(Node.of("small" + i, "dc1", new Resources(2_000, 9_000, 9_000))
+                    .withMeta("price", "" + 22 * unit));
+            offers.add(Node.of("large" + i, "dc1", new Resources(8_000, 9_000, 9_000))
+                    .withMeta("price", "" + 80 * unit));
+        }
+        RebalanceGoal cheapest = RebalanceGoal.compact().toBuilder()
+                .price("${meta.price}")
+                .effort(2)
+                .build();
+        PlannedWork work = Planning.of(offers, List.of()).place(List.of(job("web", 16, 1_000)), cheapest);
+        assertTrue(work.isComplete());
+        assertEquals(2, work.usedNodeCount());
+    }
+
+    @Test
+    void buysALargeNodeThatPaysOnlyInPlaceOfManySmallOnes() {
+        List<Node> offers = new ArrayList<>();
+        for (int i = 0; i < 24; i++) {
+            offers.add(Node.of("small" + i, "dc1", new Resources(2_000, 9_000, 9_000))
+                    .withMeta("price", "10"));
+            offers.add(Node.of("large" + i, "dc1", new Resources(16_000, 9_000, 9_000))
+                    .withMeta("price", "56"));
+        }
+        RebalanceGoal cheapest = RebalanceGoal.compact().toBuilder()
+                .price("${meta.price}")
+                .effort(2)
+                .build();
+        assertEquals(
+                3,
+                Planning.of(offers, List.of())
+                        .place(List.of(job("web", 48, 1_000)), cheapest)
+                        .usedNodeCount());
+    }
+
+    @Test
+    void keepsApartTheMembersOfAJobWithOneGroupForEach() {
+        TaskGroup member = job("any", 1, 10).groups().get(0);
+        List<TaskGroup> groups = List.of("a", "b", "c").stream()
+                .map(name -> member.toBuilder().name(name).build())
+                .toList();
+        List<Node> nodes = nodes(4);
+        List<Assignment> running = new ArrayList<>();
+        for (int i = 0; i < 20; i++) {
+            Job quorum = job("quorum" + i, 1, 10).withGroups(groups);
+            for (int node = 0; node < 3; node++) {
+                running.add(Assignment.of(
+                        quorum, groups.get(node).name(), 0, nodes.get(node).id()));
+            }
+        }
+        MovePlan plan = Planning.of(nodes, running).rebalance(RebalanceGoal.even(), 100);
+        assertEquals(15, plan.moves().size());
+        assertEquals(15, movedJobs(plan).stream().distinct().count());
+
+        Planning alone = Planning.of(nodes, running.subList(0, 3));
+        assertEquals(1, alone.rebalance(RebalanceGoal.compact(), 100).moves().size());
+    }
+
+    @Test
+    void saysThatCompactingWouldPutAllReplicasOnOneNode() {
+        Planning planning = Planning.of(nodes(2), on(job("web", 4, 10), 0, 0, 1, 1));
+        MovePlan plan = planning.rebalance(RebalanceGoal.compact(), 100);
+        assertEquals(List.of(), plan.moves());
+        assertEquals(List.of(MoveObstacle.Kind.RULE), kinds(plan));
+    }
+
+    @Test
+    void noticesAtTheLeastEffortThatTheMovesRanOut() {
+        Planning planning = Planning.of(nodes(3), on(job("web", 6, 10), 0, 0, 0, 0, 1, 1));
+        for (int seed = 0; seed < 10; seed++) {
+            RebalanceGoal goal =
+                    RebalanceGoal.even().toBuilder().effort(1).seed(seed).build();
+            assertEquals(List.of(MoveObstacle.Kind.MOVES_MAX), kinds(planning.rebalance(goal, 1)), "seed " + seed);
+        }
+    }
+
+    @Test
+    void placesAllThatARuleAllowsEvenAtEffortZero() {
+        Planning planning = Planning.builder(nodes(6))
+                .effort(0)
+                .rule("alone", PlanningTermsTest::alone)
+                .build();
+        assertTrue(planning.place(jobs(10, 10, 10, 10, 10, 10)).isComplete());
+    }
+
+    @Test
+    void countsTheViolationsOfAnEmbeddersRulesInTheSummary() {
+        MovePlan plan = Planning.builder(nodes(3))
+                .running(on(job("web", 3, 10), 0, 0, 0))
+                .rule("alone", PlanningTermsTest::alone)
+                .build()
+                .rebalance(RebalanceGoal.repair(), 100);
+        assertTrue(plan.summary().contains("violations of the program's rules: 2 before, 0 after"), plan.summary());
+    }
+
     /** No two allocations share a node. */
     private static ArrangementRule alone(Inventory inventory) {
         int[] counts = new int[inventory.nodeCount()];

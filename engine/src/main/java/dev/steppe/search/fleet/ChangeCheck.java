@@ -7,6 +7,7 @@ import dev.steppe.search.Search;
 import dev.steppe.search.fleet.Roster.Entry;
 import dev.steppe.search.spi.ArrangementRule;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -23,8 +24,10 @@ final class ChangeCheck {
     final List<Accepted> accepted = new ArrayList<>();
 
     final List<Entry> refused = new ArrayList<>();
-    /** Whether the embedder's rules have no violation left. */
-    boolean meetsRules;
+    /** Of all rules of the embedder. */
+    long violationsBefore;
+
+    long violationsAfter;
 
     private final PlacementTrial trial;
     private final Search search;
@@ -55,7 +58,8 @@ final class ChangeCheck {
         if (refused.isEmpty() && !accepted.isEmpty() && exceeds(atStart)) { // Dropping changes may have broken a rule.
             refused.add(accepted.remove(accepted.size() - 1).entry);
         }
-        meetsRules = rules.stream().allMatch(rule -> rule.violationCount() == 0);
+        violationsBefore = Arrays.stream(atStart).asLongStream().sum();
+        violationsAfter = Arrays.stream(violationCounts()).asLongStream().sum();
     }
 
     private void moveInTurn(List<Entry> moves) {

@@ -118,7 +118,9 @@ final class FleetProblem {
 
     private void addTerms() {
         figures.addAll(new LoadTerms(roster, scope, measures, goal).addTo(problem));
-        double priceMax = goal.nodeCost() == 0 ? 0 : addPrices();
+        double[] prices = goal.nodeCost() == 0 ? new double[0] : addPrices();
+        double priceMin = Arrays.stream(prices).min().orElse(0);
+        double priceMax = Arrays.stream(prices).max().orElse(0);
         siblings.addLimits();
         if (goal.repairs()) {
             markMisplaced();
@@ -128,7 +130,7 @@ final class FleetProblem {
                 new Figure("overfull nodes", nodeOf -> "" + overfullCount(nodeOf), overfullCount(roster.starts()) > 0));
         double guard = goal.preserves() ? Math.max(GUARD, GUARD_IN_PRICES * priceMax) : 0;
         boolean places = request.mode().places();
-        siblings.addCosts(guard, request.mode() != Mode.PACKING, places);
+        siblings.addCosts(guard, priceMin, request.mode() != Mode.PACKING, places);
         figures.addAll(siblings.figures());
         figures.addAll(new AffinityCost(roster, goal.affinities(), guard, places).addTo(problem));
         if (!request.scorers().isEmpty()) {
@@ -136,8 +138,8 @@ final class FleetProblem {
         }
     }
 
-    /** Returns the highest. A node with work that stays is paid for anyway. */
-    private double addPrices() {
+    /** Returns the costs of the nodes that are not free. A node with work that stays is paid for anyway. */
+    private double[] addPrices() {
         if (!goal.price().isEmpty()) {
             SiblingTerms.checkAttribute(goal.price(), roster);
         }
@@ -159,7 +161,10 @@ final class FleetProblem {
                             .toPlainString(),
                     true));
         }
-        return goal.nodeCost() * Arrays.stream(prices).max().orElse(0);
+        return Arrays.stream(prices)
+                .filter(price -> price > 0)
+                .map(price -> goal.nodeCost() * price)
+                .toArray();
     }
 
     private double priceOf(int node) {

@@ -135,7 +135,7 @@ public final class FleetSearch {
 
     /** What the moves achieve, and what they leave. Searches a little more, to find out what is lacking. */
     public Outcome outcome() {
-        return new OutcomeReport(fleet, search, request.goal).of(checked.meetsRules);
+        return new OutcomeReport(fleet, search, request.goal).of(checked.violationsBefore, checked.violationsAfter);
     }
 
     /**

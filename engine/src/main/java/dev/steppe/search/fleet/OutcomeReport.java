@@ -36,7 +36,8 @@ final class OutcomeReport {
         after = IntStream.range(0, entries.size()).map(search::nodeOf).toArray();
     }
 
-    FleetSearch.Outcome of(boolean meetsOwnRules) {
+    /** Takes the violations of the embedder's rules. */
+    FleetSearch.Outcome of(long violationsBefore, long violationsAfter) {
         int[] before = fleet.roster.starts();
         List<String> figures = new ArrayList<>();
         for (Figure figure : fleet.figures) {
@@ -45,9 +46,13 @@ final class OutcomeReport {
                 figures.add(text + (figure.name().equals(FleetProblem.BROKEN) ? brokenExample() : ""));
             }
         }
+        if (violationsBefore > 0) {
+            figures.add("violations of the program's rules: " + violationsBefore + " before, " + violationsAfter
+                    + " after");
+        }
         Search.Shortage shortage = search.shortage();
         List<MoveObstacle> obstacles = hindrances(shortage == Search.Shortage.NONE);
-        boolean breaksOwnRules = goal.repairs() && !meetsOwnRules;
+        boolean breaksOwnRules = goal.repairs() && violationsAfter > 0;
         if (breaksOwnRules) {
             obstacles.add(general(Kind.RULE, "a rule of the program stays broken"));
         }

@@ -37,6 +37,10 @@ final class SiblingTerms {
     private static final double DEFAULT_SPREAD_WEIGHT = 50;
     /** For each further pair of replicas on a node: less than evening out a count gains, and more than fine tuning. */
     private static final double CLOSER_REPLICAS = 0.5;
+    /** Where only prices are saved, each replica beside a further one costs about this part of the lowest price. */
+    private static final double CLOSER_IN_PRICES = 0.01;
+    /** So many groups of one allocation may be a quorum; two are more likely a service and its database. */
+    private static final int QUORUM_MIN = 3;
     /** The number of the value of nodes that lack the attribute. */
     private static final int MISSING = 0;
 
@@ -153,10 +157,11 @@ final class SiblingTerms {
      * Adds the spreads and distances.
      *
      * @param guard the cost of making one worse; 0 if the goal preserves nothing
+     * @param priceMin the lowest cost of a node in use; 0 if nodes cost nothing
      * @param guardsDistance whether that holds for replicas on one node too
      * @param countsWanted false if the wanted allocations are placed later, by the planner
      */
-    void addCosts(double guard, boolean guardsDistance, boolean countsWanted) {
+    void addCosts(double guard, double priceMin, boolean guardsDistance, boolean countsWanted) {
         SortedMap<String, Double> apart = new TreeMap<>(goal.apart());
         apart.keySet().forEach(attribute -> checkAttribute(attribute, roster));
         if (guard > 0 && guardsDistance) {
@@ -171,9 +176,36 @@ final class SiblingTerms {
                 spreadsOf(cohort)
                         .forEach(spread ->
                                 addSpread(spread, items, cohort.group().count(), guard));
-                apart.forEach((attribute, weight) -> addDistance(attribute, weight, items, guard));
+                apart.forEach((attribute, weight) -> addDistance(attribute, weight, items, guard, priceMin));
             }
         }
+        if (guard > 0 && guardsDistance) {
+            roster.jobs().forEach(job -> keepSinglesApart(job, guard, priceMin, countsWanted));
+        }
+    }
+
+    /** A job with one group for each member, as quorums are often written, has replicas too. */
+    private void keepSinglesApart(List<Cohort> job, double guard, double priceMin, boolean countsWanted) {
+        if (job.size() == 1) {
+            return;
+        }
+        List<Entry> members = job.stream()
+                .filter(cohort -> cohort.sample != null && cohort.group().count() == 1)
+                .flatMap(cohort -> cohort.members.stream())
+                .filter(entry -> countsWanted || !entry.isWanted())
+                .toList();
+        if (members.size() > 1 && members.stream().anyMatch(Entry::isVariable)) {
+            SiblingSet.Weights weights = new SiblingSet.Weights(
+                    0, costOfCloser(members.size(), priceMin), members.size() >= QUORUM_MIN ? guard : 0);
+            problem.addSet(SiblingSet.spread(Roster.itemsOf(members), null, value -> 0, weights));
+        }
+    }
+
+    /** Pairs grow with the square of the replicas, and prices have any unit, so a fixed cost could outweigh them. */
+    private double costOfCloser(int memberCount, double priceMin) {
+        return priceMin > 0 && goal.balances().isEmpty()
+                ? Math.min(CLOSER_REPLICAS, CLOSER_IN_PRICES * priceMin / memberCount)
+                : CLOSER_REPLICAS;
     }
 
     /** Throws IllegalArgumentException unless some node has a value for the attribute. */
@@ -232,12 +264,12 @@ final class SiblingTerms {
         return (memberCount + by.readyCount - 1) / Math.max(1, by.readyCount);
     }
 
-    private void addDistance(String attribute, double weight, int[] items, double guard) {
+    private void addDistance(String attribute, double weight, int[] items, double guard, double priceMin) {
         if (items.length > 1) {
             Values by = valuesOf(attribute);
             boolean isGuarded = guard > 0 && attribute.equals(RebalanceGoal.NODE);
-            SiblingSet.Weights weights =
-                    new SiblingSet.Weights(weight, isGuarded ? CLOSER_REPLICAS : 0, isGuarded ? guard : 0);
+            SiblingSet.Weights weights = new SiblingSet.Weights(
+                    weight, isGuarded ? costOfCloser(items.length, priceMin) : 0, isGuarded ? guard : 0);
             problem.addSet(SiblingSet.spread(items, by.ofNode, value -> 0, weights));
             distances.computeIfAbsent(attribute, unused -> new ArrayList<>()).add(new Share(items, by, value -> 1));
             if (weight > 0) {
