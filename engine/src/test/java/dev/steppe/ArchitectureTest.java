@@ -61,7 +61,7 @@ final class ArchitectureTest extends ArchitectureContract {
                 queue            | DETERMINISTIC | model.* capacity command feasible keyvalue planner rank.preempt rank.score state state.table
                 search.spi       | API           | model.job model.node model.placement
                 search           | DETERMINISTIC | search.spi
-                search.fleet     | DETERMINISTIC | model.* capacity feasible fsm planner rank.score search search.spi state state.proposal
+                search.fleet     | DETERMINISTIC | model.* capacity feasible fsm planner rank rank.score search search.spi state state.proposal
                 rebalance        | DETERMINISTIC | model.* capacity command feasible fsm keyvalue planner rank reconcile search.fleet state
                 offline          | DETERMINISTIC | model.* capacity command feasible fsm keyvalue planner rank rank.score search.fleet state
                 api              | IO            | model.* feasible offline rank raft.api rebalance runtime search.fleet search.spi transport.tls

@@ -25,6 +25,8 @@ public final class Search {
     private static final long ANNEALING_STEPS_PER_PAIR = 40;
     /** With fewer, the last descent and the probes of a tiny problem would miss a plain shift. */
     private static final long ANNEALING_STEPS_MIN = 20_000;
+    /** The tiniest need no more than so many for each pair. */
+    private static final long ENOUGH_STEPS_PER_PAIR = 1_000;
     /** Its steps reach all over the memory, and take so many times as long as those of the long chains. */
     private static final int ANNEALING_STEP_COST = 3;
     /** Annealing begins again as long as a round has so many steps for each such pair. */
@@ -119,9 +121,9 @@ public final class Search {
         boolean isOpenEnded = problem.seeksGains || now.hasRulesToRepair();
         long itemCount = Math.min(layout.variables.length, isOpenEnded ? Long.MAX_VALUE : 4L * candidates.focusCount());
         long pairCount = itemCount * (isOpenEnded ? problem.nodeCount : Math.min(problem.nodeCount, 100));
+        long least = isOpenEnded ? Math.min(ANNEALING_STEPS_MIN, ENOUGH_STEPS_PER_PAIR * pairCount) : 0;
         long allowed = effort * Math.min(STEPS_PER_EFFORT, ANNEALING_STEPS_PER_PAIR * pairCount);
-        long stepCount =
-                Math.min(stepsLeft, Math.max(allowed, isOpenEnded ? ANNEALING_STEPS_MIN : 0)) / ANNEALING_STEP_COST;
+        long stepCount = Math.min(stepsLeft, Math.max(allowed, least)) / ANNEALING_STEP_COST;
         if (problem.movesMax < itemCount / FEW_MOVES_DIVISOR) {
             long needed = STEPS_PER_FEW_MOVE * (problem.movesMax + 100L + problem.nodeCount / 10);
             stepCount = Math.min(stepCount, effort * needed);
