@@ -234,8 +234,9 @@ final class EvictionChecker {
                 return false;
             }
             JobDemand demand = new JobDemand(view, job.key());
+            Outlook besideMoves = new MoveClaims(view).restrict(Outlook.present(census), job.key());
             return demand.due(view.logTimeMs()).size() == placed.size()
-                    && demand.unusedNode(Outlook.present(census), view.logTimeMs()) != null;
+                    && demand.unusedNode(besideMoves, view.logTimeMs()) != null;
         }
 
         /** A usage that is above a lowered bound may stay as high. */
