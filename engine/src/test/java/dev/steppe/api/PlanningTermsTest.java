@@ -166,6 +166,19 @@ final class PlanningTermsTest {
     }
 
     @Test
+    void saysThatAnOverfullNodeIsOutsideItsNamespace() {
+        Job own = job("own", 1, 100).toBuilder().key(new JobKey("shop", "own")).build();
+        List<Assignment> running = new ArrayList<>(on(jobs(600, 600), 0, 0));
+        running.addAll(on(own, 1));
+        MovePlan plan = Planning.of(nodes(2), running)
+                .rebalance(RebalanceGoal.builder().namespace("shop").build(), 9);
+        assertFalse(plan.isComplete());
+        assertEquals(
+                List.of(MoveObstacle.Kind.CAPACITY),
+                plan.obstacles().stream().map(MoveObstacle::kind).toList());
+    }
+
+    @Test
     void leavesSmallGainsAloneAndSaysSo() {
         Planning planning = Planning.of(nodes(2), on(jobs(10, 10), 0, 0));
         MovePlan plan = planning.rebalance(

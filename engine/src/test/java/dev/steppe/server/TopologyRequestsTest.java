@@ -119,14 +119,16 @@ final class TopologyRequestsTest {
         Job pair = ManualEngine.service("pair", 2, Task.of("run", "exec", 3_000, 100)).toBuilder()
                 .allAtOnce(true)
                 .build();
-        assertEquals(List.of("a0"), targetsOfEven(pair));
-        assertEquals(List.of("b1"), targetsOfEven(with(Topology.require("${meta.rack}"), pair)));
-        assertEquals(List.of(), targetsOfEven(with(Topology.prefer("${meta.rack}"), pair)));
+        Job bound = with(Topology.require("${meta.rack}"), pair);
+        assertEquals(List.of("a0"), targetsOfEven(pair, NODES.subList(0, 2)));
+        assertEquals(List.of(), targetsOfEven(bound, NODES.subList(0, 2)));
+        assertEquals(List.of("b1"), targetsOfEven(bound, NODES));
+        assertEquals(List.of(), targetsOfEven(with(Topology.prefer("${meta.rack}"), pair), NODES));
     }
 
-    private static List<String> targetsOfEven(Job pair) {
+    private static List<String> targetsOfEven(Job pair, List<Node> nodes) {
         List<Assignment> running = List.of(Assignment.of(pair, "g", 0, "b0"), Assignment.of(pair, "g", 1, "b0"));
-        return Planning.of(NODES, running).rebalance(RebalanceGoal.even(), 9).moves().stream()
+        return Planning.of(nodes, running).rebalance(RebalanceGoal.even(), 9).moves().stream()
                 .map(Move::toNodeId)
                 .toList();
     }

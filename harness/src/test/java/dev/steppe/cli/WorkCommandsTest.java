@@ -205,6 +205,9 @@ final class WorkCommandsTest {
         rebalance even cpu,watts        | 1  | watts
         rebalance even --weight tidy=1  | 1  | there is no term
         rebalance even --weight move=-1 | 1  | the weight of a move is -1
+        rebalance even --weight outage=2 | 1 | only if outages are allowed
+        rebalance even --weight overload:cpu:150=1 | 1 | from 0 to 100
+        rebalance even --weight overload:count:50=1 | 1 | no capacity of count
         rebalance even --node-pool none | 1  | no node is in the pool
         rebalance even --effort 0       | 1  | Effort must be
         rebalance compact --price x     | 1  | no node has the attribute

@@ -39,7 +39,10 @@ public record GoalTerms(
         /** Refuses values out of range. */
         public Overload {
             checkWeight("the overload of " + measure, weight);
-            if (!(part >= 0 && part <= 1)) {
+            if (measure.equals(RebalanceGoal.COUNT)) {
+                throw new IllegalArgumentException(
+                        "nodes have no capacity of count; give the overload of cpu, memory, disk or an amount");
+            } else if (!(part >= 0 && part <= 1)) {
                 throw new IllegalArgumentException(
                         "the overload of " + measure + " begins at " + part + "; give a part from 0 to 1");
             }

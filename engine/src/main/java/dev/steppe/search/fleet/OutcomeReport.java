@@ -56,13 +56,17 @@ final class OutcomeReport {
         if (breaksOwnRules) {
             obstacles.add(general(Kind.RULE, "a rule of the program stays broken"));
         }
+        boolean staysOverfull = fleet.overfullCount(after) > 0;
+        if (staysOverfull && obstacles.isEmpty() && shortage == Search.Shortage.NONE) {
+            obstacles.add(general(Kind.CAPACITY, "no allocation that the goal covers relieves the overfull nodes"));
+        }
         if (shortage != Search.Shortage.NONE) {
             obstacles.add(
                     shortage == Search.Shortage.MOVES
                             ? general(Kind.MOVES_MAX, "allow more moves to go on")
                             : general(Kind.EFFORT, "the search was cut short; allow more effort to go on"));
         }
-        boolean isSound = !breaksOwnRules && fleet.brokenCount(after) == 0 && fleet.overfullCount(after) == 0;
+        boolean isSound = !breaksOwnRules && fleet.brokenCount(after) == 0 && !staysOverfull;
         return new FleetSearch.Outcome(figures, obstacles, isSound && shortage == Search.Shortage.NONE);
     }
 

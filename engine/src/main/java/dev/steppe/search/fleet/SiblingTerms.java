@@ -216,8 +216,8 @@ final class SiblingTerms {
                         && roster.nodes()
                                 .allMatch(node ->
                                         target.valueOn(roster.view.nodeAt(node).node()) == null))) {
-            throw new IllegalArgumentException(
-                    "no node has the attribute \"" + attribute + "\"; name one of the nodes, such as ${meta.rack}");
+            throw new IllegalArgumentException("no node has the attribute \"" + attribute
+                    + "\"; write it as in a constraint, in the form ${meta.KEY}, and check its spelling");
         }
     }
 

@@ -50,6 +50,10 @@ final class GoalRequest {
             if (body.json().hasNonNull("Weights") && !weights.isObject()) {
                 throw Description.refusal("Weights must be an object such as {\"balance:cpu\": 1}");
             }
+            if (weights.has("outage") && !body.json().path("AllowOutages").asBoolean()) {
+                throw Description.refusal("the weight of an outage counts only if outages are allowed; allow them,"
+                        + " or leave the weight out");
+            }
             weights.properties().forEach(term -> weigh(term.getKey(), numberOf(term.getKey(), term.getValue()), goal));
             if (body.json().hasNonNull("Threshold")) {
                 goal.threshold(numberOf("Threshold", body.json().path("Threshold")));
@@ -107,7 +111,10 @@ final class GoalRequest {
             case "size" -> goal.sizeCost(weight);
             case "outage" -> goal.outageCost(weight);
             default -> {
-                if (!overload.matches()) {
+                if (!overload.matches() && term.startsWith("overload:")) {
+                    throw Description.refusal("the term \"" + term
+                            + "\" needs a measure and a percentage from 0 to 100," + " such as overload:memory:85");
+                } else if (!overload.matches()) {
                     throw Description.refusal("there is no term \"" + term + "\"; weigh balance:MEASURE,"
                             + " overload:MEASURE:PERCENT, apart, apart:ATTRIBUTE, spreads, affinities, node, move, size"
                             + " or outage");
