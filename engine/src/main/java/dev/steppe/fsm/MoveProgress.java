@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * has a pair with an ended, lost, marked or outdated member: planners need no rule for these.
  */
 final class MoveProgress {
+    private static final History.Transition FORCE_RESCHEDULE = new History.Transition(false, true, true, false);
+
     private final EntryTx entry;
     private final StateTx state;
     private final JobKey key;
@@ -108,7 +110,7 @@ final class MoveProgress {
         }
     }
 
-    /** The successor counts for the group, so its reschedule policy applies if it fails. */
+    /** The predecessor is gone. So a successor that fails is replaced at once, even if its job never reschedules. */
     private void settleStarting(Allocation row, StoredMove move) {
         Allocation successor = successorOf(row);
         String fault = faultOf(successor);
@@ -124,6 +126,12 @@ final class MoveProgress {
                             "its successor was stopped: " + successor.status().causeText()));
         } else if (fault != null) {
             put(row.id(), move.in(Phase.FAILED, fault));
+            if (successor != null
+                    && successor.status().client() == ClientStatus.FAILED
+                    && !move.terms().isForced()) {
+                AllocationRows.request(entry, AllocationRows.named(entry, successor.id()), FORCE_RESCHEDULE);
+                evaluate();
+            }
         }
     }
 

@@ -12,6 +12,7 @@ import dev.steppe.api.EngineConfig;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.policy.Reschedule;
 import dev.steppe.model.node.DrainSpec;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.JobState;
@@ -237,6 +238,19 @@ final class MoveSuccessorTest extends MoveScene {
         assertEquals("moving", states());
         failOn("d");
         assertEquals("failed", states());
+    }
+
+    @Test
+    void replacesAFailedSuccessorAtOnceAlthoughItsJobNeverReschedules() {
+        Job job = single("web", 2, task());
+        adopt(job.withGroups(List.of(job.groups().get(0).withReschedule(Reschedule.NEVER))), "a", "b");
+        rebalance(move("web", 0, "d"));
+        manual.report(engine().view().stoppingOn("a"), AllocationReport::complete);
+        failOn("d");
+
+        assertEquals("failed", states());
+        assertEquals(2, manual.live("web").size());
+        assertEquals(List.of(), on("d"));
     }
 
     @Test

@@ -241,6 +241,7 @@ final class MoveChecker {
             provenNodeIds.add(request.toNodeId());
         } else if (move.phase() == Phase.FAILED && !request.isForced()) {
             failed.add(id);
+            checkReplaced(view, row);
             findings.met(row.isTerminal() ? EngineMark.MOVE_FAILED_AFTER_STOP : EngineMark.MOVE_FAILED);
             findings.metIf(entry.command() instanceof Command.ChangeMoves, EngineMark.MOVE_TIMED_OUT);
         } else if (move.phase() == Phase.SKIPPED) {
@@ -279,6 +280,20 @@ final class MoveChecker {
                 .map(this::requestOf)
                 .filter(request -> !request.isForced() && request.toNodeId().equals(nodeId))
                 .count();
+    }
+
+    /** A successor that has failed in the place of its predecessor does not depend on the job's reschedule policy. */
+    private void checkReplaced(StateView view, Allocation row) {
+        Allocation successor = successorOf(view, row);
+        if (successor != null
+                && !successor.isServerTerminal()
+                && successor.status().client() == ClientStatus.FAILED) {
+            findings.check(
+                    successor.history().transition().forceReschedule(),
+                    "PL30",
+                    "a failed move leaves its group without",
+                    successor);
+        }
     }
 
     private void checkNoSurplus(StateView view, Allocation row) {
