@@ -37,7 +37,7 @@ final class GoalOptions {
     @Option(names = "--only-namespace", paramLabel = "NAME", description = "Move only allocations of this namespace.")
     private @Nullable String namespace;
 
-    @Option(names = "--seed", paramLabel = "N", description = "Of the search. Default: 0.")
+    @Option(names = "--search-seed", paramLabel = "N", description = "Of the search. Default: 0.")
     private @Nullable Long seed;
 
     @Option(names = "--effort", paramLabel = "N", description = "The length of the search, 1 to 1000. Default: 30.")
