@@ -68,6 +68,7 @@ public final class EngineSimulation implements World<Setup> {
                     GROUP,
                     Job.of("job", GROUP),
                     Node.of("node", "dc1", new Resources(4_000, 4_000, 8_000)),
+                    new Action.Queue(List.of(), false, null),
                     new Command.RevertJob(JobKey.of("job"), 0, Command.ANY_INDEX, 0),
                     new Command.ScaleGroup(JobKey.of("job"), GROUP.name(), 1, Command.ANY_INDEX, 0),
                     Command.WriteKeyValues.Write.put("", Opaque.NONE, Command.ANY_INDEX)),

@@ -4,8 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import dev.steppe.effort.Effort;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Move;
 import dev.steppe.sim.Mutants;
+import dev.steppe.sim.Scene;
 import dev.steppe.sim.Seeds;
+import java.text.ParseException;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -16,6 +21,18 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** With the mixed workload, a region keeps its rules, whatever happens to its servers, nodes and jobs. */
 class MixedSimulationTest {
     private static final long FAULTS_MS = 40_000;
+
+    @Test
+    void movesSurviveAsTextWithAndWithoutAJobThatGetsTheRoom() throws ParseException {
+        List<Move> moves = List.of(new Move(new Allocation.Slot(JobKey.of("job"), "web", 1), "a", "b"));
+        Scene<Setup> scene = new Scene<>(
+                Setup.CALM,
+                FAULTS_MS,
+                List.of(
+                        new Scene.Timed(1, new Action.Queue(moves, false, null)),
+                        new Scene.Timed(2, new Action.Queue(moves, true, JobKey.of("large")))));
+        assertEquals(scene, EngineSimulation.FORMAT.read(EngineSimulation.FORMAT.write(scene)));
+    }
 
     @Test
     @Tag("campaign")
