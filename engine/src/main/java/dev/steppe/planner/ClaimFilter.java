@@ -237,6 +237,19 @@ final class ClaimFilter {
         }
     }
 
+    /** An allocation that was {@linkplain #placed placed} on the node looks for another, with the same turn. */
+    void withdrawn(int ordinal) {
+        replacedOn = -1;
+        NodeClaim claim = claims.on(ordinal);
+        int countBefore = claim == null ? 0 : placedCounts.remove(ordinal);
+        if (countBefore > 1) {
+            placedCounts.put(ordinal, countBefore - 1);
+        }
+        if (claim != null && countBefore > 0) {
+            shareLeft += claim.isGrantedAt(position.priority()) ? 1 : 0;
+        }
+    }
+
     /** The sum of the grants that come before the next allocation, and perhaps of those of later jobs. */
     private NodeAmounts granted(NodeClaim claim, boolean includesLater) {
         NodeAmounts sum = null;

@@ -194,7 +194,7 @@ final class Evictions {
         fits &= growthBytes <= leftBytes;
         if (fits) {
             leftBytes -= growthBytes;
-            withdrawn.forEach(this::noteMove);
+            withdrawn.forEach(before -> firstChangedRow = Math.min(firstChangedRow, before.row().number));
         } else {
             placed.forEach(this::withdraw);
             evict(unit);
@@ -245,6 +245,10 @@ final class Evictions {
         Row row = Objects.requireNonNull(rowsById.remove(provisional.id()));
         search.withdraw(provisional);
         accounts.release(row.charge());
+        ClaimFilter claims = row.terms.claims();
+        if (claims != null) {
+            claims.withdrawn(row.choice.nodeOrdinal());
+        }
         return new Withdrawn(row, provisional, row.choice);
     }
 
@@ -286,16 +290,11 @@ final class Evictions {
         search.place(PlanPlacements.of(allocation, choice.nodeOrdinal(), view), 0);
         rowsById.put(proposal.latestId(), row);
         accounts.take(row.charge());
-        return allocation.under(proposal.latestId());
-    }
-
-    private void noteMove(Withdrawn before) {
-        Row row = before.row();
-        firstChangedRow = Math.min(firstChangedRow, row.number);
         ClaimFilter claims = row.terms.claims();
-        if (claims != null && row.choice.nodeOrdinal() != before.choice().nodeOrdinal()) {
-            claims.placed(row.choice.nodeOrdinal());
+        if (claims != null) {
+            claims.placed(choice.nodeOrdinal());
         }
+        return allocation.under(proposal.latestId());
     }
 
     private PlanPlacements moved(PlanPlacements before, long planVersion) {

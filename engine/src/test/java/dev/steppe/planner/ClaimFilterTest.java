@@ -375,4 +375,18 @@ final class ClaimFilterTest {
                 List.of(Claim.GRANTED.reason()),
                 explanation.nodes().get("g").get(0).reasons());
     }
+
+    @Test
+    void usesItsTurnForAnotherNodeToSpareAVictim() {
+        region.allowPreemption();
+        region.nodes(2, 4);
+        region.run(batch("small", 10, 1, 2));
+        region.run(batch("large", 20, 1, 4));
+        NodeClaim own = granted(new Grant(JobKey.of("job"), OWN, 1, cores(2)));
+
+        PlanAttempt attempt = attempt(batch("job", 50, 2, 2), shares(own, own));
+
+        assertEquals(List.of("n1", "n1"), nodesOf(attempt));
+        assertEquals(1, PlannerFixture.planOf(attempt).evictions().size());
+    }
 }
