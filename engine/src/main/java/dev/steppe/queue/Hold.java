@@ -17,7 +17,6 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +49,8 @@ final class Hold {
     private long firstMs;
 
     private long lastMs;
+    /** Whether the times of a part have changed since the accounts were told. */
+    private boolean haveStartsChanged;
     /** What is left of the {@link SlotSearch.Margin} of its slots. */
     private int lateCount;
 
@@ -77,6 +78,11 @@ final class Hold {
         private NodeAmounts all = NodeAmounts.NONE;
         /** When all were to be free. */
         private long plannedMs;
+
+        /** When the waiter can start there. */
+        private long firstMs;
+        /** See {@link Opening#notBeforeMs}. */
+        private long notBeforeMs;
 
         private long promisedMs = Promise.UNKNOWN;
         /** Of its claim; null before that is written. */
@@ -165,8 +171,7 @@ final class Hold {
         readStarts(horizon);
         count = planned.size();
         plannedCount = count;
-        boolean isOpenEnded = firstMs >= Ending.SOME_TIME && !waiter.accounts.isEmpty();
-        accounts.setNodesNotBefore(isOpenEnded ? notBeforeMs(horizon) : Promise.UNKNOWN);
+        joinStarts();
         accounts.take(planned, firstMs, this::endOfLast, horizon);
         deferred = awaitsAccount() ? byNode : Collections.emptyNavigableMap();
         byNode = awaitsAccount() ? Collections.emptyNavigableMap() : byNode;
@@ -214,29 +219,33 @@ final class Hold {
     }
 
     private void readStarts(Horizon horizon) {
-        firstMs = Ending.SOME_TIME;
         lastMs = 0;
         hasIdleNode = false;
         unknownCount = 0;
         byNode.forEach((ordinal, part) -> {
             part.sum();
-            long allMs = horizon.startMs(ordinal, part.all);
-            part.plannedMs = allMs;
-            hasIdleNode |= allMs <= horizon.nowMs();
-            unknownCount += allMs >= Ending.SOME_TIME ? 1 : 0;
-            boolean isOne = isAllAtOnce || part.slots.size() == 1;
-            firstMs = Math.min(firstMs, isOne ? allMs : horizon.startMs(ordinal, firstOf(part)));
-            lastMs = Math.max(lastMs, allMs);
+            Opening ofAll = horizon.opening(ordinal, part.all);
+            Opening ofFirst = isAllAtOnce || part.slots.size() == 1 ? ofAll : horizon.opening(ordinal, firstOf(part));
+            part.plannedMs = ofAll.startMs();
+            part.firstMs = ofFirst.startMs();
+            part.notBeforeMs = ofFirst.notBeforeMs();
+            hasIdleNode |= part.plannedMs <= horizon.nowMs();
+            unknownCount += part.plannedMs >= Ending.SOME_TIME ? 1 : 0;
+            lastMs = Math.max(lastMs, part.plannedMs);
         });
-        firstMs = isAllAtOnce ? lastMs : firstMs;
     }
 
-    /** See {@link Opening#notBeforeMs}. A gang needs all its nodes, and another job one of them. */
-    private long notBeforeMs(Horizon horizon) {
-        LongStream times = byNode.entrySet().stream()
-                .mapToLong(node ->
-                        horizon.opening(node.getKey(), firstOf(node.getValue())).notBeforeMs());
-        return (isAllAtOnce ? times.max() : times.min()).orElse(Promise.UNKNOWN);
+    /** When the nodes let it start, which its accounts follow. A gang needs all its nodes, and another job one. */
+    private void joinStarts() {
+        haveStartsChanged = false;
+        firstMs = isAllAtOnce ? lastMs : Ending.SOME_TIME;
+        long notBeforeMs = isAllAtOnce || byNode.isEmpty() ? Promise.UNKNOWN : Long.MAX_VALUE;
+        for (Part part : byNode.values()) {
+            firstMs = isAllAtOnce ? firstMs : Math.min(firstMs, part.firstMs);
+            notBeforeMs =
+                    isAllAtOnce ? Math.max(notBeforeMs, part.notBeforeMs) : Math.min(notBeforeMs, part.notBeforeMs);
+        }
+        accounts.setNodesNotBefore(firstMs >= Ending.SOME_TIME ? notBeforeMs : Promise.UNKNOWN);
     }
 
     void setPrecedence(Precedence newPrecedence) {
@@ -272,6 +281,9 @@ final class Hold {
 
     /** See {@link AccountHold#follow}. */
     boolean followAccounts(Horizon horizon) {
+        if (haveStartsChanged && !byNode.isEmpty()) {
+            joinStarts();
+        }
         return accounts.follow(firstMs, this::endOfLast, horizon);
     }
 
@@ -302,8 +314,7 @@ final class Hold {
         write(ordinal, part, horizon);
         // Unknown times do not show that a holder ahead has come in between.
         hasSlipped |= allMs >= Ending.SOME_TIME && !hasFollowed && part.followsAnother();
-        if (byNode.size() == 1 && (isAllAtOnce || count == 1) && firstMs != allMs) {
-            firstMs = allMs;
+        if (haveStartsChanged) {
             waiter.accounts.forEach(parts.accounts()::onReservable);
         }
         return hasSlipped;
@@ -372,6 +383,10 @@ final class Hold {
         NodeAmounts first = firstOf(part);
         Opening ofAll = horizon.opening(ordinal, part.all);
         Opening ofFirst = first.equals(part.all) ? ofAll : horizon.opening(ordinal, first);
+        haveStartsChanged |=
+                Math.max(part.firstMs, nowMs) != ofFirst.startMs() || part.notBeforeMs != ofFirst.notBeforeMs();
+        part.firstMs = ofFirst.startMs();
+        part.notBeforeMs = ofFirst.notBeforeMs();
         long startMs = isAllAtOnce ? lastMs : ofFirst.startMs();
         part.promisedMs = isAllAtOnce ? promisedMs : promised(part.promisedMs, startMs, nowMs);
         overtakenMs = Math.min(overtakenMs, overtaken(part.promisedMs, startMs, nowMs));
@@ -499,6 +514,7 @@ final class Hold {
             parts.claims().reserve(ordinal, waiter.job, null);
         }
         count--;
+        haveStartsChanged = true;
         accounts.drop(dropped);
     }
 

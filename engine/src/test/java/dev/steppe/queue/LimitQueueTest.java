@@ -132,6 +132,25 @@ final class LimitQueueTest {
         assertEquals(Set.of("run", "short"), world.running());
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void theSeatsOfAFollowerCanBeBackfilledUntilTheNewStartOfTheJobAhead(int count) {
+        world.reserve(ReservationConfig.BY_PRIORITY);
+        world.register(1, 4.5);
+        seats(4);
+        world.run(batch("unfit", 1, 9).withPriority(10));
+        world.run(limited(batch("run", 1, 3), HOUR_MS));
+        world.run(batch("first", 1, 3).withPriority(80));
+        world.run(seated(batch("second", count, 4.0 / count), 4 / count).withPriority(70));
+        world.pass(HOUR_MS + 1);
+        world.run(limited(batch("urgent", 1, 3), 3 * HOUR_MS).withPriority(90));
+        world.finish("run");
+
+        world.run(limited(seated(batch("short", 1, 0.5), 3), HOUR_MS).withPriority(10));
+
+        assertEquals(Set.of("urgent", "short"), world.running());
+    }
+
     @Test
     void onlyJobsThatEndInTimeBackfillReservedSeats() {
         world.reserve(new ReservationConfig(0, true));
