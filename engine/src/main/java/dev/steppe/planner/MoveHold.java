@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record MoveHold(
         NodeAmounts arriving, NodeAmounts all, @Nullable JobKey roomFor, int priority) {
-    /** What the job must leave free. */
-    NodeAmounts against(JobKey job) {
-        return job.equals(roomFor) ? arriving : all;
+    /** What the job must leave free; null = one that does not get the room. */
+    public NodeAmounts against(@Nullable JobKey job) {
+        return job != null && job.equals(roomFor) ? arriving : all;
     }
 
     /** Whether a job that preempts with this priority may take the room, as it could evict whoever gets it. */

@@ -133,17 +133,32 @@ final class Calendar {
         holds = newHolds;
     }
 
-    /** What moves hold of the node against a job that preempts with this priority; 0 = it does not preempt. */
-    NodeAmounts held(int ordinal, int priority) {
+    /**
+     * What moves hold of the node against a job that preempts with this priority; 0 = it does not preempt. The
+     * {@code job} may be the one for which they make room; null = any other.
+     */
+    NodeAmounts held(int ordinal, @Nullable JobKey job, int priority) {
         MoveHold hold = ordinal < holds.length ? holds[ordinal] : null;
-        return hold == null || (priority != 0 && hold.yieldsTo(priority)) ? NodeAmounts.NONE : hold.all();
+        return hold == null || (priority != 0 && hold.yieldsTo(priority)) ? NodeAmounts.NONE : hold.against(job);
+    }
+
+    boolean isHeld(int ordinal) {
+        return ordinal < holds.length && holds[ordinal] != null;
+    }
+
+    /** {@link #free(int)}, and what moves do not {@linkplain #held hold} against this job. */
+    NodeAmounts free(int ordinal, @Nullable JobKey job, int priority) {
+        NodeAmounts held = held(ordinal, job, priority);
+        return held.equals(held(ordinal, null, 0))
+                ? free(ordinal)
+                : NodeAmounts.freeOn(ordinal, view).minus(held);
     }
 
     /** What no live allocation of the node has, and no move holds. */
     NodeAmounts free(int ordinal) {
         NodeEntry entry = entryOf(ordinal);
         if (entry.free == null) {
-            entry.free = NodeAmounts.freeOn(ordinal, view).minus(held(ordinal, 0));
+            entry.free = NodeAmounts.freeOn(ordinal, view).minus(held(ordinal, null, 0));
         }
         return entry.free;
     }
@@ -159,7 +174,7 @@ final class Calendar {
         }
         NodeAmounts room = entry.roomByPriority.get(priority);
         if (room == null) {
-            room = held(ordinal, priority).equals(held(ordinal, 0)) ? free(ordinal) : NodeAmounts.freeOn(ordinal, view);
+            room = free(ordinal, null, priority);
             for (AllocationCursor live = view.liveCursorOn(ordinal); live.next(); ) {
                 if (PreemptionSearch.isEvictable(live, priority, view)) {
                     room = room.plus(NodeAmounts.of(live.resources(), live.held()));

@@ -55,6 +55,7 @@ final class CapacityMatcher {
     private final WaiterIndex index;
     private final Offers offers;
     private final ReservationTracker reservations;
+    private final RoomOwners owners;
     /** Demands that have become the first of their shapes since the last match. */
     private final List<Demand> entered = new ArrayList<>();
     /** Waiters whose position depends on their size, by the start of their wait. */
@@ -113,7 +114,8 @@ final class CapacityMatcher {
         parts = new QueueParts(calendar, claims, accounts, reader, shares);
         index = new WaiterIndex(parts);
         reservations = new ReservationTracker(settings, parts);
-        offers = new Offers(parts, index, reservations, wake, this::wakeUpdatesOn);
+        owners = new RoomOwners(parts, waiters, toWake::add);
+        offers = new Offers(parts, index, reservations, wake, this::onOffer);
         waiters.values().forEach(waiter -> waiter.position = positionOf(waiter));
         for (Waiter waiter : waiters.values().stream().sorted(Waiter.ORDER).toList()) {
             waiter.grants.clear();
@@ -184,13 +186,8 @@ final class CapacityMatcher {
             parts.calendar().onNode(ordinal);
             claims.freed(ordinal, parts.view().index());
             reservations.onNode(ordinal);
-            // The calendar shows no job the room that is made for it, so its planner has to look.
-            MoveHold hold = ordinal < holds.length ? holds[ordinal] : null;
-            Waiter owner = hold == null ? null : waiters.get(hold.roomFor());
-            if (owner != null) {
-                toWake.add(owner);
-            }
         });
+        owners.onHolds(holds, changed);
     }
 
     private void followLimits(StateView view) {
@@ -264,6 +261,11 @@ final class CapacityMatcher {
         claims.freed(ordinal, view.index());
     }
 
+    private void onOffer(int ordinal) {
+        wakeUpdatesOn(ordinal);
+        owners.onOffer(ordinal);
+    }
+
     /** An update needs no grant to pass over a closed node, or to take what it frees on a reserved one. */
     private void wakeUpdatesOn(int ordinal) {
         StateView view = parts.view();
@@ -335,6 +337,7 @@ final class CapacityMatcher {
         reservations.settle(nowMs);
         offers.serve(entered, nowMs);
         entered.clear();
+        owners.followAccounts(nowMs);
         if (!updating.isEmpty() || !toWake.isEmpty()) { // An idle duty cycle allocates nothing.
             wakeWithoutGrants();
         }

@@ -135,8 +135,8 @@ final class FleetRoom {
             if (kind.room.equals(room)
                     && kind.reservations.equals(reservations)
                     && parts.calendar()
-                            .free(kind.ordinal)
-                            .equals(parts.calendar().free(ordinal))
+                            .free(kind.ordinal, null, priority)
+                            .equals(parts.calendar().free(ordinal, null, priority))
                     && parts.claims().hasEqualGrants(kind.ordinal, ordinal)) {
                 return kind;
             }
@@ -162,13 +162,15 @@ final class FleetRoom {
         if (kind.reservations.isEmpty() || count == 0) {
             return count;
         }
+        NodeAmounts free =
+                parts.calendar().free(kind.ordinal, null, demand.lane.reclaim().priority());
         NodeAmounts spare = NodeClaim.spare(
-                parts.calendar().free(kind.ordinal).minus(granted),
+                free.minus(granted),
                 kind.reservations,
                 Promise.binding(kind.reservations, waiter.job, waiter.position),
                 Ending.after(nowMs, size.runMs()));
         // An eviction for one member may leave more than the reservations need.
-        boolean mayEvict = !kind.room.equals(parts.calendar().free(kind.ordinal));
+        boolean mayEvict = !kind.room.equals(free);
         int spareCount = spare.fittingCount(size.amounts(), count);
         return mayEvict && spareCount > 0 ? count : spareCount;
     }

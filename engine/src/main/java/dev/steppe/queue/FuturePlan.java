@@ -234,7 +234,7 @@ final class FuturePlan {
             NodeAmounts reserved = horizon.opening(ordinal, need).beside();
             horizon.outlook(ordinal).endedFor(need.plus(reserved)).forEach(id -> ended.add(view.allocation(id)));
             ended.addAll(view.shuttingDownOn(ordinal));
-            claimed.put(ordinal, reserved.plus(parts.calendar().held(ordinal, 0)));
+            claimed.put(ordinal, reserved.plus(horizon.held(ordinal)));
         });
         ended.removeIf(this::endsByReplacement);
         units += ATTEMPT_UNITS + (long) NODE_UNITS * needs.size() + 5L * ended.size() + view.nodeCount();

@@ -60,9 +60,24 @@ record Horizon(Candidate holder, boolean gainsShare, Set<String> rivals, QueuePa
         return parts.calendar();
     }
 
+    /** With which the waiter may evict, and take what moves hold; 0 = it may not. */
+    private int priority() {
+        return reach() == Reach.BATCH
+                ? 0
+                : waiter().demands.get(0).lane.reclaim().priority();
+    }
+
+    /** What the waiter has to leave to moves. */
+    NodeAmounts held(int ordinal) {
+        return calendar().held(ordinal, waiter().job, priority());
+    }
+
     NodeOutlook outlook(int ordinal) {
         Calendar calendar = calendar();
         NodeOutlook common = calendar.outlook(ordinal);
+        if (calendar.isHeld(ordinal)) {
+            common = new NodeOutlook(calendar.free(ordinal, waiter().job, priority()), common.endings());
+        }
         boolean mayEndServices = reach() != Reach.BATCH || waiter().replaces();
         if (mayEndServices && calendar.mayRunOn(waiter().job, ordinal)) {
             return common.with(this::endMs);
@@ -71,10 +86,7 @@ record Horizon(Candidate holder, boolean gainsShare, Set<String> rivals, QueuePa
                 && !(reach() != Reach.BATCH && common.hasLasting())) {
             return common;
         }
-        int priority = reach() == Reach.BATCH
-                ? 0
-                : waiter().demands.get(0).lane.reclaim().priority();
-        return common.variant(reach(), priority, gainsShare ? waiter().job.namespace() : "", this::endMs);
+        return common.variant(reach(), priority(), gainsShare ? waiter().job.namespace() : "", this::endMs);
     }
 
     /** When {@code need} is free on the node at the latest. */

@@ -106,7 +106,7 @@ final class NodeOffering implements Supply {
     /** The most that the reservations leave to a demand from {@code position} on. */
     private NodeAmounts spareAtMost(
             ReclaimRule reclaim, @Nullable String namespace, QueuePosition position, Size least) {
-        long bits = reservations.isEmpty() || least.runMs() == 0 || replacesHere(reclaim)
+        long bits = reservations.isEmpty() || least.runMs() == 0 || replacesHere(reclaim) || isHeld()
                 ? 0
                 : Promise.surelyBinding(reservations, namespace, position, Ending.after(nowMs, least.runMs()));
         if (bits == 0) {
@@ -126,6 +126,11 @@ final class NodeOffering implements Supply {
         return spare;
     }
 
+    /** Whether moves hold a part of the node, which a job that preempts may be free to take. */
+    private boolean isHeld() {
+        return parts.calendar().isHeld(ordinal);
+    }
+
     /** What the reservations of the node leave to the demand. */
     private NodeAmounts spare(Demand demand) {
         long runMs = demand.shape.need().runMs();
@@ -135,6 +140,12 @@ final class NodeOffering implements Supply {
         Waiter waiter = demand.waiter;
         NodeAmounts usable =
                 waiter.replaces() ? room(new ReclaimRule(0, waiter.job)).left() : free;
+        if (isHeld()) {
+            Calendar calendar = parts.calendar();
+            usable = usable.plus(
+                            calendar.free(ordinal, null, demand.lane.reclaim().priority()))
+                    .minus(calendar.free(ordinal));
+        }
         Predicate<Precedence> binds = Promise.binding(reservations, waiter.job, waiter.position);
         return NodeClaim.spare(usable, reservations, binds, Ending.after(nowMs, runMs));
     }

@@ -28,8 +28,10 @@ final class NodeRoom {
         view = calendar.view();
         this.ordinal = ordinal;
         this.reclaim = reclaim;
-        left = calendar.room(ordinal, reclaim.replaced() == null ? reclaim.priority() : 0);
-        if (reclaim.replaced() != null) {
+        if (reclaim.replaced() == null) {
+            left = calendar.room(ordinal, reclaim.priority());
+        } else {
+            left = calendar.free(ordinal, null, reclaim.priority());
             for (AllocationCursor live = view.liveCursorOn(ordinal); live.next(); ) {
                 left = reclaim.covers(live, view) ? left.plus(NodeAmounts.of(live.resources(), live.held())) : left;
             }

@@ -9,6 +9,7 @@ import dev.steppe.api.AllocationReport;
 import dev.steppe.api.EngineConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Task;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Move;
@@ -170,5 +171,68 @@ final class MoveRoomTest extends MoveScene {
         makeRoomFor("never");
         idle(Duration.ofSeconds(610));
         assertEquals(List.of("a"), manual.nodesOf("rival"));
+    }
+
+    @Test
+    void wakesTheJobWhenBatchWorkLeavesItsRoom() {
+        adopt(batch("nightly", 1, sized(2_000)), "a");
+        makeRoomFor("db");
+        manual.submit(only("a", service("db", 1, sized(7_000))));
+        assertEquals(List.of(), manual.nodesOf("db"));
+
+        manual.complete("nightly");
+
+        assertEquals(List.of("a"), manual.nodesOf("db"));
+    }
+
+    @Test
+    void letsTheJobReserveALicenceAndStartWithIt() {
+        manual.must(engine().putLimit("licence", 2));
+        adopt(batch("first", 1, licensed(100, 1)), "d");
+        adopt(batch("second", 1, licensed(100, 1)), "d");
+        makeRoomFor("db");
+        manual.submit(only("a", batch("db", 1, licensed(7_000, 2))).withPriority(80));
+        manual.submit(batch("minor", 1, licensed(100, 1)));
+
+        manual.complete("first");
+        assertEquals(List.of(), manual.nodesOf("minor"));
+        manual.complete("second");
+
+        assertEquals(List.of("a"), manual.nodesOf("db"));
+    }
+
+    private static Task licensed(int cpuMhz, int count) {
+        return sized(cpuMhz).withLimit("licence", count);
+    }
+
+    @Test
+    void letsAJobReserveRoomThatItMayTakeFromMoves() {
+        manual.allowPreemption();
+        adopt(batch("first", 1, sized(1_000)).withPriority(90), "a");
+        adopt(batch("second", 1, sized(1_000)).withPriority(90), "a");
+        manual.submit(service("never", 0, sized(100)));
+        makeRoomFor("never");
+        manual.submit(only("a", batch("large", 1, sized(7_000))).withPriority(90));
+        manual.submit(only("a", batch("later", 1, sized(2_000))).withPriority(85));
+        manual.complete("first");
+        assertEquals(List.of(), manual.nodesOf("later"));
+
+        manual.complete("second");
+
+        assertEquals(List.of("a"), manual.nodesOf("large"));
+    }
+
+    @Test
+    void losesItsRoomBeforeAnythingIsEvicted() {
+        for (String nodeId : List.of("a", "b", "c")) {
+            adopt(service("minor-" + nodeId, 1, sized(4_000)), nodeId);
+        }
+        waitingMove();
+        manual.allowPreemption();
+
+        manual.submit(service("urgent", 1, sized(6_000)).withPriority(90));
+
+        assertEquals(List.of("d"), manual.nodesOf("urgent"));
+        assertEquals(List.of("c"), manual.nodesOf("minor-c"));
     }
 }

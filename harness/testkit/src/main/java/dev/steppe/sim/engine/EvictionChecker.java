@@ -39,7 +39,7 @@ final class EvictionChecker {
     private static final int PURGED_PRIORITY = 50;
 
     /** A victim's priority is lower by at least this much. */
-    private static final int PRIORITY_GAP = 10;
+    static final int PRIORITY_GAP = 10;
 
     private final Findings findings;
     private final NavigableMap<Long, AppliedEntry> history;

@@ -29,6 +29,9 @@ final class MoveClaims {
 
     private final Map<String, Set<JobKey>> owners = new HashMap<>();
 
+    /** The highest of the jobs that move from or to the node, or get its room. */
+    private final Map<String, Integer> priorities = new HashMap<>();
+
     MoveClaims(StateView view) {
         this.view = view;
         for (AllocationId id : StoredMove.TABLE.keys(view)) {
@@ -52,6 +55,9 @@ final class MoveClaims {
             return;
         }
         sources.add(row.nodeId());
+        int priority = Math.max(priorityOf(row.slot().job()), owner == null ? 0 : priorityOf(owner));
+        priorities.merge(row.nodeId(), priority, Math::max);
+        priorities.merge(move.toNodeId(), priorityOf(row.slot().job()), Math::max);
         if (phase == Phase.WAITING || phase.isPlacing()) {
             arriving.computeIfAbsent(move.toNodeId(), unused -> new ArrayList<>())
                     .add(group);
@@ -59,6 +65,11 @@ final class MoveClaims {
         if (owner != null) {
             owners.computeIfAbsent(row.nodeId(), unused -> new HashSet<>()).add(owner);
         }
+    }
+
+    private int priorityOf(JobKey key) {
+        JobVersion job = view.job(key);
+        return job == null ? Integer.MAX_VALUE : job.spec().priority();
     }
 
     /** Whether the job has got a new allocation since that entry, and lacks nothing. */
@@ -71,8 +82,11 @@ final class MoveClaims {
                 && demand.live().stream().anyMatch(row -> row.createIndex() > sinceIndex && row.previous() == null);
     }
 
-    /** Whether moves may keep any room of the node from the job. */
+    /** Whether moves may keep any room of the node from the job, which preempts. */
     boolean mayKeepRoom(String nodeId, JobKey job) {
+        if (priorities.getOrDefault(nodeId, 0) <= priorityOf(job) - EvictionChecker.PRIORITY_GAP) {
+            return false;
+        }
         Set<JobKey> ownersOfNode = owners.getOrDefault(nodeId, Set.of());
         return arriving.containsKey(nodeId)
                 || !ownersOfNode.stream().allMatch(job::equals)
