@@ -10,7 +10,7 @@ final class Candidate {
     final WaiterIndex.LaneKey lane;
     final Competitors competitors;
     final Competitors.Line line;
-    final Hold hold;
+    final JobReservation reservation;
     /** Log time from which it holds against later jobs; Long.MAX_VALUE = never. */
     final long dueMs;
 
@@ -34,10 +34,10 @@ final class Candidate {
 
     int displacedCount;
 
-    Candidate(Waiter waiter, Competitors competitors, Hold hold, long dueMs) {
+    Candidate(Waiter waiter, Competitors competitors, JobReservation reservation, long dueMs) {
         this.waiter = waiter;
         this.competitors = competitors;
-        this.hold = hold;
+        this.reservation = reservation;
         this.dueMs = dueMs;
         lane = waiter.demands.get(0).lane;
         line = competitors.join(waiter);
@@ -54,6 +54,6 @@ final class Candidate {
 
     /** Whether its hold has nodes or accounts. */
     boolean holdsAnything() {
-        return hold.count() > 0;
+        return reservation.count() > 0;
     }
 }

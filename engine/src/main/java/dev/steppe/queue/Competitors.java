@@ -111,9 +111,9 @@ final class Competitors {
     /** The first that holds nodes, or may; null if there is none. */
     @Nullable
     Candidate firstHolder() {
-        if (firstHolder == null || !firstHolder.isHolder || firstHolder.hold.awaitsAccount()) {
+        if (firstHolder == null || !firstHolder.isHolder || firstHolder.reservation.awaitsAccount()) {
             firstHolder = holders.stream()
-                    .filter(holder -> holder.isHolder && !holder.hold.awaitsAccount())
+                    .filter(holder -> holder.isHolder && !holder.reservation.awaitsAccount())
                     .findFirst()
                     .orElse(null);
         }

@@ -18,7 +18,7 @@ final class FleetRoom {
 
     private final QueueParts parts;
     private final Int2ObjectHashMap<Census> byPriority = new Int2ObjectHashMap<>(); // look-up only
-    private final DomainGate domains;
+    private final DomainFilter domains;
     private long round;
 
     /** Nodes that are equal for the queue. */
@@ -48,7 +48,7 @@ final class FleetRoom {
 
     FleetRoom(QueueParts parts) {
         this.parts = parts;
-        domains = new DomainGate(parts, this);
+        domains = new DomainFilter(parts, this);
     }
 
     /** Capacity may have come free. */

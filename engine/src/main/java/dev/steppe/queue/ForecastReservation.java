@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The nodes and accounts that one job holds while a {@link StartForecast} plays the queue. It chooses them by the rules
- * of {@link SlotSearch} and {@link Horizon}. A new plan is a new object. Owned by {@link ForecastHolds}.
+ * of {@link SlotSearch} and {@link Horizon}. A new plan is a new object. Owned by {@link ForecastReservations}.
  */
 final class ForecastReservation {
     /** By ordinal, then by start. The order of the nodes does not matter. */
@@ -79,7 +79,7 @@ final class ForecastReservation {
         ForecastJob job = terms.before.owner;
         ForecastReservation plan = new ForecastReservation(job, terms.before.fleet);
         for (Part part : job.parts) {
-            if (!plan.hold(part, terms, nowMs) && job.isGang()) {
+            if (!plan.reserve(part, terms, nowMs) && job.isGang()) {
                 return new ForecastReservation(job, plan.fleet);
             }
         }
@@ -121,7 +121,7 @@ final class ForecastReservation {
     }
 
     /** Adds what the accounts admit of the part, or else what it waits for; false if that can never fit. */
-    private boolean hold(Part part, Terms terms, long nowMs) {
+    private boolean reserve(Part part, Terms terms, long nowMs) {
         int wantedCount = admittedCount(part, terms);
         if (wantedCount == 0 || wantedCount < part.neededCount()) {
             return false;

@@ -11,7 +11,10 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The rules of {@link Rivals} for the shares that a {@link StartForecast} assumes. Owned by {@link ForecastHolds}. */
+/**
+ * The rules of {@link Rivals} for the shares that a {@link StartForecast} assumes. Owned by
+ * {@link ForecastReservations}.
+ */
 final class ForecastRivals {
     private final QueueTurns turns;
     private final ForecastFleet fleet;

@@ -48,7 +48,8 @@ final class HolderChoice {
             this.candidate = candidate;
             this.isOnlyDue = isOnlyDue;
             heldThen = heldBy(candidate);
-            NodeAmounts gain = candidate.holdsAnything() ? heldThen.minus(candidate.hold.turnAmounts()) : heldThen;
+            NodeAmounts gain =
+                    candidate.holdsAnything() ? heldThen.minus(candidate.reservation.turnAmounts()) : heldThen;
             share = arena == null ? 0 : arena.share(candidate.namespace(), gain);
             stepCount++;
         }
@@ -114,11 +115,11 @@ final class HolderChoice {
 
     /** One waiting holder keeps later jobs from an account; more would only cost plans. */
     private boolean isBehindAnAccount(Candidate candidate) {
-        if (!candidate.needsPlan && !candidate.hold.awaitsAccount()) {
+        if (!candidate.needsPlan && !candidate.reservation.awaitsAccount()) {
             return false;
         }
         for (Account account : candidate.line.accounts) {
-            if (account.isAwaitedBefore(candidate.hold.precedence())) {
+            if (account.isAwaitedBefore(candidate.reservation.precedence())) {
                 awaited.add(account);
                 return true;
             }
@@ -130,13 +131,13 @@ final class HolderChoice {
         Candidate candidate = cursor.candidate;
         if (candidate.line.all.contains(candidate)) { // Else it has turned out to be unplaceable.
             holders.add(candidate);
-            if (candidate.hold.awaitsAccount()) {
+            if (candidate.reservation.awaitsAccount()) {
                 return;
             }
             nodeHolderCount++;
             holdingCount += candidate.holdsAnything() ? 1 : 0;
             if (rivals.hasShares()) {
-                held.put(candidate.namespace(), heldBy(candidate).plus(candidate.hold.shareAmounts()));
+                held.put(candidate.namespace(), heldBy(candidate).plus(candidate.reservation.shareAmounts()));
             }
         }
         advance(candidate, cursor.isOnlyDue);

@@ -49,7 +49,7 @@ record Horizon(Candidate holder, boolean gainsShare, Set<String> rivals, QueuePa
     }
 
     Precedence precedence() {
-        return holder.hold.precedence();
+        return holder.reservation.precedence();
     }
 
     Reach reach() {

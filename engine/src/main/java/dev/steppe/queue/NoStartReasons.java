@@ -102,7 +102,7 @@ final class NoStartReasons {
     }
 
     /** For a job that still waits when all work with a time limit has ended; {@code binding} holds against it. */
-    ExpectedStart afterLastEnd(ForecastJob job, List<ForecastHolds.Holder> binding, long nowMs) {
+    ExpectedStart afterLastEnd(ForecastJob job, List<ForecastReservations.Holder> binding, long nowMs) {
         Job spec = job.entry.job;
         if (view.config().preemption().isAllowedFor(spec.type())
                 && fleet.lowestPriority() <= PreemptionSearch.victimPriorityMax(spec.priority())) {
@@ -115,7 +115,7 @@ final class NoStartReasons {
     }
 
     private @Nullable ExpectedStart afterLastEnd(
-            ForecastJob job, Part part, List<ForecastHolds.Holder> binding, long nowMs) {
+            ForecastJob job, Part part, List<ForecastReservations.Holder> binding, long nowMs) {
         Room room = roomAfterLastEnd.computeIfAbsent(
                 part.shape, shape -> Room.of(fleet.openings(shape.need, Map.of(), null, ForecastFleet.MANY, nowMs)));
         List<Opening> needed = enough(job, part, room);

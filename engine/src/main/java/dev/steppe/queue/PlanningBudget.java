@@ -52,8 +52,8 @@ final class PlanningBudget {
     /** Optional work, and the credit that it must leave to the more useful kinds. */
     enum Option {
         /** The first holder of its requirements may find earlier nodes. */
-        FIRST_MOVE(-OPTIONAL_MAX),
-        MOVE(0);
+        FIRST_IMPROVEMENT(-OPTIONAL_MAX),
+        IMPROVEMENT(0);
 
         private final long floor;
 
@@ -126,8 +126,8 @@ final class PlanningBudget {
     }
 
     /**
-     * Whether jobs that could not fit may try again. They reserve nothing until then, so moves, which never run out in
-     * a busy fleet, must not use up their credit.
+     * Whether jobs that could not fit may try again. They reserve nothing until then, so improvements, which never run
+     * out in a busy fleet, must not use up their credit.
      */
     boolean allowsRetry() {
         return retryCredit > 0;

@@ -33,17 +33,17 @@ import java.util.TreeSet;
  * {@link CapacityMatcher}.
  *
  * <p>The goal is that a large job starts no later than it was promised, at a cost that follows the changes and not the
- * queue. {@link HolderChoice} names the few holders, {@link HoldPlanner} finds their slots in the {@link Calendar}, and
- * each {@link Hold} keeps its claims true as allocations begin and end. A holder <em>must</em> plan again when it has
- * lost slots, or when an account has got or lost room. It <em>may</em> plan again when {@link Moves} finds a node that
- * is free sooner than its own. {@link PlanningBudget} pays for both, the first job first. Nothing is planned while
- * nothing changes.
+ * queue. {@link HolderChoice} names the few holders, {@link ReservationPlanner} finds their slots in the
+ * {@link Calendar}, and each {@link JobReservation} keeps its claims true as allocations begin and end. A holder
+ * <em>must</em> plan again when it has lost slots, or when an account has got or lost room. It <em>may</em> plan again
+ * when {@link Improvements} finds a node that is free sooner than its own. {@link PlanningBudget} pays for both, the
+ * first job first. Nothing is planned while nothing changes.
  *
  * <p>For example, a gang of six holds six nodes that are free by 10:00. Another node comes free at 8:00, so the gang
  * plans again. If only one of its nodes was busy after 9:00, it now holds the free node and starts at 9:00. If it must
  * wait until 10:00 anyway, it keeps the busy nodes and leaves the free one to any job.
  */
-final class ReservationTracker implements Hold.Listener {
+final class ReservationTracker implements JobReservation.Listener {
     /** Shares of different nodes can order holders in a circle, in which they would displace each other for ever. */
     private static final int DISPLACEMENTS_MAX = 3;
     /** So many unplaceable jobs try again in one choice of holders. */
@@ -56,8 +56,8 @@ final class ReservationTracker implements Hold.Listener {
     private final QueueSettings settings;
     private final QueueParts parts;
     private final Rivals rivals;
-    private final HoldPlanner planner;
-    private final Moves moves;
+    private final ReservationPlanner planner;
+    private final Improvements improvements;
     private final PlanningBudget budget = new PlanningBudget();
     private final Map<Competitors.Key, Competitors> groups = new LinkedHashMap<>();
     private final Map<JobKey, Candidate> candidates = new HashMap<>(); // look-up only, never iterated
@@ -75,7 +75,7 @@ final class ReservationTracker implements Hold.Listener {
      * work on a node cost nothing for these holders.
      */
     private final TreeSet<Candidate> nodeless = new TreeSet<>(Candidate.ORDER);
-    /** Holders whose plans no longer hold. */
+    /** Holders whose plans are no longer valid. */
     private final TreeSet<Candidate> displaced = new TreeSet<>(Candidate.ORDER);
     /** Unplaceable candidates that amounts alone keep out, which the end of batch work does not change. */
     private final Retries tooLarge = new Retries();
@@ -100,8 +100,8 @@ final class ReservationTracker implements Hold.Listener {
         this.settings = settings;
         this.parts = parts;
         rivals = new Rivals(parts);
-        planner = new HoldPlanner(parts, rivals, budget);
-        moves = new Moves(parts, planner, budget);
+        planner = new ReservationPlanner(parts, rivals, budget);
+        improvements = new Improvements(parts, planner, budget);
     }
 
     @Override
@@ -111,10 +111,10 @@ final class ReservationTracker implements Hold.Listener {
 
     @Override
     public void onRelease(int ordinal, Precedence holder) {
-        moves.onRelease(ordinal, holder);
+        improvements.onRelease(ordinal, holder);
     }
 
-    /** The waiter is new, or has new demands. It keeps its hold while it still needs that much. */
+    /** The waiter is new, or has new demands. It keeps its reservation while it still needs that much. */
     void update(Waiter waiter) {
         Demand first = waiter.demands.get(0);
         Candidate known = candidates.get(waiter.job);
@@ -124,14 +124,14 @@ final class ReservationTracker implements Hold.Listener {
             add(waiter, job == null ? OFF : settings.reservationIn(job.nodePool()));
         } else if (known.isHolder) {
             boolean hasProgressed = known.plannedFor != waiter.allocationCount();
-            if (waiter.allocationCount() < known.hold.count()
-                    || known.hold.isSpent()
+            if (waiter.allocationCount() < known.reservation.count()
+                    || known.reservation.isSpent()
                     || !parts.reader().isPlain(waiter)
                     || (hasProgressed && rivals.hasShares())) {
                 replan(known);
                 haveTurnsChanged |= hasProgressed && rivals.hasShares();
-            } else if (hasProgressed && !known.hold.awaitsAccount()) {
-                moves.add(known);
+            } else if (hasProgressed && !known.reservation.awaitsAccount()) {
+                improvements.add(known);
             }
         } else if (ruledOut.remove(known) || tooLarge.remove(known)) {
             readmit(known);
@@ -146,7 +146,7 @@ final class ReservationTracker implements Hold.Listener {
         Competitors group = groups.computeIfAbsent(
                 Competitors.Key.of(waiter.demands.get(0).lane), key -> new Competitors(key, ++lastNumber));
         long dueMs = hasWait ? waiter.sinceMs + config.afterMs() : Long.MAX_VALUE;
-        Candidate candidate = new Candidate(waiter, group, new Hold(waiter, parts, this), dueMs);
+        Candidate candidate = new Candidate(waiter, group, new JobReservation(waiter, parts, this), dueMs);
         candidates.put(waiter.job, candidate);
         haveTurnsChanged |= rivals.add(candidate.namespace());
         if (hasWait) {
@@ -182,7 +182,7 @@ final class ReservationTracker implements Hold.Listener {
     /** The ordinals of the nodes that the waiter holds, ascending; read-only. */
     Set<Integer> nodesOf(Waiter waiter) {
         Candidate candidate = candidates.get(waiter.job);
-        return candidate == null ? Set.of() : candidate.hold.nodes();
+        return candidate == null ? Set.of() : candidate.reservation.nodes();
     }
 
     /** A job of this priority wants capacity. Nodes are reserved by priority only once there is a job to keep off. */
@@ -205,7 +205,7 @@ final class ReservationTracker implements Hold.Listener {
             Deployment deployment = view.deployment(id);
             Candidate candidate = deployment == null ? null : candidates.get(deployment.job());
             if (candidate != null && candidate.isHolder) {
-                moves.add(candidate);
+                improvements.add(candidate);
             }
         }
     }
@@ -214,12 +214,12 @@ final class ReservationTracker implements Hold.Listener {
     void onNode(int ordinal) {
         outdated.set(ordinal);
         narrowed.set(ordinal);
-        moves.onSooner(ordinal);
+        improvements.onSooner(ordinal);
         onGrowth();
         for (NodeClaim.Reservation reservation : parts.claims().reservationsOn(ordinal)) {
             Candidate holder = Objects.requireNonNull(
                     candidates.get(reservation.precedence().job()));
-            if (!holder.hold.isSuitedBy(ordinal)) {
+            if (!holder.reservation.isSuitedBy(ordinal)) {
                 replan(holder);
             }
         }
@@ -236,16 +236,16 @@ final class ReservationTracker implements Hold.Listener {
         rivals.onUse(now.job().namespace());
         Candidate candidate = isNew ? candidates.get(now.job()) : null;
         if (candidate != null) {
-            candidate.hold.onPlaced(ordinal, now.group());
+            candidate.reservation.onPlaced(ordinal, now.group());
         }
         if (isNew) {
-            moves.onBusier(ordinal);
+            improvements.onBusier(ordinal);
             if (!nodeless.isEmpty() && isLasting(now)) {
                 narrowed.set(ordinal);
             }
         }
         if (hasFreed) {
-            moves.onSooner(ordinal);
+            improvements.onSooner(ordinal);
             budget.onEnd();
             ruledOut.onChange();
             haveTurnsChanged |= rivals.hasShares();
@@ -288,13 +288,13 @@ final class ReservationTracker implements Hold.Listener {
             hasGrown = false;
             tooLarge.onChange();
             ruledOut.onChange();
-            moveEmptyHolders();
+            improveEmptyHolders();
         }
         if (!narrowed.isEmpty() && budget.allowsMore()) {
             followNarrowedNodes();
         }
         while (budget.allowsMore()
-                && (replanNext() || chooseNext() || moves.find(holders) || moveNext() || retryNext())) {
+                && (replanNext() || chooseNext() || improvements.find(holders) || improveNext() || retryNext())) {
             correctClaims();
         }
     }
@@ -302,7 +302,7 @@ final class ReservationTracker implements Hold.Listener {
     /** Whether the last {@link #settle} has ended only because its duty cycle has. */
     boolean hasBacklog() {
         return budget.isCycleOver()
-                && (!displaced.isEmpty() || !unsettled.isEmpty() || haveTurnsChanged || moves.hasWork());
+                && (!displaced.isEmpty() || !unsettled.isEmpty() || haveTurnsChanged || improvements.hasWork());
     }
 
     long spentUnits() {
@@ -325,7 +325,7 @@ final class ReservationTracker implements Hold.Listener {
     /** A plan expires when a promise passes that is known to be too early, and when the wait for services is over. */
     private void followExpiry(Candidate holder) {
         long serviceMs = holder.reach == Reach.SERVICES ? planner.serviceWaitEndMs(holder) + 1 : Long.MAX_VALUE;
-        long expiryMs = Math.min(serviceMs, holder.hold.overtakenMs());
+        long expiryMs = Math.min(serviceMs, holder.reservation.overtakenMs());
         if (nowMs >= expiryMs) {
             replan(holder);
         } else {
@@ -336,7 +336,7 @@ final class ReservationTracker implements Hold.Listener {
     /** An account must not be kept for a job that no node will take. */
     private void followNarrowedNodes() {
         for (Candidate holder : nodeless) {
-            if (!holder.needsPlan && holder.hold.hasLostDeferred(narrowed, planner.horizonOf(holder, false))) {
+            if (!holder.needsPlan && holder.reservation.hasLostDeferred(narrowed, planner.horizonOf(holder, false))) {
                 replan(holder);
             }
         }
@@ -351,7 +351,7 @@ final class ReservationTracker implements Hold.Listener {
                 nodeless.isEmpty() ? List.<Account>of() : parts.accounts().openTo(rivals.changed())) {
             account.reserved().forEach(each -> concerned.add(candidates.get(each.waiter().job)));
         }
-        concerned.removeIf(holder -> !holder.hold.awaitsAccount());
+        concerned.removeIf(holder -> !holder.reservation.awaitsAccount());
         concerned.forEach(planner::followShares);
         budget.spend(5L * (holders.size() + concerned.size()));
         rivals.clearChanges();
@@ -364,26 +364,28 @@ final class ReservationTracker implements Hold.Listener {
             for (NodeClaim.Reservation reservation : parts.claims().reservationsOn(ordinal)) {
                 Candidate holder = Objects.requireNonNull(
                         candidates.get(reservation.precedence().job()));
-                boolean hasSlipped = holder.hold.claim(ordinal, planner.horizonOf(holder, false));
-                budget.spend(Hold.UNITS_PER_CLAIM + parts.view().liveCountOn(ordinal) / 2);
-                if (holder.hold.isSpent()) {
+                boolean hasSlipped = holder.reservation.claim(ordinal, planner.horizonOf(holder, false));
+                budget.spend(JobReservation.UNITS_PER_CLAIM + parts.view().liveCountOn(ordinal) / 2);
+                if (holder.reservation.isSpent()) {
                     displace(holder);
                 } else if (hasSlipped
-                        || (holder.gainsShare && !holder.hold.canFit(ordinal, planner.horizonOf(holder, true)))) {
-                    moves.add(holder);
+                        || (holder.gainsShare
+                                && !holder.reservation.canFit(ordinal, planner.horizonOf(holder, true)))) {
+                    improvements.add(holder);
                 }
-                nextExpiryMs = Math.min(nextExpiryMs, holder.hold.overtakenMs());
+                nextExpiryMs = Math.min(nextExpiryMs, holder.reservation.overtakenMs());
             }
         }
         Accounts accounts = parts.accounts();
         for (Account account = accounts.takeReservable(); account != null; account = accounts.takeReservable()) {
             for (Account.Reserved reserved : List.copyOf(account.reserved())) {
                 Candidate holder = Objects.requireNonNull(candidates.get(reserved.waiter().job));
-                budget.spend(5L * Hold.UNITS_PER_CLAIM + account.reserved().size());
-                if (!holder.needsPlan && !holder.hold.followAccounts(planner.horizonOf(holder, false))) {
+                budget.spend(
+                        5L * JobReservation.UNITS_PER_CLAIM + account.reserved().size());
+                if (!holder.needsPlan && !holder.reservation.followAccounts(planner.horizonOf(holder, false))) {
                     displace(holder);
                 }
-                nextExpiryMs = Math.min(nextExpiryMs, holder.hold.overtakenMs());
+                nextExpiryMs = Math.min(nextExpiryMs, holder.reservation.overtakenMs());
             }
             if (behindAccounts.containsKey(account) && !account.isAwaited()) {
                 Objects.requireNonNull(behindAccounts.remove(account)).forEach(this::unsettle);
@@ -413,9 +415,9 @@ final class ReservationTracker implements Hold.Listener {
         if (holder == null || (other != null && other.compareTo(Cause.of(holder)) < 0)) {
             return false;
         }
-        if (holder.hold.awaitsAccount()
+        if (holder.reservation.awaitsAccount()
                 || holder.line.accounts.stream()
-                        .anyMatch(account -> account.isAwaitedBefore(holder.hold.precedence()))) {
+                        .anyMatch(account -> account.isAwaitedBefore(holder.reservation.precedence()))) {
             displaced.remove(holder);
             unsettle(holder); // The next choice decides whether it may hold nodes.
         } else {
@@ -426,9 +428,9 @@ final class ReservationTracker implements Hold.Listener {
 
     /** Other candidates may reserve if it has lost its place, or no longer holds nodes; fewer if it does now. */
     private void planAgain(Candidate holder) {
-        boolean wasAwaiting = holder.hold.awaitsAccount();
+        boolean wasAwaiting = holder.reservation.awaitsAccount();
         plan(holder);
-        if (!holder.isHolder || wasAwaiting != holder.hold.awaitsAccount()) {
+        if (!holder.isHolder || wasAwaiting != holder.reservation.awaitsAccount()) {
             holder.competitors.holders.removeIf(other -> !other.isHolder);
             unsettle(holder);
         }
@@ -463,7 +465,7 @@ final class ReservationTracker implements Hold.Listener {
         List<Candidate> dropped = new ArrayList<>();
         for (Candidate former : group.holders) {
             // The candidates that displace it may turn out to be unplaceable.
-            boolean stays = next != null || (former.hold.awaitsAccount() && !former.needsPlan);
+            boolean stays = next != null || (former.reservation.awaitsAccount() && !former.needsPlan);
             if (former.isHolder && !isChosen.contains(former)) {
                 (stays ? chosen : dropped).add(former);
             }
@@ -486,9 +488,9 @@ final class ReservationTracker implements Hold.Listener {
         return !next.needsPlan || (budget.allowsMore() && (hasRoom || hasRoomFor(Cause.of(next))));
     }
 
-    /** Lets the first movable holder plan again; false if there is none, or no credit for it. */
-    private boolean moveNext() {
-        Candidate holder = moves.next();
+    /** Lets the first improvable holder plan again; false if there is none, or no credit for it. */
+    private boolean improveNext() {
+        Candidate holder = improvements.next();
         if (holder != null) {
             long before = budget.spentUnits();
             planAgain(holder);
@@ -579,8 +581,8 @@ final class ReservationTracker implements Hold.Listener {
         holders.remove(candidate);
         nodeless.remove(candidate);
         displaced.remove(candidate);
-        moves.remove(candidate);
-        boolean hasHeld = candidate.holdsAnything() || candidate.hold.isSpent();
+        improvements.remove(candidate);
+        boolean hasHeld = candidate.holdsAnything() || candidate.reservation.isSpent();
         empty(candidate);
         if (hasHeld) {
             replanEmptyHolders(candidate.competitors, candidate);
@@ -588,7 +590,7 @@ final class ReservationTracker implements Hold.Listener {
     }
 
     private void empty(Candidate candidate) {
-        if (candidate.holdsAnything() || candidate.hold.isSpent()) {
+        if (candidate.holdsAnything() || candidate.reservation.isSpent()) {
             planner.empty(candidate);
         }
     }
@@ -601,13 +603,13 @@ final class ReservationTracker implements Hold.Listener {
                 break;
             }
         }
-        moveEmptyHolders();
+        improveEmptyHolders();
     }
 
-    private void moveEmptyHolders() {
+    private void improveEmptyHolders() {
         for (Candidate holder : nodeless) {
             if (!holder.holdsAnything() && !holder.needsPlan) {
-                moves.add(holder);
+                improvements.add(holder);
             }
         }
         budget.spend(nodeless.size() / 4);
@@ -616,7 +618,7 @@ final class ReservationTracker implements Hold.Listener {
     private void plan(Candidate candidate) {
         candidate.needsPlan = false;
         displaced.remove(candidate);
-        moves.remove(candidate);
+        improvements.remove(candidate);
         boolean hasHeld = candidate.holdsAnything();
         boolean isPlaceable = planner.plan(candidate, lowestPriority);
         if (hasHeld && !candidate.holdsAnything()) {
@@ -636,7 +638,7 @@ final class ReservationTracker implements Hold.Listener {
 
     /** Puts the holder into {@link #holders} or {@link #nodeless}. */
     private void classify(Candidate holder) {
-        boolean hasNodes = !holder.hold.nodes().isEmpty();
+        boolean hasNodes = !holder.reservation.nodes().isEmpty();
         (hasNodes ? nodeless : holders).remove(holder);
         (hasNodes ? holders : nodeless).add(holder);
     }

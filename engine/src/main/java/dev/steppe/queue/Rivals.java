@@ -176,10 +176,10 @@ final class Rivals {
         String namespace = holder.namespace();
         long own = arena.share(namespace);
         Set<String> compared = changed.contains(namespace) ? waiterCounts.keySet() : changed;
-        boolean isAwaiting = holder.hold.awaitsAccount();
+        boolean isAwaiting = holder.reservation.awaitsAccount();
         TreeSet<String> after = null;
         for (String rival : compared) {
-            if (rival.equals(namespace) || (isAwaiting && !holder.hold.concerns(rival))) {
+            if (rival.equals(namespace) || (isAwaiting && !holder.reservation.concerns(rival))) {
                 continue;
             }
             boolean hasYielded = before.contains(rival);

@@ -11,8 +11,8 @@ import dev.steppe.planner.NodeAmounts;
 import dev.steppe.queue.ForecastFleet.Opening;
 import dev.steppe.queue.ForecastFleet.Run;
 import dev.steppe.queue.ForecastFleet.Shape;
-import dev.steppe.queue.ForecastHolds.Holder;
 import dev.steppe.queue.ForecastJob.Part;
+import dev.steppe.queue.ForecastReservations.Holder;
 import dev.steppe.rank.preempt.EvictionIndex;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
@@ -57,7 +57,7 @@ final class StartForecast {
     private final PluginChecks checks;
     private final QueueTurns turns;
     private final ForecastFleet fleet;
-    private final ForecastHolds holds;
+    private final ForecastReservations reservations;
     private final NoStartReasons reasons;
     private final Map<JobKey, ExpectedStart> answers = new HashMap<>(); // look-up only
     /** The jobs that play, the first of the queue first. */
@@ -90,7 +90,7 @@ final class StartForecast {
         QueueSettings settings = QueueSettings.of(view);
         turns = new QueueTurns(settings, view, nowMs);
         fleet = new ForecastFleet(view, turns);
-        holds = new ForecastHolds(settings, fleet, turns);
+        reservations = new ForecastReservations(settings, fleet, turns);
         reasons = new NoStartReasons(view, fleet);
     }
 
@@ -178,10 +178,10 @@ final class StartForecast {
         // The leader acts on the time before it hears of the ends of that time. These get the next round.
         if (retryMs != nowMs && fleet.nextEndMs() <= nowMs) {
             fleet.endUntil(nowMs);
-            holds.onEnds();
+            reservations.onEnds();
         }
         do {
-            holds.beginPass(byPosition, nowMs);
+            reservations.beginPass(byPosition, nowMs);
             hasStarted = false;
             isPassOver = false;
             roomBounds.clear();
@@ -189,13 +189,13 @@ final class StartForecast {
             retryMs = Ending.NEVER;
             turns.serve(byPosition, job -> job.entry, this::takeTurn);
             byPosition.removeIf(job -> !playing.contains(job));
-        } while (hasStarted && (!heldBack.isEmpty() || holds.isEager()));
+        } while (hasStarted && (!heldBack.isEmpty() || reservations.isEager()));
     }
 
     /** Returns whether the job wants another turn in this pass. */
     private boolean takeTurn(ForecastJob job) {
         // The leader grants nodes to many jobs at once. Before it grants an account again, the holders plan.
-        isPassOver |= hasStarted && holds.isEager() && job.hasAccounts() && hasRoom(job);
+        isPassOver |= hasStarted && reservations.isEager() && job.hasAccounts() && hasRoom(job);
         if (isPassOver) {
             return false;
         }
@@ -210,7 +210,7 @@ final class StartForecast {
         // With shares, each allocation may pass the turn on.
         boolean isSingle = turns.hasShares() && !job.isGang();
         boolean hasRoom = hasRoom(job);
-        List<Holder> binding = hasRoom ? holds.against(job, halvingStep + STEPS_PER_HALVING) : List.of();
+        List<Holder> binding = hasRoom ? reservations.against(job, halvingStep + STEPS_PER_HALVING) : List.of();
         if (binding == null) {
             return true; // After the next halving, if it still plays.
         }
@@ -218,7 +218,7 @@ final class StartForecast {
             answer(job, ExpectedStart.at(view.timeline().wallMs(nowMs, view.index())));
             if (job.isPlaced()) {
                 playing.remove(job);
-                holds.remove(job);
+                reservations.remove(job);
                 return false;
             } else if (isSingle) {
                 return true;
@@ -260,7 +260,8 @@ final class StartForecast {
     private boolean start(ForecastJob job, boolean isSingle, List<Holder> binding) {
         List<Run> runs = new ArrayList<>();
         for (Part part : job.parts) {
-            int count = holds.admittedCount(part, isSingle ? Math.min(1, part.leftCount) : part.leftCount, binding);
+            int count =
+                    reservations.admittedCount(part, isSingle ? Math.min(1, part.leftCount) : part.leftCount, binding);
             List<Opening> chosen =
                     count < Math.max(1, part.neededCount()) ? List.of() : choose(job, part, count, binding);
             if (job.isGang() && chosen.isEmpty()) {
@@ -285,8 +286,8 @@ final class StartForecast {
         if (job.isGang()) {
             job.parts.forEach(part -> part.leftCount = 0);
         }
-        isPassOver |= holds.isEager() && holds.leavesNodes(job, runs);
-        holds.onStart(job, runs, binding);
+        isPassOver |= reservations.isEager() && reservations.leavesNodes(job, runs);
+        reservations.onStart(job, runs, binding);
         hasStarted = true;
         return true;
     }
@@ -304,7 +305,7 @@ final class StartForecast {
         List<Opening> open = new ArrayList<>();
         BitSet roomy = part.shape.roomy();
         for (int ordinal = roomy.nextSetBit(0); ordinal >= 0; ordinal = roomy.nextSetBit(ordinal + 1)) {
-            int fittingCount = holds.fittingCount(part, ordinal, binding);
+            int fittingCount = reservations.fittingCount(part, ordinal, binding);
             if (fittingCount > 0) {
                 open.add(new Opening(ordinal, fittingCount, nowMs));
             }
@@ -343,7 +344,7 @@ final class StartForecast {
 
     private void dismiss(ForecastJob job) {
         playing.remove(job);
-        holds.remove(job);
+        reservations.remove(job);
         answer(job, NoStartReasons.TOO_FAR_BACK);
     }
 

@@ -555,7 +555,7 @@ final class ReservationTest {
         world.pass(MINUTE_MS);
         world.run(batch("small", 1, 1));
         assertEquals(Set.of("a", "b"), world.running());
-        world.pass(HoldPlanner.SERVICE_WAIT_FACTOR * MINUTE_MS + 1);
+        world.pass(ReservationPlanner.SERVICE_WAIT_FACTOR * MINUTE_MS + 1);
         world.settle();
         assertEquals(Set.of("a", "b", "small"), world.running());
 

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * <p>On the leader it matters when a job has reserved: its promise stays, and with shares so does its turn. So for the
  * first {@link #EAGER_STEPS} the holders plan in every pass. After that they plan only once a job could start.
  */
-final class ForecastHolds {
+final class ForecastReservations {
     /** Enough for a short queue on a small fleet. A large fleet needs its steps to look further ahead. */
     private static final long EAGER_STEPS = StartForecast.STEPS_PER_HALVING / 4;
 
@@ -66,7 +66,7 @@ final class ForecastHolds {
         private List<ForecastReservation> ahead = List.of();
         /** From when it has to plan again. */
         private long outdatedMs;
-        /** Until when later jobs may backfill; see {@link Hold#promised}. */
+        /** Until when later jobs may backfill; see {@link JobReservation#promised}. */
         private long promisedMs = Promise.UNKNOWN;
 
         private Holder(ForecastJob job, Precedence precedence, ForecastReservation plan) {
@@ -81,11 +81,11 @@ final class ForecastHolds {
 
         /** When its promise passes without a start; Long.MAX_VALUE if it does not. */
         long overtakenMs(long nowMs) {
-            return Hold.overtaken(promisedMs, plan.startMs, nowMs);
+            return JobReservation.overtaken(promisedMs, plan.startMs, nowMs);
         }
     }
 
-    ForecastHolds(QueueSettings settings, ForecastFleet fleet, QueueTurns turns) {
+    ForecastReservations(QueueSettings settings, ForecastFleet fleet, QueueTurns turns) {
         this.settings = settings;
         this.fleet = fleet;
         this.turns = turns;
@@ -278,7 +278,7 @@ final class ForecastHolds {
             remove(job);
             return;
         }
-        holder.promisedMs = Hold.promised(holder.promisedMs, holder.plan.startMs, nowMs);
+        holder.promisedMs = JobReservation.promised(holder.promisedMs, holder.plan.startMs, nowMs);
         holders.put(job, holder);
         holderCounts.merge(feasible, holder.plan.awaited.isEmpty() ? 1 : 0, Integer::sum);
     }
@@ -296,7 +296,9 @@ final class ForecastHolds {
                 && job.parts.stream().anyMatch(part -> !Collections.disjoint(part.charges.keySet(), accounts));
     }
 
-    /** As {@link HoldPlanner#plan} does: a job below its share first counts only on what other namespaces free. */
+    /**
+     * As {@link ReservationPlanner#plan} does: a job below its share first counts only on what other namespaces free.
+     */
     private ForecastReservation plan(Holder holder) {
         ForecastJob job = holder.job;
         ForecastReservation before = holder.plan;

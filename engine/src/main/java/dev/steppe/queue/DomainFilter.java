@@ -11,7 +11,7 @@ import java.util.Objects;
  * Whether a node is of use to a gang that requires a topology: its domain must have room for the whole gang. Free nodes
  * that are scattered over many racks therefore wake no such gang. Owned by {@link FleetRoom}.
  */
-final class DomainGate {
+final class DomainFilter {
     private final QueueParts parts;
     private final FleetRoom fleet;
     private final Map<Waiter, Refusals> refusals = new HashMap<>(); // look-up only
@@ -19,7 +19,7 @@ final class DomainGate {
     /** The domain of a gang's live members or {@link Domains#NONE}, and the domains that are too small. */
     private record Refusals(Domains domains, int home, BitSet tooSmall) {}
 
-    DomainGate(QueueParts parts, FleetRoom fleet) {
+    DomainFilter(QueueParts parts, FleetRoom fleet) {
         this.parts = parts;
         this.fleet = fleet;
     }

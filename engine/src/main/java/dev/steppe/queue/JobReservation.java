@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A waiter holds nodes only if its accounts will have room when the nodes have. Otherwise it holds the accounts
  * alone: a job that waits for its own quota must not keep nodes from others.
  */
-final class Hold {
+final class JobReservation {
     /** The cost of writing one claim; see {@link PlanningBudget}. */
     static final int UNITS_PER_CLAIM = 4;
 
@@ -36,7 +36,7 @@ final class Hold {
     private final Waiter waiter;
     private final QueueParts parts;
     private final Listener listener;
-    private final AccountHold accounts;
+    private final AccountReservation accounts;
     private NavigableMap<Integer, Part> byNode = Collections.emptyNavigableMap();
     /** The slots that it would hold if it did not {@linkplain #awaitsAccount await an account}. */
     private NavigableMap<Integer, Part> deferred = Collections.emptyNavigableMap();
@@ -63,7 +63,7 @@ final class Hold {
     /** The start that its nodes were promised if it is all-at-once. */
     private long promisedMs = Promise.UNKNOWN;
 
-    /** Who follows the changes of holds. */
+    /** Who follows the changes of reservations. */
     interface Listener {
         /** All claims on the node have to be written again. */
         void onChange(int ordinal);
@@ -100,11 +100,11 @@ final class Hold {
         }
     }
 
-    Hold(Waiter waiter, QueueParts parts, Listener listener) {
+    JobReservation(Waiter waiter, QueueParts parts, Listener listener) {
         this.waiter = waiter;
         this.parts = parts;
         this.listener = listener;
-        accounts = new AccountHold(waiter);
+        accounts = new AccountReservation(waiter);
         precedence = new Precedence(waiter.job, waiter.position, false, null, Long.MAX_VALUE);
     }
 
@@ -279,7 +279,7 @@ final class Hold {
         }
     }
 
-    /** See {@link AccountHold#follow}. */
+    /** See {@link AccountReservation#follow}. */
     boolean followAccounts(Horizon horizon) {
         if (haveStartsChanged && !byNode.isEmpty()) {
             joinStarts();

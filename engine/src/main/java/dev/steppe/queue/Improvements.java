@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
  * idle one, or away from a node whose last ports another job has taken. Their reservations hold meanwhile. Owned by
  * {@link ReservationTracker}.
  */
-final class Moves {
-    private final HoldPlanner planner;
+final class Improvements {
+    private final ReservationPlanner planner;
     private final PlanningBudget budget;
     private final QueueParts parts;
-    private final TreeSet<Candidate> movable = new TreeSet<>(Candidate.ORDER);
+    private final TreeSet<Candidate> improvable = new TreeSet<>(Candidate.ORDER);
     /** Nodes that may be free sooner than before. */
     private final BitSet sooner = new BitSet();
     /** The same only for the holders behind {@link #firstReleaser}. */
@@ -27,7 +27,7 @@ final class Moves {
 
     private @Nullable Precedence firstReleaser;
 
-    Moves(QueueParts parts, HoldPlanner planner, PlanningBudget budget) {
+    Improvements(QueueParts parts, ReservationPlanner planner, PlanningBudget budget) {
         this.parts = parts;
         this.planner = planner;
         this.budget = budget;
@@ -41,7 +41,7 @@ final class Moves {
         busier.set(ordinal);
     }
 
-    /** See {@link Hold.Listener#onRelease}. */
+    /** See {@link JobReservation.Listener#onRelease}. */
     void onRelease(int ordinal, Precedence holder) {
         released.set(ordinal);
         firstReleaser =
@@ -49,11 +49,11 @@ final class Moves {
     }
 
     void add(Candidate holder) {
-        movable.add(holder);
+        improvable.add(holder);
     }
 
     void remove(Candidate holder) {
-        movable.remove(holder);
+        improvable.remove(holder);
     }
 
     private boolean hasChangedNodes() {
@@ -61,7 +61,7 @@ final class Moves {
     }
 
     boolean hasWork() {
-        return !movable.isEmpty() || hasChangedNodes();
+        return !improvable.isEmpty() || hasChangedNodes();
     }
 
     /** Compares the changed nodes with those of the holders; false if none has changed. */
@@ -71,8 +71,8 @@ final class Moves {
         }
         released.or(sooner);
         for (Candidate holder : holders) {
-            if (!holder.needsPlan && !movable.contains(holder) && mayGain(holder)) {
-                movable.add(holder);
+            if (!holder.needsPlan && !improvable.contains(holder) && mayGain(holder)) {
+                improvable.add(holder);
             }
         }
         sooner.clear();
@@ -83,17 +83,19 @@ final class Moves {
     }
 
     private boolean mayGain(Candidate holder) {
-        Hold hold = holder.hold;
+        JobReservation reservation = holder.reservation;
         Horizon horizon = planner.horizonOf(holder, holder.gainsShare);
-        boolean isBehind = firstReleaser != null && Precedence.ORDER.compare(firstReleaser, hold.precedence()) < 0;
-        return anyOf(isBehind ? released : sooner, ordinal -> hold.mayGainFrom(ordinal, horizon))
-                || (holder.waiter.isAllAtOnce() && anyOf(busier, ordinal -> hold.mayLeaveIdleNodeFor(ordinal, horizon)))
-                || hasLostParts(hold);
+        boolean isBehind =
+                firstReleaser != null && Precedence.ORDER.compare(firstReleaser, reservation.precedence()) < 0;
+        return anyOf(isBehind ? released : sooner, ordinal -> reservation.mayGainFrom(ordinal, horizon))
+                || (holder.waiter.isAllAtOnce()
+                        && anyOf(busier, ordinal -> reservation.mayLeaveIdleNodeFor(ordinal, horizon)))
+                || hasLostParts(reservation);
     }
 
-    private boolean hasLostParts(Hold hold) {
+    private boolean hasLostParts(JobReservation reservation) {
         for (int ordinal = busier.nextSetBit(0); ordinal >= 0; ordinal = busier.nextSetBit(ordinal + 1)) {
-            if (hold.lacksPartsOn(ordinal)) {
+            if (reservation.lacksPartsOn(ordinal)) {
                 return true;
             }
         }
@@ -110,15 +112,15 @@ final class Moves {
         return false;
     }
 
-    /** The first holder that may move, and for which there is credit; null if there is none. */
+    /** The first holder that may plan better, and for which there is credit; null if there is none. */
     @Nullable
     Candidate next() {
-        if (!budget.allows(Option.FIRST_MOVE)) {
+        if (!budget.allows(Option.FIRST_IMPROVEMENT)) {
             return null;
         }
-        for (Candidate holder : movable) {
+        for (Candidate holder : improvable) {
             if (!holder.waiter.isWoken
-                    && (budget.allows(Option.MOVE) || holder.equals(holder.competitors.firstHolder()))) {
+                    && (budget.allows(Option.IMPROVEMENT) || holder.equals(holder.competitors.firstHolder()))) {
                 return holder;
             }
         }

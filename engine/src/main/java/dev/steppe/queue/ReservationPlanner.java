@@ -9,14 +9,14 @@ import java.util.Set;
 import java.util.SortedSet;
 
 /**
- * Plans the hold of one candidate: against whom it holds, for how many allocations, and on which ends it counts. Owned
- * by {@link ReservationTracker}.
+ * Plans the reservation of one candidate: against whom it reserves, for how many allocations, and on which ends it
+ * counts. Owned by {@link ReservationTracker}.
  *
  * <p>A waiter counts on the end of other jobs' services last: from when it has waited for {@code After}, for ten times
  * as long but at most an hour, and again whenever a service is stopped. System jobs count only as victims. Cores and
  * devices are counted without regard to their model.
  */
-final class HoldPlanner {
+final class ReservationPlanner {
     /** Services are waited for only this many times as long as {@code After}, unless one is stopped meanwhile. */
     static final int SERVICE_WAIT_FACTOR = 10;
     /** Nothing says that a service will ever stop, and the held capacity is idle meanwhile. */
@@ -29,7 +29,7 @@ final class HoldPlanner {
     private long serviceStopMs;
     private long nowMs;
 
-    HoldPlanner(QueueParts parts, Rivals rivals, PlanningBudget budget) {
+    ReservationPlanner(QueueParts parts, Rivals rivals, PlanningBudget budget) {
         this.parts = parts;
         this.rivals = rivals;
         this.budget = budget;
@@ -48,16 +48,16 @@ final class HoldPlanner {
     /** Replaces the candidate's hold. Returns false if nothing can come free for it, whatever the jobs ahead hold. */
     boolean plan(Candidate candidate, int lowestPriority) {
         Waiter waiter = candidate.waiter;
-        Hold hold = candidate.hold;
+        JobReservation reservation = candidate.reservation;
         boolean goesOn = candidate.holdsAnything() && candidate.plannedFor == waiter.allocationCount();
         if (!goesOn) {
-            hold.forgetPromises();
+            reservation.forgetPromises();
         }
-        hold.setPrecedence(precedenceOf(candidate, goesOn));
+        reservation.setPrecedence(precedenceOf(candidate, goesOn));
         boolean gainsShare = rivals.isBelow(candidate, NodeAmounts.NONE);
         int count = turnCount(candidate, gainsShare, lowestPriority);
         // A waiter that gets nothing does not leave its nodes for a better share: it would start over again and again.
-        Set<Integer> kept = goesOn && candidate.hasOutranked ? hold.nodes() : Set.of();
+        Set<Integer> kept = goesOn && candidate.hasOutranked ? reservation.nodes() : Set.of();
         candidate.hasOutranked = candidate.outranks(lowestPriority);
         long readBefore = parts.calendar().readCount();
         List<FuturePlan.Slot> slots = List.of();
@@ -70,36 +70,36 @@ final class HoldPlanner {
             if (gainsShare) {
                 FuturePlan gain = new FuturePlan(horizonOf(candidate, true));
                 slots = gain.slots(count);
-                hold.setMargin(gain.margin());
+                reservation.setMargin(gain.margin());
                 budget.spend(gain.units());
             }
             candidate.gainsShare = slots.stream().anyMatch(slot -> kept.isEmpty() || kept.contains(slot.ordinal()));
             if (!candidate.gainsShare) {
                 FuturePlan any = new FuturePlan(horizonOf(candidate, false));
                 slots = any.slots(count);
-                hold.setMargin(any.margin());
+                reservation.setMargin(any.margin());
                 isBehindOthers = any.isBehindOthers();
                 budget.spend(any.units());
             }
         }
         candidate.plannedFor = waiter.allocationCount();
-        budget.spend(hold.take(slots, horizonOf(candidate, false)));
-        budget.spend(Hold.UNITS_PER_CLAIM * (parts.calendar().readCount() - readBefore));
+        budget.spend(reservation.take(slots, horizonOf(candidate, false)));
+        budget.spend(JobReservation.UNITS_PER_CLAIM * (parts.calendar().readCount() - readBefore));
         return !slots.isEmpty() || isBehindOthers;
     }
 
     /** Gives back all that the candidate holds. */
     void empty(Candidate candidate) {
-        budget.spend(candidate.hold.take(List.of(), horizonOf(candidate, false)));
+        budget.spend(candidate.reservation.take(List.of(), horizonOf(candidate, false)));
     }
 
     /** Corrects against which namespaces the holder holds, after the latest changes of their use. */
     void followShares(Candidate holder) {
-        Precedence before = holder.hold.precedence();
+        Precedence before = holder.reservation.precedence();
         SortedSet<String> yieldsTo = before.yieldsTo();
         if (yieldsTo != null && holder.holdsAnything()) {
             SortedSet<String> after = rivals.yieldsAfterChanges(holder, yieldsTo);
-            holder.hold.setPrecedence(
+            holder.reservation.setPrecedence(
                     new Precedence(before.job(), before.position(), before.byAge(), after, before.turn()));
         }
     }
@@ -107,11 +107,11 @@ final class HoldPlanner {
     /** A holder keeps its turn while it {@code goesOn} waiting for the same allocations. */
     private Precedence precedenceOf(Candidate candidate, boolean goesOn) {
         Waiter waiter = candidate.waiter;
-        Precedence before = candidate.hold.precedence();
+        Precedence before = candidate.reservation.precedence();
         long turn = goesOn ? before.turn() : rivals.hasShares() ? ++lastTurn : Precedence.NO_TURN;
         // A holder of accounts alone has followed only the rivals for these.
         SortedSet<String> yieldsTo =
-                goesOn && !candidate.hold.awaitsAccount() ? before.yieldsTo() : rivals.yieldsOf(candidate);
+                goesOn && !candidate.reservation.awaitsAccount() ? before.yieldsTo() : rivals.yieldsOf(candidate);
         return new Precedence(waiter.job, waiter.position, candidate.isDue, yieldsTo, turn);
     }
 

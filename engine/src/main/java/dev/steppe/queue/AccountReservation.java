@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.LongUnaryOperator;
 
-/** The part of a {@link Hold} that is on quotas and limits. */
-final class AccountHold {
+/** The part of a {@link JobReservation} that is on quotas and limits. */
+final class AccountReservation {
     /** So many ends of an account are read. A start that needs more is not known. */
     private static final int ENDINGS_MAX = 4_096;
 
@@ -39,7 +39,7 @@ final class AccountHold {
         }
     }
 
-    AccountHold(Waiter waiter) {
+    AccountReservation(Waiter waiter) {
         this.waiter = waiter;
     }
 
@@ -48,7 +48,7 @@ final class AccountHold {
         return isAwaiting;
     }
 
-    /** See {@link Hold#overtaken}. */
+    /** See {@link JobReservation#overtaken}. */
     long overtakenMs() {
         return overtakenMs;
     }
@@ -127,8 +127,8 @@ final class AccountHold {
 
     private void write(long startMs, LongUnaryOperator endOf, Horizon horizon) {
         Precedence precedence = horizon.precedence();
-        promisedMs = Hold.promised(promisedMs, startMs, horizon.nowMs());
-        overtakenMs = parts.isEmpty() ? Long.MAX_VALUE : Hold.overtaken(promisedMs, startMs, horizon.nowMs());
+        promisedMs = JobReservation.promised(promisedMs, startMs, horizon.nowMs());
+        overtakenMs = parts.isEmpty() ? Long.MAX_VALUE : JobReservation.overtaken(promisedMs, startMs, horizon.nowMs());
         long backfillMs = promisedMs == Promise.UNKNOWN ? notBeforeMs() : promisedMs;
         for (Part part : parts.values()) {
             Account account = part.account;
