@@ -5,8 +5,8 @@ import java.util.List;
 
 /**
  * Assigns the devices of one node to all requests of one allocation
- * ({@code engine/docs/reference/capacity.md#devices}). Used by feasibility, search, preemption and apply, so that they
- * always agree on whether a node has enough devices.
+ * ({@code engine/docs/reference/feasibility.md#choice-of-devices}). Used by feasibility, search, preemption and apply,
+ * so that they always agree on whether a node has enough devices.
  *
  * <p>If an assignment for all requests exists, one is found, whatever their order. A request for whole devices gets
  * devices of one model if possible, else of several if that is allowed. Of all assignments it takes the one with the

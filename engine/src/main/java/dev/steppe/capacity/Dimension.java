@@ -4,7 +4,7 @@ import dev.steppe.model.job.Resources;
 
 /**
  * The dimensions of resources, in the order in which they are checked
- * ({@code engine/docs/reference/capacity.md#what-must-fit}).
+ * ({@code engine/docs/reference/feasibility.md#what-must-fit}).
  */
 public enum Dimension {
     CPU("cpu", "MHz of CPU"),

@@ -7,7 +7,7 @@ import dev.steppe.model.node.Node;
 
 /**
  * Resources that one allocation of a group needs on a node, including the CPU shares of its reserved cores, which
- * depend on the node ({@code engine/docs/reference/capacity.md#resources-of-a-group}). Computed once for many
+ * depend on the node ({@code engine/docs/reference/feasibility.md#resources-of-a-group}). Computed once for many
  * allocations.
  *
  * @param shares resources that do not depend on the node

@@ -6,7 +6,7 @@ import dev.steppe.model.job.need.TaskNeeds;
 
 /**
  * The memory limit of an allocation where memory oversubscription is enabled
- * ({@code engine/docs/reference/capacity.md#resources-of-a-group}).
+ * ({@code engine/docs/reference/feasibility.md#resources-of-a-group}).
  */
 public final class MemoryMax {
     private static final int UNLIMITED = -1;

@@ -4,8 +4,8 @@ import dev.steppe.model.job.Resources;
 
 /**
  * Checks whether requested resources fit the free capacity of a node
- * ({@code engine/docs/reference/capacity.md#what-must-fit}). The result is an int code, so that a scan over thousands
- * of nodes allocates nothing. Stateless, any thread.
+ * ({@code engine/docs/reference/feasibility.md#what-must-fit}). The result is an int code, so that a scan over
+ * thousands of nodes allocates nothing. Stateless, any thread.
  */
 public final class NodeFit {
     /** Everything fits. */

@@ -144,7 +144,7 @@ public final class Occupancy {
 
     /**
      * Whether the port can be assigned on this address. Always true if it is {@code shared}: such ports ignore
-     * collisions ({@code engine/docs/reference/capacity.md#ports}).
+     * collisions ({@code engine/docs/reference/feasibility.md#ports}).
      */
     public boolean isPortFree(String address, int number, boolean shared) {
         BitSet alone = portsByAddress.get(address);

@@ -15,9 +15,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requirements of a group on the node itself, in the order of
- * {@code engine/docs/reference/feasibility.md#feasibility}: everything except volumes, distinct constraints and free
- * capacity. The result depends only on job and node. Immutable.
+ * The requirements of a group on the node itself, in the order of {@code engine/docs/reference/feasibility.md}:
+ * everything except volumes, distinct constraints and free capacity. The result depends only on job and node.
+ * Immutable.
  */
 public final class GroupConditions {
     private static final int POOL = 1;

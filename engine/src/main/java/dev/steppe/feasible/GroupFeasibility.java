@@ -18,8 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Which nodes of one view can run one group of a job, regardless of free capacity
- * ({@code engine/docs/reference/feasibility.md#feasibility}). Created by a {@link FeasibilityMemo}, and owned by the
- * same planner.
+ * ({@code engine/docs/reference/feasibility.md}). Created by a {@link FeasibilityMemo}, and owned by the same planner.
  *
  * <p>Volumes and distinct constraints depend on what the plan has placed so far: call {@link #use} before each
  * allocation. Before the first call the results are those for ordinal 0 on the unchanged view.
@@ -136,8 +135,8 @@ public final class GroupFeasibility {
     }
 
     /**
-     * The first reason why the node is infeasible, in the order of
-     * {@code engine/docs/reference/feasibility.md#feasibility}; null if it is feasible.
+     * The first reason why the node is infeasible, in the order of {@code engine/docs/reference/feasibility.md}; null
+     * if it is feasible.
      */
     public @Nullable String reason(int nodeOrdinal) {
         NodeRow row = view.nodeAt(nodeOrdinal);

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A requirement of a group on the node itself, independent of other allocations
- * ({@code engine/docs/reference/feasibility.md#feasibility}).
+ * ({@code engine/docs/reference/feasibility.md}).
  */
 interface NodeRequirement {
     /** Whether the node meets it. Allocates nothing for simple conditions. */

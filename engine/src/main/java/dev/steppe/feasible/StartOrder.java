@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Which allocations that are shutting down must end before a new one may start
- * ({@code engine/docs/reference/capacity.md#start-order}). Created for one view and used by one thread; it caches what
- * the allocations of a node or job have in common.
+ * ({@code engine/docs/reference/feasibility.md#start-order}). Created for one view and used by one thread; it caches
+ * what the allocations of a node or job have in common.
  *
  * <p>New allocations get a node's memory and shares of devices in the order of their placement. If a waiting successor
  * is stopped, its replacement may wait instead.

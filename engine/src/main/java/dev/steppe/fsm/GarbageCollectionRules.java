@@ -215,7 +215,7 @@ public final class GarbageCollectionRules {
     /**
      * Whether an allocation that is shutting down counts as complete without a report, so that it holds its ports,
      * cores, devices and volumes no longer: its tasks were killed long ago, and its client has not reported their end
-     * ({@code engine/docs/reference/capacity.md#allocations-that-are-shutting-down}).
+     * ({@code engine/docs/reference/feasibility.md#allocations-that-are-shutting-down}).
      */
     public boolean hasEndedInSilence(Allocation row) {
         NodeRow node = row.isShuttingDown() ? state.node(row.nodeId()) : null;

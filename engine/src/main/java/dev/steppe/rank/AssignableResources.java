@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a group needs of a node besides CPU, memory and disk: ports, cores, devices, named amounts, and a slot where the
- * node limits its number of allocations; see {@code engine/docs/reference/capacity.md}. Owned by the group's
+ * node limits its number of allocations; see {@code engine/docs/reference/feasibility.md}. Owned by the group's
  * {@link GroupTerms}.
  */
 final class AssignableResources {

@@ -10,7 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How long an allocation on a disconnected node may still reconnect; see {@code engine/docs/jobs/disconnects.md},
+ * How long an allocation on a disconnected node may still reconnect; see {@code engine/docs/jobs/rescheduling.md},
  * Silence. Computed from the changes of the client status that the servers recorded, oldest first.
  */
 public final class DisconnectTimeouts {

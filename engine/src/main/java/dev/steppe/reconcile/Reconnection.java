@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides for allocations whose node has reconnected whether they or their replacements go on; see
- * {@code engine/docs/jobs/disconnects.md}, Reconnection.
+ * {@code engine/docs/jobs/rescheduling.md#reconnection}.
  */
 final class Reconnection extends GroupStep {
     static final Comparator<Allocation.Origin> BY_VERSION = Comparator.comparingLong(Allocation.Origin::jobCreateIndex)

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Device requests ({@code engine/docs/reference/capacity.md#devices}); F13 is a case of
+ * Device requests ({@code engine/docs/reference/feasibility.md#choice-of-devices}); F13 is a case of
  * {@code engine/docs/internals/invariants.md#test-cases}.
  */
 final class DeviceMatchTest {

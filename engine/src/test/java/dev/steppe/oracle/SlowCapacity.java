@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one node has left beside those that live on it ({@code engine/docs/reference/capacity.md#what-must-fit}),
+ * What one node has left beside those that live on it ({@code engine/docs/reference/feasibility.md#what-must-fit}),
  * counted anew each time.
  */
 final class SlowCapacity {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** See {@code engine/docs/jobs/disconnects.md}, Silence. */
+/** See {@code engine/docs/jobs/rescheduling.md#silence}. */
 final class DisconnectTimeoutsTest {
     /** {@code states}: the recorded changes of the client status, {@code U} or {@code R} with the time. */
     @ParameterizedTest

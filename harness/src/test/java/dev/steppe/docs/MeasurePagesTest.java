@@ -70,7 +70,7 @@ final class MeasurePagesTest {
         try (Stream<Path> files = Files.list(PAGES)) {
             for (Path file : files.toList()) {
                 String page = file.getFileName().toString();
-                if (page.endsWith(".md") && !page.equals("world-file.md")) {
+                if (page.endsWith(".md")) {
                     assertFalse(commands(page).isEmpty(), page);
                     for (List<String> words : commands(page)) {
                         assertDoesNotThrow(() -> line.parseArgs(words.toArray(String[]::new)), page + ": " + words);
@@ -87,7 +87,7 @@ final class MeasurePagesTest {
         "replay.md,   0, --rounds 1",
         "replay.md,   1, --count 4",
         "sim.md,      0, --seed 1 --seconds 1",
-        "workload.md, 0, --seed 1 --replicas 1 --warm-up 0"
+        "load.md,     4, --seed 1 --replicas 1 --warm-up 0"
     })
     void exampleRuns(String page, int position, String added) throws IOException {
         CommandRun.of(commands(page).get(position), added.split(" ", -1)).endedWith(0);
@@ -129,7 +129,7 @@ final class MeasurePagesTest {
 
     @Test
     void worldIsUpdatedInPlaceAndGrows() throws IOException {
-        JsonNode result = CommandRun.of("place", "--json", "--world", block("world-file.md", "json"))
+        JsonNode result = CommandRun.of("place", "--json", "--world", block("place.md", "json"))
                 .document(0);
         assertEquals(2, result.path("inPlace").size());
         assertEquals(1, result.path("placements").size());
@@ -145,7 +145,7 @@ final class MeasurePagesTest {
     @Test
     @Tag("extended")
     void doctorJudgesTheMachine() throws IOException {
-        JsonNode result = CommandRun.of(commands("doctor.md").get(0), "--json").document(0);
+        JsonNode result = CommandRun.of(commands("bench.md").get(2), "--json").document(0);
         assertFalse(result.path("checks").isEmpty());
     }
 

@@ -63,7 +63,6 @@ final class ReferenceExamplesTest {
     @ParameterizedTest
     @CsvSource({
         "allocations, 0, greeter",
-        "capacity, 0, group greeter",
         "evaluations, 0, job-register",
         "feasibility, 2, exhausted: memory",
         "preemption, 0, service     on",

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Which ended allocations hand their data to a replacement, read from a view
- * ({@code engine/docs/operate/disk.md#sticky-and-migrating-disks}). Such an allocation is awaited until its replacement
- * runs, fails or is no longer wanted. Until then its client keeps the files, and the leader keeps the row through which
- * the replacement finds them.
+ * ({@code engine/docs/operate/clients.md#sticky-and-migrating-disks}). Such an allocation is awaited until its
+ * replacement runs, fails or is no longer wanted. Until then its client keeps the files, and the leader keeps the row
+ * through which the replacement finds them.
  *
  * <p>A replacement may itself be stopped before it has the data, so chains of up to eight are followed. An allocation
  * that has failed ends a chain: it had taken the data over.

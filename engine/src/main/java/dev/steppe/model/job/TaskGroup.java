@@ -147,7 +147,7 @@ public record TaskGroup(
 
     /**
      * Resources of one allocation: the maximum over the phases of its tasks
-     * ({@code engine/docs/reference/capacity.md#resources-of-a-group}) plus the group's disk. Reserved cores are not
+     * ({@code engine/docs/reference/feasibility.md#resources-of-a-group}) plus the group's disk. Reserved cores are not
      * included: their MHz depend on the node.
      */
     public Resources resources() {

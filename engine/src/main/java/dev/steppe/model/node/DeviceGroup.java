@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * Devices of one model in a node ({@code engine/docs/reference/capacity.md#devices}).
+ * Devices of one model in a node ({@code engine/docs/reference/feasibility.md#choice-of-devices}).
  *
  * @param attributes values as text with their unit, such as {@code 11 GiB}
  */

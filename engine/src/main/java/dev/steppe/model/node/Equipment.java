@@ -6,7 +6,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What a node offers besides CPU, memory and disk ({@code engine/docs/reference/capacity.md#capacity}).
+ * What a node offers besides CPU, memory and disk ({@code engine/docs/reference/feasibility.md#capacity}).
  *
  * @param drivers whether each driver is available and healthy, by name; for a driver that is not listed the node's
  *     attributes decide

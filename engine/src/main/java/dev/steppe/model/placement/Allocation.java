@@ -289,7 +289,7 @@ public record Allocation(
     /**
      * Whether it was stopped or evicted after its client had reported it, and the client has not reported its end.
      * Until then it keeps what no other allocation may use
-     * ({@code engine/docs/reference/capacity.md#allocations-that-are-shutting-down}).
+     * ({@code engine/docs/reference/feasibility.md#allocations-that-are-shutting-down}).
      */
     public boolean isShuttingDown() {
         // Its worker may have started it before the first report, which must not let the region pass a limit.

@@ -84,7 +84,7 @@ public record History(
     }
 
     /**
-     * Reschedule attempts ({@code engine/docs/jobs/rescheduling.md#rescheduling-failed-allocations}).
+     * Reschedule attempts ({@code engine/docs/jobs/rescheduling.md}).
      *
      * @param attempts oldest first
      * @param last outcome of the last attempt

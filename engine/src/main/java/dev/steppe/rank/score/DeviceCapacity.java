@@ -10,7 +10,7 @@ import java.util.List;
 
 /**
  * The free thousandths of each device of one node, from which devices are chosen; see
- * {@code engine/docs/reference/capacity.md}, Devices. Unhealthy devices have nothing free. One owner.
+ * {@code engine/docs/reference/feasibility.md#choice-of-devices}. Unhealthy devices have nothing free. One owner.
  */
 public final class DeviceCapacity {
     /** A whole device. */

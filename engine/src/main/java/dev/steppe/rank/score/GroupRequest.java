@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 
 /**
  * What one group needs besides CPU, memory and disk, read once and matched against one node after another: network
- * first, then devices, then cores; see {@code engine/docs/reference/capacity.md}. Owned by one planner.
+ * first, then devices, then cores; see {@code engine/docs/reference/feasibility.md}. Owned by one planner.
  */
 public final class GroupRequest {
     /** The reason that operators see if a node has too few devices. */

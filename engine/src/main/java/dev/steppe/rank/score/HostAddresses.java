@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The addresses of a node on which a port may be assigned; see {@code engine/docs/reference/capacity.md}, Ports.
+ * The addresses of a node on which a port may be assigned; see {@code engine/docs/reference/feasibility.md#ports}.
  * Stateless.
  */
 public final class HostAddresses {

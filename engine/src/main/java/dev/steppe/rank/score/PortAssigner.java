@@ -11,9 +11,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Assigns host ports of one node to one allocation; see {@code engine/docs/reference/capacity.md}, Ports. A static port
- * gets the first address of its alias where it is free; a dynamic port gets the first free number from a start given by
- * the seed, wrapping around the inclusive range, so that a single free port is found.
+ * Assigns host ports of one node to one allocation; see {@code engine/docs/reference/feasibility.md#ports}. A static
+ * port gets the first address of its alias where it is free; a dynamic port gets the first free number from a start
+ * given by the seed, wrapping around the inclusive range, so that a single free port is found.
  */
 final class PortAssigner {
     private static final int SAME_AS_HOST = -1;

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the resources that an allocation holds on its node, where the document lists them; see
- * {@code engine/docs/measure/world-file.md}, Allocations.
+ * {@code engine/docs/measure/place.md#allocations}.
  */
 final class AllocatedReader {
     private final ObjectReader allocated;
@@ -38,7 +38,7 @@ final class AllocatedReader {
 
     /**
      * The maximum over the phases of the tasks, plus the CPU of reserved cores; see
-     * {@code engine/docs/reference/capacity.md}, Resources of a group.
+     * {@code engine/docs/reference/feasibility.md#resources-of-a-group}.
      */
     Resources resources() {
         List<Task> tasks = new ArrayList<>();

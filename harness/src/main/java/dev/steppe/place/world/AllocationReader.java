@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reads allocations; see {@code engine/docs/measure/world-file.md}, Allocations. */
+/** Reads allocations; see {@code engine/docs/measure/place.md#allocations}. */
 final class AllocationReader {
     private final DocumentRows documentRows;
     private final WorldIds ids;

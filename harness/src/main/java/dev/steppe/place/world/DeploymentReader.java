@@ -20,7 +20,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/** Reads deployments; see {@code engine/docs/measure/world-file.md}, Deployments. */
+/** Reads deployments; see {@code engine/docs/measure/place.md#deployments}. */
 final class DeploymentReader {
     private static final String REGION = "global";
 

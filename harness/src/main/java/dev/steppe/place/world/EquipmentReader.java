@@ -20,7 +20,7 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a node's cores, devices, networks and volumes; see {@code engine/docs/measure/world-file.md}, Nodes. */
+/** Reads a node's cores, devices, networks and volumes; see {@code engine/docs/measure/place.md#nodes}. */
 final class EquipmentReader {
     private final ObjectReader node;
     private final ObjectReader resources;

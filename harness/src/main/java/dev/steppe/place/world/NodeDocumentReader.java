@@ -10,8 +10,8 @@ import dev.steppe.model.node.NodeStatus;
 import java.util.SortedMap;
 
 /**
- * Reads a node in Nomad's JSON format; see {@code engine/docs/measure/world-file.md}, Nodes. By default a node is ready
- * and eligible, is in datacenter {@code dc1} and node pool {@code default}, and reserves nothing.
+ * Reads a node in Nomad's JSON format; see {@code engine/docs/measure/place.md#nodes}. By default a node is ready and
+ * eligible, is in datacenter {@code dc1} and node pool {@code default}, and reserves nothing.
  */
 final class NodeDocumentReader {
     private static final String DATACENTER_DEFAULT = "dc1";

@@ -27,7 +27,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Reads a world file; see {@code engine/docs/measure/world-file.md}, Document. Unknown fields are ignored. Jobs are not
+ * Reads a world file; see {@code engine/docs/measure/place.md#the-world-file}. Unknown fields are ignored. Jobs are not
  * validated as submissions, since a world may contain jobs that an older server accepted;
  * {@link World#submissionRefusal} validates the job of the evaluation.
  */

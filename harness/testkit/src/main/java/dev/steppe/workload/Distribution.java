@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * A histogram of a public trace: each line has a frequency and then its values. {@code DistributionTest} derives the
- * tables, and {@code engine/docs/measure/workload.md} credits the traces.
+ * tables, and {@code engine/docs/measure/load.md} credits the traces.
  *
  * <p>That test needs {@code -Dsteppe.data}, a directory with the traces in {@code openb} and {@code azure_v1_arrivals}.
  */

@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 
 /**
  * Generates a fleet, the settings of its region, and jobs that all differ. Every item is a pure function of seed,
- * features and ordinal, so any thread may draw any item. {@code engine/docs/measure/workload.md} credits the traces.
+ * features and ordinal, so any thread may draw any item. {@code engine/docs/measure/load.md} credits the traces.
  *
  * <p>Ten jobs for each node request about three quarters of the fleet's CPU. Some jobs may wait in a fleet of any size:
  * for a quota, for GPUs, or because they are larger than their pool.

@@ -6,7 +6,7 @@ import dev.steppe.model.condition.Constraint;
 import java.util.List;
 
 /**
- * A request of a task for devices ({@code engine/docs/reference/capacity.md#devices}).
+ * A request of a task for devices ({@code engine/docs/reference/feasibility.md#choice-of-devices}).
  *
  * @param name {@code type}, {@code vendor/type} or {@code vendor/type/name}; omitted parts match anything
  * @param count whole instances, 1 and up; 0 only if {@code thousandths} is not 0

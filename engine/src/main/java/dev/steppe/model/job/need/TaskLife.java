@@ -3,7 +3,7 @@ package dev.steppe.model.job.need;
 import dev.steppe.base.Required;
 
 /**
- * When a task runs ({@code engine/docs/reference/capacity.md#resources-of-a-group}).
+ * When a task runs ({@code engine/docs/reference/feasibility.md#resources-of-a-group}).
  *
  * @param phase position in the lifecycle of the allocation
  * @param sidecar whether a PRESTART or POSTSTART task keeps running beside the main tasks

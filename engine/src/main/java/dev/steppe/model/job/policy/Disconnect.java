@@ -4,7 +4,7 @@ import dev.steppe.base.Required;
 import java.util.Locale;
 
 /**
- * What happens to allocations on a disconnected node ({@code engine/docs/jobs/disconnects.md#disconnected-nodes}).
+ * What happens to allocations on a disconnected node ({@code engine/docs/jobs/rescheduling.md#disconnected-nodes}).
  *
  * @param lostAfterMs how long the allocations stay unknown before they are lost; 0 = lost at once
  * @param stopOnClientAfterMs the client stops them after this long without contact to a server; 0 = never. Excludes
