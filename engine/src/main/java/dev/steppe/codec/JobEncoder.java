@@ -1,8 +1,8 @@
 package dev.steppe.codec;
 
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobTemplateCache;
 import dev.steppe.model.job.TaskGroup;
-import dev.steppe.model.job.TemplateCache;
 import java.util.IdentityHashMap;
 
 /**
@@ -13,7 +13,7 @@ final class JobEncoder {
     /** Bounds what stays of jobs that never reach the log. */
     private static final int KEPT_MAX_BYTES = 1 << 20;
 
-    private final TemplateCache<byte[]> encodedGroups = new TemplateCache<>();
+    private final JobTemplateCache<byte[]> encodedGroups = new JobTemplateCache<>();
     private final IdentityHashMap<Job, byte[]> kept = new IdentityHashMap<>(); // look-up only
     private int keptBytes;
 

@@ -1,8 +1,8 @@
 package dev.steppe.feasible;
 
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobTemplateCache;
 import dev.steppe.model.job.TaskGroup;
-import dev.steppe.model.job.TemplateCache;
 import dev.steppe.model.job.need.DeviceAsk;
 import dev.steppe.model.node.NodeRow;
 import java.util.HashMap;
@@ -19,7 +19,7 @@ public final class ConditionCache {
     private static final int PASSES_MAX = 1 << 17;
     private static final int PASSES_PER_NODE = 8;
 
-    private final TemplateCache<Numbered> byTemplate = new TemplateCache<>();
+    private final JobTemplateCache<Numbered> byTemplate = new JobTemplateCache<>();
     private final Map<GroupRequirements, Numbered> byRequirements = new HashMap<>(); // look-up only, never iterated
     private final Map<DeviceAsk, DeviceMatch> deviceMatches = new HashMap<>(); // look-up only, never iterated
     private @Nullable ConditionParser conditionParser;

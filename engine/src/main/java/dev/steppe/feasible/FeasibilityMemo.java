@@ -1,9 +1,9 @@
 package dev.steppe.feasible;
 
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobTemplateCache;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
-import dev.steppe.model.job.TemplateCache;
 import dev.steppe.state.NodePartitions;
 import dev.steppe.state.StateView;
 import dev.steppe.state.proposal.ProposedState;
@@ -23,7 +23,7 @@ public final class FeasibilityMemo {
 
     private final Map<Requirements, FamilyVerdictCache> byRequirements =
             new HashMap<>(); // look-up only, never iterated
-    private final TemplateCache<FamilyVerdictCache> byTemplate = new TemplateCache<>();
+    private final JobTemplateCache<FamilyVerdictCache> byTemplate = new JobTemplateCache<>();
     /** The least recently used first. */
     private final Map<@Nullable List<String>, NodeFamilies> byTargets = new LinkedHashMap<>(16, 0.75f, true);
 

@@ -147,7 +147,7 @@ final class PlanEffect {
     private void stops() {
         List<Plan.Stop> stops = plan.stops();
         for (int i = 0; i < stops.size(); i++) {
-            if (verdict.holdsStop(i)) {
+            if (verdict.acceptsStop(i)) {
                 Plan.Stop stop = stops.get(i);
                 AllocationEdit row = AllocationRows.named(entry, stop.id());
                 if (!row.isServerTerminal() || !entry.state().follows(ApplyRule.STOPS_COUNT_ONCE)) {
@@ -162,7 +162,7 @@ final class PlanEffect {
     private void updates() {
         List<Plan.InPlace> updates = plan.updates();
         for (int i = 0; i < updates.size(); i++) {
-            if (verdict.holdsUpdate(i)) {
+            if (verdict.acceptsUpdate(i)) {
                 update(updates.get(i));
             }
         }
@@ -223,7 +223,7 @@ final class PlanEffect {
     private void marks() {
         List<Plan.Mark> marks = plan.marks();
         for (int i = 0; i < marks.size(); i++) {
-            if (verdict.holdsMark(i)) {
+            if (verdict.acceptsMark(i)) {
                 mark(marks.get(i));
                 hasChangedAllocations = true;
             }
@@ -279,11 +279,11 @@ final class PlanEffect {
         int row = 0;
         while (row < places.size()) {
             for (; eviction < evictions.size() && evictions.get(eviction).place() == row; eviction++) {
-                if (verdict.holdsPlace(row)) {
+                if (verdict.acceptsPlace(row)) {
                     evict(evictions.get(eviction).id(), idOf(firstSequence + row));
                 }
             }
-            int count = verdict.holdsPlace(row) ? place(row, firstSequence + row) : 0;
+            int count = verdict.acceptsPlace(row) ? place(row, firstSequence + row) : 0;
             placedCount += count;
             row += Math.max(1, count);
         }
@@ -335,7 +335,7 @@ final class PlanEffect {
 
     private int endOfRepeats(int row) {
         int end = row + 1;
-        while (end < places.size() && places.repeats(end) && verdict.holdsPlace(end)) {
+        while (end < places.size() && places.repeats(end) && verdict.acceptsPlace(end)) {
             end++;
         }
         return end;

@@ -10,7 +10,7 @@ import dev.steppe.fsm.ValidationContext;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.leader.node.PendingRegistrations;
 import dev.steppe.model.job.Job;
-import dev.steppe.model.job.TemplateCache;
+import dev.steppe.model.job.JobTemplateCache;
 import dev.steppe.model.job.ValidJobs;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
@@ -30,7 +30,7 @@ final class RequestValidator {
     private final ValidJobs valid = new ValidJobs();
 
     /** The templates of which a job was decoded; a valid job has a group. */
-    private final TemplateCache<Decoded> decoded = new TemplateCache<>();
+    private final JobTemplateCache<Decoded> decoded = new JobTemplateCache<>();
 
     private final WireWriter names = new WireWriter(scratch);
 

@@ -122,14 +122,14 @@ final class MultiregionWatcher implements RolloutWatcher {
             known.changed(deployment, nowMs);
         } else if (mayHaveWork(deployment)) {
             RolloutEvaluator rollout = new RolloutEvaluator(
-                    settings, intentOutbox, deployment, membership, seen, isHeirOf(membership.rolloutId()));
+                    settings, intentOutbox, deployment, membership, seen, inheritsSubmissionOf(membership.rolloutId()));
             rollouts.add(rollout);
             rollout.wake(nowMs);
         }
     }
 
     /** Whether an earlier leader of this region coordinated the submission of this rollout. */
-    private boolean isHeirOf(String rolloutId) {
+    private boolean inheritsSubmissionOf(String rolloutId) {
         return rolloutId.startsWith(ownRegion + "-") && !rolloutId.startsWith(ownRegion + "-" + term + "-");
     }
 

@@ -33,12 +33,12 @@ record RegionStatus(String region, boolean isRead, @Nullable Deployment deployme
     }
 
     /** Whether an operator has paused it while it waited: the others wait as well, without a limit. */
-    boolean isHeld() {
+    boolean isPausedWhileWaiting() {
         return deployment != null && deployment.isHeld();
     }
 
     /** Whether it was complete and waits for the others, and now lacks healthy allocations. */
-    boolean isInDoubt() {
+    boolean hasLostHealth() {
         return deployment != null && deployment.status().isAwaitingOthers() && !deployment.isHealthy();
     }
 

@@ -41,7 +41,7 @@ final class RolloutEvaluator implements IntentOutbox.ResponseHandler {
 
     /**
      * @param seen gets what every look shows
-     * @param isHeir whether an earlier leader of this region coordinated the submission
+     * @param inheritsSubmission whether an earlier leader of this region coordinated the submission
      */
     RolloutEvaluator(
             WatcherSettings settings,
@@ -49,9 +49,9 @@ final class RolloutEvaluator implements IntentOutbox.ResponseHandler {
             Deployment own,
             RolloutMembership rollout,
             SeenRollouts seen,
-            boolean isHeir) {
+            boolean inheritsSubmission) {
         this.seen = seen;
-        memory = new RolloutMemory(isHeir);
+        memory = new RolloutMemory(inheritsSubmission);
         this.settings = settings;
         this.intentOutbox = outbox;
         this.own = own;

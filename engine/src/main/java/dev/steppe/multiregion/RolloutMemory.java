@@ -6,21 +6,21 @@ import java.util.TreeSet;
 
 /** What a region remembers of a rollout between two looks. Lost with the leadership. Owned by its evaluator. */
 final class RolloutMemory {
-    private final boolean isHeir;
+    private final boolean inheritsSubmission;
     private final List<String> started = new ArrayList<>();
     private final TreeSet<String> dropped = new TreeSet<>();
     private boolean hasFailedOthers;
 
     /**
-     * @param isHeir whether an earlier leader of this region coordinated the submission, so that nobody else completes
-     *     what it began
+     * @param inheritsSubmission whether an earlier leader of this region coordinated the submission, so that nobody
+     *     else completes what it began
      */
-    RolloutMemory(boolean isHeir) {
-        this.isHeir = isHeir;
+    RolloutMemory(boolean inheritsSubmission) {
+        this.inheritsSubmission = inheritsSubmission;
     }
 
-    boolean isHeir() {
-        return isHeir;
+    boolean inheritsSubmission() {
+        return inheritsSubmission;
     }
 
     /** Regions known to be past pending from earlier reads and answers. */

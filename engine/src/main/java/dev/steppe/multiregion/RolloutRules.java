@@ -59,7 +59,7 @@ final class RolloutRules {
             return handOff(status, memory);
         }
         if (!status.self().is(DeploymentStatus.BLOCKED)) {
-            return memory.isHeir() ? completeStart(status, memory) : AWAIT;
+            return memory.inheritsSubmission() ? completeStart(status, memory) : AWAIT;
         }
         return status.isComplete() ? new RolloutStep.Prepare() : handOff(status, memory);
     }
@@ -105,8 +105,8 @@ final class RolloutRules {
             if (i != status.rollout().position()
                     && other.isAtLeast(DeploymentStatus.BLOCKED)
                     && !other.isTerminal()
-                    && !other.isInDoubt()
-                    && !other.isHeld()
+                    && !other.hasLostHealth()
+                    && !other.isPausedWhileWaiting()
                     && !status.isReachedByFailure(i)) {
                 waiting.add(other.region());
             }
@@ -114,7 +114,7 @@ final class RolloutRules {
         if (!waiting.isEmpty()) {
             return new RolloutStep.Release(waiting);
         }
-        return !status.isInDoubt() && !status.isHeld() ? new RolloutStep.Finish() : AWAIT;
+        return !status.hasLostHealth() && !status.isPausedWhileWaiting() ? new RolloutStep.Finish() : AWAIT;
     }
 
     /** What a region still does for the others after its own deployment has ended. */
@@ -160,7 +160,8 @@ final class RolloutRules {
     }
 
     private static RolloutStep handOff(RolloutStatus status, RolloutMemory memory) {
-        List<String> targets = isFrozen(status) || status.isInDoubt() ? List.of() : status.startable(memory.started());
+        List<String> targets =
+                isFrozen(status) || status.hasLostHealth() ? List.of() : status.startable(memory.started());
         return targets.isEmpty() ? AWAIT : new RolloutStep.Start(targets);
     }
 

@@ -74,7 +74,7 @@ final class RolloutStatus {
             case HOLD -> false;
             case FAIL -> true;
         };
-        return regions.stream().noneMatch(region -> region.isRollingOut() || region.isHeld())
+        return regions.stream().noneMatch(region -> region.isRollingOut() || region.isPausedWhileWaiting())
                 && (allRead() || failsUnread);
     }
 
@@ -129,18 +129,18 @@ final class RolloutStatus {
     /** Whether every participating region is complete: the barrier. Detached regions do not participate. */
     boolean isComplete() {
         return regions.stream().allMatch(region -> region.isDetached() || region.isAtLeast(DeploymentStatus.BLOCKED))
-                && !isHeld()
-                && !isInDoubt();
+                && !isPausedWhileWaiting()
+                && !hasLostHealth();
     }
 
     /** Whether an operator has paused a region that waits. */
-    boolean isHeld() {
-        return regions.stream().anyMatch(RegionStatus::isHeld);
+    boolean isPausedWhileWaiting() {
+        return regions.stream().anyMatch(RegionStatus::isPausedWhileWaiting);
     }
 
     /** Whether a region that was complete has lost healthy allocations: it recovers, or fails. */
-    boolean isInDoubt() {
-        return regions.stream().anyMatch(RegionStatus::isInDoubt);
+    boolean hasLostHealth() {
+        return regions.stream().anyMatch(RegionStatus::hasLostHealth);
     }
 
     /**
@@ -172,7 +172,7 @@ final class RolloutStatus {
             if (targets.size() >= slots) {
                 break;
             }
-            if (status.is(DeploymentStatus.PENDING) && !status.isHeld()) {
+            if (status.is(DeploymentStatus.PENDING) && !status.isPausedWhileWaiting()) {
                 targets.add(status.region());
             } else if (!status.isPastPending() && !started.contains(status.region())) {
                 break;

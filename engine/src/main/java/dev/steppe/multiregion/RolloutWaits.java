@@ -81,11 +81,11 @@ final class RolloutWaits {
         if (!unread.isEmpty()) {
             return unread + ", which cannot be reached";
         }
-        String held = names(other -> other.isHeld() || other.is(DeploymentStatus.PAUSED));
+        String held = names(other -> other.isPausedWhileWaiting() || other.is(DeploymentStatus.PAUSED));
         if (!held.isEmpty()) {
             return held + ", which an operator paused";
         }
-        String inDoubt = names(RegionStatus::isInDoubt);
+        String inDoubt = names(RegionStatus::hasLostHealth);
         return inDoubt.isEmpty() ? "" : inDoubt + " to become healthy again";
     }
 

@@ -351,12 +351,12 @@ final class Submission implements IntentOutbox.ResponseHandler {
      */
     private void confirmed(Answered response, long nowMs) {
         RegionView view = response.view();
-        boolean isHeld = phase == Phase.STARTING
+        boolean isPausedWhileWaiting = phase == Phase.STARTING
                 && response.outcome() == VerbOutcome.REFUSED
                 && view != null
                 && view.deployment() != null
                 && view.deployment().isHeld();
-        if (response.outcome() == VerbOutcome.UNKNOWN || isHeld) {
+        if (response.outcome() == VerbOutcome.UNKNOWN || isPausedWhileWaiting) {
             retryMs = nowMs + settings.tickMs();
             return;
         }

@@ -216,7 +216,7 @@ final class GangReconciler {
             return stop != null
                     && stop.lost()
                     && view.follows(ApplyRule.LOSSES_ARE_BOUNDED)
-                    && Losses.isLastLife(job, row);
+                    && Losses.isGivenUpIfLost(job, row);
         }
 
         /** Whether a follow-up will replace a member: after its reschedule delay, or once its client has stopped it. */

@@ -175,7 +175,7 @@ final class EquivalenceSearch {
         EquivalentNodes promising = null;
         for (int i = 0; i < all.size(); i++) {
             EquivalentNodes equivalentNodes = all.get(i);
-            if (!equivalentNodes.putOff()) {
+            if (!equivalentNodes.deferScan()) {
                 offer(equivalentNodes, filter);
             } else if (promising == null || equivalentNodes.scoreAtMost() > promising.scoreAtMost()) {
                 promising = equivalentNodes;

@@ -107,7 +107,7 @@ final class EquivalentNodes implements CandidateEvaluator {
      * Must precede {@link #compare} for each allocation. Returns whether that would scan the nodes; it is then needed
      * only if they {@link #mayReach} the best score of the others.
      */
-    boolean putOff() {
+    boolean deferScan() {
         if (scoreClass == null) {
             return false;
         }
@@ -131,7 +131,7 @@ final class EquivalentNodes implements CandidateEvaluator {
         return isPutOff;
     }
 
-    /** While the scan is {@link #putOff}: no node has a higher score. */
+    /** While the scan is {@link #deferScan}: no node has a higher score. */
     int scoreAtMost() {
         return scoreAtMost;
     }

@@ -370,7 +370,7 @@ final class GroupTerms implements NodeSearch.Judge {
      * What the node offers the request besides CPU, memory and disk once the allocations {@code gone} are removed, or
      * what it lacks.
      */
-    NodeOffer share(int ordinal, List<Allocation> gone) {
+    NodeOffer offerOn(int ordinal, List<Allocation> gone) {
         if (!gone.isEmpty() || needs.isEverywhere()) {
             return assignable.on(ordinal, gone, request.ordinal(), !gone.isEmpty() && mayTakeOver());
         }
@@ -525,7 +525,7 @@ final class GroupTerms implements NodeSearch.Judge {
         if (full.get(ordinal)) {
             return NodeSearch.NO_OPTION;
         }
-        if (share(ordinal, List.of()) instanceof NodeOffer.Given given) {
+        if (offerOn(ordinal, List.of()) instanceof NodeOffer.Given given) {
             return needs.deviceWeights() == 0 ? score : scoreWith(given, ordinal, Scorer.ABSENT, null);
         }
         full.set(ordinal);
@@ -561,7 +561,7 @@ final class GroupTerms implements NodeSearch.Judge {
             return score(
                     ordinal, attempt.nodes().fullness(ordinal, requestedOn(ordinal)), Scorer.ABSENT, victims, null);
         }
-        return share(ordinal, gone) instanceof NodeOffer.Given given
+        return offerOn(ordinal, gone) instanceof NodeOffer.Given given
                 ? scoreWith(given, ordinal, victims, null)
                 : NodeSearch.NO_OPTION;
     }

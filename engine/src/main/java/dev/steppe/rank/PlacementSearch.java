@@ -234,7 +234,7 @@ public final class PlacementSearch {
         if (best == NodeSearch.NONE) {
             return null;
         }
-        return equivalenceSearch != null && terms.share(best, List.of()) instanceof NodeOffer.Given given
+        return equivalenceSearch != null && terms.offerOn(best, List.of()) instanceof NodeOffer.Given given
                 ? new PlacementChoice(
                         rows.row(best), best, equivalenceSearch.bestScore(), terms.requested(), given.held(), List.of())
                 : choiceOf(terms, best, NO_VICTIMS);
@@ -328,7 +328,7 @@ public final class PlacementSearch {
     /** The placement on the node once the victims of {@code capacity} are removed; null if the request does not fit. */
     private @Nullable PlacementChoice choiceOf(GroupTerms terms, int ordinal, PreemptionSelector.Capacity capacity) {
         boolean isOption = isWithoutVictims(capacity) || capacity.isEnough();
-        if (!isOption || !(terms.share(ordinal, capacity.gone()) instanceof NodeOffer.Given given)) {
+        if (!isOption || !(terms.offerOn(ordinal, capacity.gone()) instanceof NodeOffer.Given given)) {
             return null;
         }
         int score = terms.scoreWith(given, ordinal, capacity.term(), null);
@@ -393,13 +393,13 @@ public final class PlacementSearch {
     /** Whether the node lacks CPU, memory, disk or named amounts for the request, and nothing else. */
     public boolean lacksOnlyAmounts(Wish request, int nodeOrdinal) {
         GroupTerms terms = termsOf(request);
-        return terms.share(nodeOrdinal, List.of()) instanceof NodeOffer.Missing missing
+        return terms.offerOn(nodeOrdinal, List.of()) instanceof NodeOffer.Missing missing
                 ? missing.isAmount()
                 : shortageOfAmounts(terms, nodeOrdinal) != null;
     }
 
     private @Nullable String shortage(GroupTerms terms, int nodeOrdinal) {
-        return terms.share(nodeOrdinal, List.of()) instanceof NodeOffer.Missing missing
+        return terms.offerOn(nodeOrdinal, List.of()) instanceof NodeOffer.Missing missing
                 ? missing.what()
                 : shortageOfAmounts(terms, nodeOrdinal);
     }
@@ -426,7 +426,7 @@ public final class PlacementSearch {
             }
         }
         terms.begin(request);
-        if (terms.share(nodeOrdinal, capacity.gone()) instanceof NodeOffer.Given given) {
+        if (terms.offerOn(nodeOrdinal, capacity.gone()) instanceof NodeOffer.Given given) {
             int score = terms.scoreWith(given, nodeOrdinal, capacity.term(), scores);
             scores.put("normalized-score", score);
         }

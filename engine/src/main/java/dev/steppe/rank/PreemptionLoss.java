@@ -8,7 +8,7 @@ import dev.steppe.model.job.Resources;
  */
 public final class PreemptionLoss {
     /** Greater than any loss: preemption does not help, or is not needed. */
-    public static final long NONE_HELP = Long.MAX_VALUE;
+    public static final long IMPOSSIBLE = Long.MAX_VALUE;
 
     private static final int AMOUNT_BITS = 36;
     private static final int COUNT_BITS = 12;

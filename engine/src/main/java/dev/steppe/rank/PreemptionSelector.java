@@ -93,7 +93,7 @@ final class PreemptionSelector {
 
     /** Records that the request does not fit on the node even with preemption. */
     void refuse(int ordinal) {
-        losses.set(ordinal, PreemptionLoss.NONE_HELP, NO_CAPACITY);
+        losses.set(ordinal, PreemptionLoss.IMPOSSIBLE, NO_CAPACITY);
     }
 
     /**
@@ -117,7 +117,7 @@ final class PreemptionSelector {
 
     /** Adds to {@code options} every node whose loss may be the least; returns the exact loss on a likely winner. */
     private long findOptions(Wish request, NodeFilter filter, GroupTerms terms, NodeSearch nodes, BitSet options) {
-        long known = PreemptionLoss.NONE_HELP;
+        long known = PreemptionLoss.IMPOSSIBLE;
         BitSet changed = nodes.changedNodes();
         int[] few = nodes.isIndexed() ? filter.onlyNodes() : null;
         for (Map.Entry<Integer, BitSet> tier : search.tiers(request, proposal).entrySet()) {
@@ -182,14 +182,14 @@ final class PreemptionSelector {
         if (losses.capacity(ordinal) == null) {
             Capacity capacity = on(ordinal, request);
             Victims victims = capacity.victims();
-            losses.set(ordinal, victims == null ? PreemptionLoss.NONE_HELP : victims.loss(), capacity);
+            losses.set(ordinal, victims == null ? PreemptionLoss.IMPOSSIBLE : victims.loss(), capacity);
         }
         return losses.loss(ordinal);
     }
 
     /** The node with the highest score among those with this loss; the first among equals. */
     private int bestOf(long loss, Wish request, BitSet options, GroupTerms terms, NodeSearch nodes) {
-        if (loss == PreemptionLoss.NONE_HELP) {
+        if (loss == PreemptionLoss.IMPOSSIBLE) {
             return NodeSearch.NONE;
         }
         // The loss contains only the highest priority of several victims; the others hardly change the term.

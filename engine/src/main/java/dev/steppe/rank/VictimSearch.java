@@ -42,7 +42,7 @@ public interface VictimSearch {
 
     /**
      * A closer lower bound of the {@link PreemptionLoss} of {@link #victims}, much cheaper to compute;
-     * {@link PreemptionLoss#NONE_HELP} only if there are no victims.
+     * {@link PreemptionLoss#IMPOSSIBLE} only if there are no victims.
      */
     long lossAtLeast(Wish request, GroupRequest needs, int nodeOrdinal, ProposedState proposal);
 

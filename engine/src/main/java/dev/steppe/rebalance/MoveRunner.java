@@ -302,7 +302,7 @@ public final class MoveRunner {
                 // The first of the line may wait for the very allocation that a later move replaces.
                 for (AllocationId id : version == null
                         ? List.<AllocationId>of()
-                        : budgetOf(version).ailing()) {
+                        : budgetOf(version).notServing()) {
                     Item item = moves.item(id);
                     if (item != null && item.move().phase() == Phase.WAITING && job.underWay.isEmpty()) {
                         due.add(item);

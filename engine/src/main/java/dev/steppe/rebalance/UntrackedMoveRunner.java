@@ -39,7 +39,7 @@ final class UntrackedMoveRunner {
     private final Set<JobKey> jobs = new HashSet<>(); // of the last round; look-up only
     private final Set<AllocationId> proposed = new HashSet<>(); // look-up only
     /** The jobs that could spare nothing, and have not changed since. */
-    private final Set<JobKey> strained = new HashSet<>(); // look-up only
+    private final Set<JobKey> jobsWithoutBudget = new HashSet<>(); // look-up only
 
     private @Nullable PlacementTrial trial;
     private boolean isConcerned;
@@ -75,7 +75,7 @@ final class UntrackedMoveRunner {
         if (!open.isEmpty()) {
             for (AllocationCursor row = view.journal().allocationCursor(); row.next(); ) {
                 isConcerned |= jobs.contains(row.job());
-                strained.remove(row.job());
+                jobsWithoutBudget.remove(row.job());
             }
         }
     }
@@ -86,7 +86,7 @@ final class UntrackedMoveRunner {
             open.put(move.position(), id);
         }
         proposed.remove(id);
-        strained.clear();
+        jobsWithoutBudget.clear();
         isConcerned = true;
     }
 
@@ -98,7 +98,7 @@ final class UntrackedMoveRunner {
         if (nowMs >= repeatMs) {
             repeatMs = nowMs + REPEAT_MS;
             proposed.clear();
-            strained.clear();
+            jobsWithoutBudget.clear();
         }
         isConcerned = false;
         Round round = new Round(view);
@@ -137,7 +137,7 @@ final class UntrackedMoveRunner {
                     && isFirstOfTarget
                     && !row.history().transition().migrate()
                     && !proposed.contains(row.id())
-                    && !strained.contains(row.slot().job())) {
+                    && !jobsWithoutBudget.contains(row.slot().job())) {
                 decide(row, toNodeId);
             }
         }
@@ -145,7 +145,7 @@ final class UntrackedMoveRunner {
         private void decide(Allocation row, String toNodeId) {
             String obstacle = MoveCommands.obstacle(view, row, true);
             if (obstacle == null && !UntrackedMoves.canSpare(view, row)) {
-                strained.add(row.slot().job());
+                jobsWithoutBudget.add(row.slot().job());
                 return;
             }
             String refusal = obstacle == null ? refusal(row, toNodeId) : obstacle;

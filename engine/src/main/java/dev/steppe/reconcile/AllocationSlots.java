@@ -64,7 +64,7 @@ final class AllocationSlots {
     }
 
     /** Whether it has a holder, not counting a canary. */
-    boolean isHeld(int ordinal) {
+    boolean isTaken(int ordinal) {
         return held.get(ordinal);
     }
 

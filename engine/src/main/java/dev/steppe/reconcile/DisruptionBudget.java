@@ -46,7 +46,7 @@ public final class DisruptionBudget {
     private final @Nullable Deployment active;
     private final Map<String, Tally> tallies = new HashMap<>(); // by group; look-up only
     private final Set<AllocationId> onTrial = new HashSet<>(); // look-up only
-    private final List<AllocationId> ailing = new ArrayList<>();
+    private final List<AllocationId> notServing = new ArrayList<>();
 
     /** The live allocations of one group that stay. */
     private static final class Tally {
@@ -88,7 +88,7 @@ public final class DisruptionBudget {
             if (isServing(row)) {
                 tally.serving.set(row.ordinal());
             } else {
-                ailing.add(row.id());
+                notServing.add(row.id());
             }
         }
     }
@@ -116,13 +116,13 @@ public final class DisruptionBudget {
     private boolean isSettled(AllocationCursor row) {
         return row.status().health() != Health.UNKNOWN
                 && row.status().client() != ClientStatus.UNKNOWN
-                && !isSpoiled(row)
+                && !hasUnhealthyReplacement(row)
                 && !competesWithReplacement(row)
                 && stays(row);
     }
 
     /** Whether the active deployment or a move has put an unhealthy allocation in the place of another. */
-    private boolean isSpoiled(AllocationCursor row) {
+    private boolean hasUnhealthyReplacement(AllocationCursor row) {
         if (row.status().health() != Health.UNHEALTHY || !state.follows(ApplyRule.MOVES_SECURE_SUCCESSORS)) {
             return false;
         }
@@ -141,8 +141,8 @@ public final class DisruptionBudget {
     }
 
     /** The live allocations that do not serve. A move of one of them takes nothing more from its group. */
-    public List<AllocationId> ailing() {
-        return ailing;
+    public List<AllocationId> notServing() {
+        return notServing;
     }
 
     /** How many other names of its group have a healthy allocation that stays. */
@@ -181,7 +181,7 @@ public final class DisruptionBudget {
         Tally tally = tallyOf(row.group());
         if (group == null || moves.leaving().contains(row.id())) {
             return false;
-        } else if (onTrial.contains(row.id()) || isSpoiled(row)) {
+        } else if (onTrial.contains(row.id()) || hasUnhealthyReplacement(row)) {
             return true; // It counts as lacking already.
         } else if (group.count() - tally.settledCount
                 >= group.policies().migrate().maxParallel()) {

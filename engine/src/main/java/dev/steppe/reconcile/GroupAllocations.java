@@ -314,7 +314,7 @@ final class GroupAllocations extends GroupStep {
             }
         }
         for (int position = holders.nextSetBit(0); position >= 0; position = holders.nextSetBit(position + 1)) {
-            if (isDoubled(position)) {
+            if (isUnknownAndReplaced(position)) {
                 continue;
             }
             if (isCanarying && isCanary(position)) {
@@ -325,7 +325,7 @@ final class GroupAllocations extends GroupStep {
         }
         // A predecessor that has reconnected may run under the name again.
         for (Allocation last : givenUp) {
-            if (!slots.isHeld(last.slot().ordinal())) {
+            if (!slots.isTaken(last.slot().ordinal())) {
                 slots.take(last.slot().ordinal());
                 untainted.set(allocations.positionOf(last.id()));
                 count(Change.LOST_TOO_OFTEN, 1);
@@ -348,7 +348,7 @@ final class GroupAllocations extends GroupStep {
     }
 
     /** Whether it is unknown, and its replacement has taken over its name. */
-    boolean isDoubled(int position) {
+    boolean isUnknownAndReplaced(int position) {
         return allocations.status(position).client() == ClientStatus.UNKNOWN
                 && isReplaced(allocations.record(position));
     }

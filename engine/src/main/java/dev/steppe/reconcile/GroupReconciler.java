@@ -160,7 +160,8 @@ final class GroupReconciler extends GroupStep {
         BitSet untainted = members.untainted;
         for (int position = untainted.nextSetBit(0); position >= 0; position = untainted.nextSetBit(position + 1)) {
             // An unknown allocation with a running replacement is not updated: it will be stopped when it reconnects.
-            boolean isLeft = context.isHalted() || members.isDoubled(position) || members.isLeaving(position);
+            boolean isLeft =
+                    context.isHalted() || members.isUnknownAndReplaced(position) || members.isLeaving(position);
             switch (isLeft ? SpecDifference.Verdict.NONE : members.difference.of(position)) {
                 case NONE -> {}
                 case IN_PLACE -> inPlace.set(position);
@@ -267,23 +268,23 @@ final class GroupReconciler extends GroupStep {
 
     /** Collects what to place: replacements for failed and lost allocations, then allocations for free names. */
     private void collectItems() {
-        BitSet held = members.holders();
-        removeTriedCanaries(held);
-        held.andNot(AllocationColumns.where(held, members::isDoubled));
-        int keptCount = held.cardinality() + members.endedNames.cardinality();
-        int heldCount = keptCount;
+        BitSet kept = members.holders();
+        removeTriedCanaries(kept);
+        kept.andNot(AllocationColumns.where(kept, members::isUnknownAndReplaced));
+        int keptCount = kept.cardinality() + members.endedNames.cardinality();
+        int filledCount = keptCount;
         List<Allocation> lost = new ArrayList<>();
         for (Allocation allocation : sorted(members.lost)) {
             boolean waits = members.lostWaits.hasBegun(allocation);
-            boolean isGivenUp = isLastLife(allocation);
+            boolean isGivenUp = isGivenUpIfLost(allocation);
             if (isGivenUp && allocation.slot().ordinal() < group.count()) {
-                heldCount++;
+                filledCount++;
                 count(Change.LOST_TOO_OFTEN, 1);
             } else if (allocation.history().next() == null
                     && !waits
                     && !isGivenUp
-                    && heldCount < countMax(allocation)) {
-                heldCount++;
+                    && filledCount < countMax(allocation)) {
+                filledCount++;
                 lost.add(allocation);
             } else if (allocation.history().next() == null) {
                 // The second holder of another name may move there.
@@ -292,8 +293,8 @@ final class GroupReconciler extends GroupStep {
         }
         sorted(members.rescheduledNow).forEach(row -> items.add(new Item(nameOf(row), row, Cause.RESCHEDULED)));
         lost.forEach(row -> items.add(new Item(nameOf(row), row, Cause.LOST)));
-        extraCount = Math.max(0, heldCount - Math.max(keptCount, group.count()));
-        addMissing(heldCount);
+        extraCount = Math.max(0, filledCount - Math.max(keptCount, group.count()));
+        addMissing(filledCount);
     }
 
     /**
@@ -310,12 +311,12 @@ final class GroupReconciler extends GroupStep {
      * Adds items until the current and the serving version reach their counts. Consecutive names without a predecessor
      * share an item, so the cost does not depend on how many are missing.
      */
-    private void addMissing(int heldCount) {
+    private void addMissing(int filledCount) {
         boolean isBeside =
                 update.isCanarying() && !context.isHalted() && members.serving().hasVersionFor(null);
         int servingCount = isBeside ? Math.min(members.serving().count(), countMax(null)) : 0;
         int wantedCount = Math.max(group.count(), servingCount);
-        if (heldCount >= wantedCount) {
+        if (filledCount >= wantedCount) {
             return;
         }
         NavigableMap<Integer, Allocation> predecessors = predecessors();
@@ -325,9 +326,9 @@ final class GroupReconciler extends GroupStep {
                 waitingCount++;
             }
         }
-        boolean areRepairsFirst = (update.isHeld() || waitingCount > 0) && !update.isCanarying();
-        int repairCount = areRepairsFirst ? wantedCount - heldCount : 0;
-        for (int count = heldCount + waitingCount + addRepairs(predecessors, repairCount);
+        boolean areRepairsFirst = (update.isPausedOrFailed() || waitingCount > 0) && !update.isCanarying();
+        int repairCount = areRepairsFirst ? wantedCount - filledCount : 0;
+        for (int count = filledCount + waitingCount + addRepairs(predecessors, repairCount);
                 count < wantedCount;
                 count++) {
             boolean isExtra = count >= group.count();
@@ -356,7 +357,7 @@ final class GroupReconciler extends GroupStep {
     private int addRepairs(Map<Integer, Allocation> predecessors, int countMax) {
         List<Allocation> lost = predecessors.values().stream()
                 .filter(each -> isLeftUnreplaced(each)
-                        && !members.slots.isHeld(each.slot().ordinal()))
+                        && !members.slots.isTaken(each.slot().ordinal()))
                 .filter(each ->
                         each.slot().ordinal() < group.count() || each.origin().isOf(job))
                 .limit(Math.max(0, countMax))
@@ -382,7 +383,7 @@ final class GroupReconciler extends GroupStep {
     private NavigableMap<Integer, Allocation> predecessors() {
         Int2IntHashMap last = new Int2IntHashMap(-1); // its order has no effect
         for (int position = positions.nextSetBit(0); position >= 0; position = positions.nextSetBit(position + 1)) {
-            if (!members.slots.isHeld(allocations.ordinal(position))
+            if (!members.slots.isTaken(allocations.ordinal(position))
                     && !allocations.origin(position).canary()
                     && allocations.status(position).cause() != StopCause.MOVE_GIVEN_UP) {
                 last.put(allocations.ordinal(position), position);
@@ -426,7 +427,7 @@ final class GroupReconciler extends GroupStep {
 
     /** The names of new canaries; must be chosen before those of other new allocations. */
     private int[] canaryNames(int missingCount) {
-        if (missingCount == 0 || update.isHeld()) {
+        if (missingCount == 0 || update.isPausedOrFailed()) {
             return new int[0];
         }
         BitSet replaced = new BitSet();

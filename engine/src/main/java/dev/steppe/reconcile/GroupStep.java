@@ -34,10 +34,10 @@ abstract class GroupStep {
     }
 
     /** Whether the name of the live allocation would not be placed again after its loss. */
-    final boolean isLastLife(Allocation live) {
+    final boolean isGivenUpIfLost(Allocation live) {
         return group.maxLosses() > 0
                 && input.rules().test(ApplyRule.LOSSES_ARE_BOUNDED)
-                && Losses.isLastLife(job, live);
+                && Losses.isGivenUpIfLost(job, live);
     }
 
     final void count(Change change, int amount) {

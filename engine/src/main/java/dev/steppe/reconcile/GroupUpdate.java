@@ -37,7 +37,7 @@ public final class GroupUpdate extends GroupStep {
     }
 
     /** Whether the current version is paused or has failed: no allocation is replaced for it. */
-    boolean isHeld() {
+    boolean isPausedOrFailed() {
         return context.isPaused() || context.isFailed();
     }
 
@@ -48,7 +48,7 @@ public final class GroupUpdate extends GroupStep {
 
     /** Whether outdated allocations are replaced, within the {@link #limit}. */
     boolean isRolling() {
-        return !isHeld() && !isCanarying;
+        return !isPausedOrFailed() && !isCanarying;
     }
 
     /** Whether new and updated allocations belong to the active deployment, or to the one that is created. */
@@ -81,7 +81,7 @@ public final class GroupUpdate extends GroupStep {
 
     /** How many allocations may be replaced now, beside those that were {@linkplain #note noted}. */
     int limit() {
-        if (isHeld() || hasUnhealthy) {
+        if (isPausedOrFailed() || hasUnhealthy) {
             return 0;
         }
         if (group.update().isNone()) {

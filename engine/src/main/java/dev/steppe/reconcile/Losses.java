@@ -36,7 +36,7 @@ public final class Losses {
     }
 
     /** Whether the live allocation would be {@linkplain #isGivenUp given up} if it were lost now. */
-    public static boolean isLastLife(JobVersion job, Allocation live) {
+    public static boolean isGivenUpIfLost(JobVersion job, Allocation live) {
         return reachesBound(job, live, countAfterLoss(job, live));
     }
 

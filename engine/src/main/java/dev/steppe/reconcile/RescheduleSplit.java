@@ -71,7 +71,7 @@ final class RescheduleSplit extends GroupStep {
         if (isUnknown && allocation.history().next() != null) {
             return Rescheduling.NEVER; // it was replaced when its node disconnected, and may still reconnect
         }
-        if ((disconnecting || isUnknown) && isLastLife(allocation)) {
+        if ((disconnecting || isUnknown) && isGivenUpIfLost(allocation)) {
             return Rescheduling.NEVER; // it reconnects, or is lost for the last time
         }
         if (disconnecting || (isUnknown && allocation.history().tracker().last() == History.Last.FOUND_NO_NODE)) {

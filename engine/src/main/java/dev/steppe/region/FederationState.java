@@ -137,7 +137,7 @@ public final class FederationState {
     private final RolloutChanges changes;
     private final PendingSubmissions submissions;
     private final GlobalStops stops;
-    private final RequestGate gate = new RequestGate();
+    private final RegionAuthorizer authorizer = new RegionAuthorizer();
     private final TreeMap<Long, OpenQuery> queries = new TreeMap<>();
     /** The newest view that was passed in while this server leads. */
     private @Nullable StateView newest;
@@ -163,7 +163,7 @@ public final class FederationState {
 
     /** Sets how the requests of other regions are checked from now on. */
     public void use(Acls acls) {
-        gate.use(acls);
+        authorizer.use(acls);
     }
 
     /** This server leads its region in {@code term}; {@code view} contains that term's first entry. */
@@ -173,7 +173,7 @@ public final class FederationState {
         requests.start(term);
         inbound.clear();
         queries.clear();
-        gate.clear();
+        authorizer.clear();
         newest = view;
         stops.start(view);
         changes.start(view, output);
@@ -186,7 +186,7 @@ public final class FederationState {
         requests.start(0);
         inbound.clear();
         queries.clear();
-        gate.clear();
+        authorizer.clear();
         stops.clear();
         newest = null;
         submissions.close(
@@ -428,7 +428,7 @@ public final class FederationState {
             if (!isLeading) {
                 output.addEffect(new Effect.Send(region, memberId, new NotLeader(request.id(), leaderId)));
             } else if (request instanceof JobRequest ofJob
-                    && gate.admits(region, memberId, ofJob, newest(), nowMs, output)) {
+                    && authorizer.admits(region, memberId, ofJob, newest(), nowMs, output)) {
                 accept(region, memberId, ofJob, nowMs, output);
             }
         } else if (isLeading && message instanceof Response response) {
@@ -445,8 +445,8 @@ public final class FederationState {
     }
 
     private void releaseHeld(long nowMs, FederationOutput output) {
-        for (RequestGate.Held held : gate.release(newest(), nowMs, output)) {
-            accept(held.region(), held.memberId(), held.request(), nowMs, output);
+        for (RegionAuthorizer.Deferred deferred : authorizer.release(newest(), nowMs, output)) {
+            accept(deferred.region(), deferred.memberId(), deferred.request(), nowMs, output);
         }
     }
 
@@ -472,7 +472,7 @@ public final class FederationState {
         if (isLeading) {
             see(view);
             changes.follow(view, output);
-            if (gate.mayRelease(newest())) {
+            if (authorizer.mayRelease(newest())) {
                 releaseHeld(view.logTimeMs(), output);
             }
         }
@@ -578,7 +578,7 @@ public final class FederationState {
                 unknown(request, output);
             }
         }
-        if (nowMs >= gate.nextDeadlineMs()) {
+        if (nowMs >= authorizer.nextDeadlineMs()) {
             releaseHeld(nowMs, output);
         }
         if (nowMs >= stops.nextDeadlineMs()) {
@@ -588,6 +588,6 @@ public final class FederationState {
 
     /** Log time of the next call to {@link #onTime}; {@code Long.MAX_VALUE} = none. */
     public long nextDeadlineMs() {
-        return Math.min(requests.nextDeadlineMs(), Math.min(gate.nextDeadlineMs(), stops.nextDeadlineMs()));
+        return Math.min(requests.nextDeadlineMs(), Math.min(authorizer.nextDeadlineMs(), stops.nextDeadlineMs()));
     }
 }

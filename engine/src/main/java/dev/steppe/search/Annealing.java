@@ -32,7 +32,7 @@ final class Annealing {
             .mapToDouble(i -> -StrictMath.log((i + 0.5) / 1_024))
             .toArray();
 
-    private final Arrangement now;
+    private final Arrangement current;
     private final Layout layout;
     private final Candidates candidates;
     private final Steps steps;
@@ -42,12 +42,12 @@ final class Annealing {
     /** Positive while the chains have had less than their part. */
     private double chainCredit;
 
-    Annealing(Arrangement now, Candidates candidates, Steps steps) {
-        this.now = now;
+    Annealing(Arrangement current, Candidates candidates, Steps steps) {
+        this.current = current;
         this.candidates = candidates;
         this.steps = steps;
-        layout = now.layout;
-        random = now.random;
+        layout = current.layout;
+        random = current.random;
     }
 
     /** Cools down {@code roundCount} times, each from the best arrangement, and ends there. */
@@ -61,14 +61,14 @@ final class Annealing {
                 double temperature = hot * StrictMath.pow(cold / hot, (double) stage / STAGE_COUNT);
                 runUntil(begin + length * stage / STAGE_COUNT, temperature, true);
             }
-            now.revert();
+            current.revert();
         }
     }
 
     /** Takes only steps that gain, and saves the result. */
     void descend(long stepCount) {
         runUntil(layout.stepCount + stepCount, 0, true);
-        now.revert();
+        current.revert();
     }
 
     /** The same without saving. */
@@ -80,11 +80,11 @@ final class Annealing {
     void wander(long stepCount) {
         for (long end = layout.stepCount + stepCount; layout.stepCount < end; ) {
             if (step(candidates.anyItem(), random.below(4) == 0, Double.POSITIVE_INFINITY)
-                    && now.beatsSaved(now.tolerance())) {
-                now.save();
+                    && current.beatsSaved(current.tolerance())) {
+                current.save();
             }
         }
-        now.revert();
+        current.revert();
     }
 
     private void calibrate(int sampleCount) {
@@ -92,7 +92,7 @@ final class Annealing {
         int count = 0;
         for (int i = 0; i < 10 * sampleCount && count < sampleCount; i++) {
             double change = sample();
-            if (Math.abs(change) > now.tolerance()) {
+            if (Math.abs(change) > current.tolerance()) {
                 changes[count++] = change;
             }
         }
@@ -103,9 +103,9 @@ final class Annealing {
                 .map(Math::abs)
                 .sorted()
                 .toArray();
-        double meanMoveCost = now.surcharge
+        double meanMoveCost = current.surcharge
                 + Arrays.stream(layout.variables)
-                        .mapToDouble(item -> now.problem.moveCosts[item])
+                        .mapToDouble(item -> current.problem.moveCosts[item])
                         .average()
                         .orElse(0);
         double small = count > 0 ? sizes[count / 20] : meanMoveCost > 0 ? meanMoveCost : 1;
@@ -125,18 +125,18 @@ final class Annealing {
         if (Double.isNaN(other < 0 ? steps.shiftChange(item, to) : steps.swapChange(item, other))) {
             return Double.NaN;
         }
-        double before = now.cost();
-        now.move(item, to);
+        double before = current.cost();
+        current.move(item, to);
         if (other >= 0) {
-            now.move(other, from);
+            current.move(other, from);
         }
-        double change = isUnpaid(from) ? Double.NaN : now.cost() - before;
-        now.rollBack(0);
+        double change = isUnpaid(from) ? Double.NaN : current.cost() - before;
+        current.rollBack(0);
         return change;
     }
 
     private boolean isUnpaid(int node) {
-        return layout.counts[node] == 0 && now.problem.prices[node] > 0;
+        return layout.counts[node] == 0 && current.problem.prices[node] > 0;
     }
 
     private void runUntil(long endStep, double temperature, boolean saves) {
@@ -144,8 +144,8 @@ final class Annealing {
         while (layout.stepCount < endStep) {
             long before = layout.stepCount;
             boolean isChain = chainCredit > 0;
-            if (step(candidates.item(), isChain, temperature) && saves && now.beatsSaved(now.tolerance())) {
-                now.save();
+            if (step(candidates.item(), isChain, temperature) && saves && current.beatsSaved(current.tolerance())) {
+                current.save();
             }
             chainCredit += (CHAIN_PART - (isChain ? 1 : 0)) * (layout.stepCount - before);
         }
@@ -156,14 +156,14 @@ final class Annealing {
         layout.stepCount += 2;
         int to = layout.nodeOf[item] == NO_NODE ? NO_NODE : candidates.targetFor(item);
         if (to == NO_NODE) {
-            if (now.problem.isOrdered && layout.moved.contains(item)) {
+            if (current.problem.isOrdered && layout.moved.contains(item)) {
                 steps.reorder(item);
             }
             return false;
         }
         // Emptying a node again takes many steps in a row, so none is put to use on speculation.
         double heat = isUnpaid(to) ? 0 : temperature * ALLOWANCES[random.below(ALLOWANCES.length)];
-        double allowance = heat - now.tolerance();
+        double allowance = heat - current.tolerance();
         if (isChain) {
             return steps.chain(item, to, allowance);
         } else if (layout.counts[to] == 0 || (layout.fits(item, to) && random.below(2) == 0)) {

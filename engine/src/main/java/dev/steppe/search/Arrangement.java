@@ -217,9 +217,9 @@ final class Arrangement {
 
     private void updateCostOf(int node) {
         if (node != NO_NODE) {
-            double now = costs.ofNode(node);
-            cost += now - costs.ofNodes[node];
-            costs.ofNodes[node] = now;
+            double current = costs.ofNode(node);
+            cost += current - costs.ofNodes[node];
+            costs.ofNodes[node] = current;
         }
     }
 
@@ -355,7 +355,7 @@ final class Arrangement {
             Change change = journal[i];
             boolean mayBeMissed =
                     problem.nodeCheck != null && change.from != NO_NODE; // A check may demand a neighbour.
-            if (!order.holdsAround(change.item) || (mayBeMissed && !order.holdsOn(change.from))) {
+            if (!order.isValidAround(change.item) || (mayBeMissed && !order.isValidOn(change.from))) {
                 return false;
             }
         }

@@ -18,7 +18,7 @@ final class Candidates {
     /** All such lists together have at most so many entries. */
     private static final int LISTED_MAX = 1 << 22;
 
-    private final Arrangement now;
+    private final Arrangement current;
     private final Layout layout;
     private final Problem problem;
     private final SearchRandom random;
@@ -33,11 +33,11 @@ final class Candidates {
     private int listedCount;
     private long nextRankingStep;
 
-    Candidates(Arrangement now) {
-        this.now = now;
-        layout = now.layout;
-        problem = now.problem;
-        random = now.random;
+    Candidates(Arrangement current) {
+        this.current = current;
+        layout = current.layout;
+        problem = current.problem;
+        random = current.random;
         largestFirst = largestFirst();
         openNodes = IntStream.range(0, problem.nodeCount)
                 .filter(node -> problem.isOpen[node])
@@ -72,7 +72,7 @@ final class Candidates {
         urgent.clear();
         for (int item : layout.variables) {
             boolean isWanted = problem.isOrdered && problem.roles[item] == Problem.Role.WANTED;
-            if (layout.nodeOf[item] != NO_NODE && (isWanted || now.isAtFault(item))) {
+            if (layout.nodeOf[item] != NO_NODE && (isWanted || current.isAtFault(item))) {
                 urgent.add(item);
             }
         }
@@ -164,7 +164,7 @@ final class Candidates {
     }
 
     private void rank() {
-        Costs costs = now.costs;
+        Costs costs = current.costs;
         for (int i = 0; i < ranking.length; i++) {
             int node = openNodes[i];
             double slope =

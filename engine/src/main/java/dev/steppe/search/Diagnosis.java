@@ -20,7 +20,7 @@ final class Diagnosis {
 
     private static final long STEPS_MAX = 2_000_000;
 
-    private final Arrangement now;
+    private final Arrangement current;
     private final Layout layout;
     private final Problem problem;
     private final Costs costs;
@@ -28,11 +28,11 @@ final class Diagnosis {
     private final List<Hindrance> found = new ArrayList<>();
     private final boolean[] isExplained;
 
-    Diagnosis(Arrangement now, Candidates candidates) {
-        this.now = now;
-        layout = now.layout;
-        problem = now.problem;
-        costs = now.costs;
+    Diagnosis(Arrangement current, Candidates candidates) {
+        this.current = current;
+        layout = current.layout;
+        problem = current.problem;
+        costs = current.costs;
         cheapestFirst = candidates.cheapestFirst();
         isExplained = new boolean[problem.itemCount];
     }
@@ -40,7 +40,7 @@ final class Diagnosis {
     List<Hindrance> run() {
         long end = layout.stepCount + STEPS_MAX;
         for (int item = 0; item < problem.itemCount && layout.stepCount < end; item++) {
-            if (problem.roles[item] != Problem.Role.RETIRING && now.isAtFault(item)) {
+            if (problem.roles[item] != Problem.Role.RETIRING && current.isAtFault(item)) {
                 add(item, isFixed(item) ? Cause.FIXED : ofFault(item));
             }
         }
@@ -120,15 +120,15 @@ final class Diagnosis {
                 continue;
             }
             int movedChange = layout.movedChange(item, node);
-            double price = movedChange * (problem.moveCosts[item] + now.surcharge);
+            double price = movedChange * (problem.moveCosts[item] + current.surcharge);
             double ofNodes = departure + costs.arrivalChange(item, node);
             double own = costs.ownChange(item, node) - movedChange * problem.moveCosts[item];
             double gain = -ofNodes - Math.min(0, own);
-            boolean isWorthIt = gain > Math.max(0, price) + problem.threshold + now.tolerance();
+            boolean isWorthIt = gain > Math.max(0, price) + problem.threshold + current.tolerance();
             Cause cause = isWorthIt ? obstacle(item, node, ofNodes + own + price) : null;
             if (isWorthIt && cause == null) {
                 return null;
-            } else if (!isWorthIt && ofNodes + own < -now.tolerance() && obstacle(item, node, -1) == null) {
+            } else if (!isWorthIt && ofNodes + own < -current.tolerance() && obstacle(item, node, -1) == null) {
                 cause = Cause.THRESHOLD;
             }
             closest = closest == null || (cause != null && cause.compareTo(closest) > 0) ? cause : closest;
@@ -147,9 +147,9 @@ final class Diagnosis {
         } else if (change >= 0) {
             return Cause.PREFERENCE;
         }
-        now.move(item, node);
-        boolean isValid = now.keepsRules() && now.findTurns();
-        now.rollBack(0);
+        current.move(item, node);
+        boolean isValid = current.keepsRules() && current.findTurns();
+        current.rollBack(0);
         return isValid ? null : Cause.RULE;
     }
 
@@ -185,9 +185,9 @@ final class Diagnosis {
                 add(items[i], Cause.PREFERENCE);
                 break;
             }
-            now.move(items[i], to);
+            current.move(items[i], to);
         }
-        now.rollBack(0);
+        current.rollBack(0);
     }
 
     /** The other node in use on which the item's own cost is lowest, or {@code NO_NODE}. */

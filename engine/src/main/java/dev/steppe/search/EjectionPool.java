@@ -28,7 +28,7 @@ final class EjectionPool {
     /** The part of its first weight by which an item's weight grows. */
     private static final double GROWTH = 0.02;
     /** An inserted item stays for up to so many rounds for each item of the pool. */
-    private static final int TENURE = 3;
+    private static final int TABU_ROUNDS = 3;
     /** An item that has a home weighs so many mean items more, since it takes a move to displace it. */
     private static final double MOVE_WEIGHT = 2;
 
@@ -41,7 +41,7 @@ final class EjectionPool {
     /** Whether the steps have run out before each fault or node had one attempt. */
     boolean hasLackedSteps;
 
-    private final Arrangement now;
+    private final Arrangement current;
     private final Layout layout;
     private final Problem problem;
     private final SearchRandom random;
@@ -51,7 +51,7 @@ final class EjectionPool {
     private final double[] weights;
     private final IndexSet reweighted;
     /** The round until which an item that was inserted is not ejected, which would undo that. */
-    private final long[] keptUntil;
+    private final long[] tabuUntilRound;
     /** By item of the pool, the change of its own cost when it left its node. */
     private final double[] departureChanges;
 
@@ -69,12 +69,12 @@ final class EjectionPool {
 
     private final IndexSet refusedNodes;
 
-    EjectionPool(Arrangement now, Candidates candidates) {
-        this.now = now;
+    EjectionPool(Arrangement current, Candidates candidates) {
+        this.current = current;
         this.candidates = candidates;
-        layout = now.layout;
-        problem = now.problem;
-        random = now.random;
+        layout = current.layout;
+        problem = current.problem;
+        random = current.random;
         open = new IndexSet(problem.nodeCount);
         refusedNodes = new IndexSet(problem.nodeCount);
         reweighted = new IndexSet(problem.itemCount);
@@ -85,7 +85,7 @@ final class EjectionPool {
                         .orElse(0);
         weights = new double[problem.itemCount];
         Arrays.setAll(weights, this::firstWeightOf);
-        keptUntil = new long[problem.itemCount];
+        tabuUntilRound = new long[problem.itemCount];
         departureChanges = new double[problem.itemCount];
         lack = new long[layout.dimensionCount];
     }
@@ -96,9 +96,9 @@ final class EjectionPool {
 
     /** Takes the item from its node, if it has one. */
     void add(int item) {
-        departureChanges[item] = now.costs.ownChange(item, NO_NODE);
-        now.move(item, NO_NODE);
-        now.commit();
+        departureChanges[item] = current.costs.ownChange(item, NO_NODE);
+        current.move(item, NO_NODE);
+        current.commit();
         pool.addInt(item);
     }
 
@@ -115,7 +115,7 @@ final class EjectionPool {
         boolean isEmptied = pool.isEmpty();
         pool.clear();
         refusedItem = NONE;
-        round += TENURE * (problem.itemCount + 1L);
+        round += TABU_ROUNDS * (problem.itemCount + 1L);
         return isEmptied;
     }
 
@@ -141,7 +141,7 @@ final class EjectionPool {
             candidates.targetFor(item); // Lists the nodes of a kind that has few.
         } else if (exchange(item)) {
             pool.fastUnorderedRemove(position);
-            keptUntil[item] = round + 1 + random.below(TENURE * (pool.size() + 1));
+            tabuUntilRound[item] = round + 1 + random.below(TABU_ROUNDS * (pool.size() + 1));
             refusedItem = NONE;
         } else {
             refusedItem = item;
@@ -200,18 +200,18 @@ final class EjectionPool {
     private boolean exchange(int item) {
         for (int i = 0; i < bestVictims.size(); i++) {
             int victim = bestVictims.getInt(i);
-            departureChanges[victim] = now.costs.ownChange(victim, NO_NODE);
-            now.move(victim, NO_NODE);
+            departureChanges[victim] = current.costs.ownChange(victim, NO_NODE);
+            current.move(victim, NO_NODE);
         }
-        long violationCount = now.violationCount();
-        now.move(item, bestNode);
-        boolean hasMoves = layout.moved.size() <= now.movesMax;
+        long violationCount = current.violationCount();
+        current.move(item, bestNode);
+        boolean hasMoves = layout.moved.size() <= current.movesMax;
         hasLackedMoves |= !hasMoves;
-        if (!hasMoves || (now.violationCount() > violationCount && !now.keepsRules()) || !now.findTurns()) {
-            now.rollBack(0);
+        if (!hasMoves || (current.violationCount() > violationCount && !current.keepsRules()) || !current.findTurns()) {
+            current.rollBack(0);
             return false;
         }
-        now.commit();
+        current.commit();
         for (int i = 0; i < bestVictims.size(); i++) {
             pool.addInt(bestVictims.getInt(i));
         }
@@ -259,7 +259,7 @@ final class EjectionPool {
         for (SiblingSet set : problem.setsOf[item]) {
             if (set.isFull(NO_NODE, node)) {
                 int rival = layout.rivalOf(item, set, node, random);
-                if (rival == NONE || keptUntil[rival] > round) {
+                if (rival == NONE || tabuUntilRound[rival] > round) {
                     return Double.MAX_VALUE;
                 }
                 weight += victims.containsInt(rival) ? 0 : eject(rival, node);
@@ -282,7 +282,7 @@ final class EjectionPool {
         boolean isReplica = problem.needs[victim] == problem.needs[item]
                 && problem.homes[victim] == NO_NODE
                 && problem.kinds[victim] == problem.kinds[item];
-        return keptUntil[victim] <= round && !isReplica && (victims.isEmpty() || !victims.containsInt(victim));
+        return tabuUntilRound[victim] <= round && !isReplica && (victims.isEmpty() || !victims.containsInt(victim));
     }
 
     private void comparePairs(int item, int node, double weightSoFar, int worst) {
@@ -300,7 +300,7 @@ final class EjectionPool {
             if (!mayCover || weight >= leastWeight || !mayEject(first, item)) {
                 continue;
             }
-            if (rest <= 0 && covers(taken[first], now.costs.nothing)) {
+            if (rest <= 0 && covers(taken[first], current.costs.nothing)) {
                 offer(item, node, first, NONE, weight);
                 continue;
             }
@@ -331,7 +331,7 @@ final class EjectionPool {
     private void compareMany(int item, int node, double weightSoFar) {
         double weight = weightSoFar;
         boolean isOption = layout.couldTake(node, item);
-        while (isOption && !covers(now.costs.nothing, now.costs.nothing)) {
+        while (isOption && !covers(current.costs.nothing, current.costs.nothing)) {
             int best = NONE;
             double bestRelief = 0;
             for (int i = 0; i < layout.counts[node]; i++) {
@@ -375,8 +375,8 @@ final class EjectionPool {
         if (!layout.allows(item, node) || (problem.isMisplaced[item] && node == problem.homes[item])) {
             return;
         }
-        double ownChange = now.costs.ownChange(item, node);
-        double change = weight > 0 ? 0 : ownChange + now.costs.arrivalChange(item, node);
+        double ownChange = current.costs.ownChange(item, node);
+        double change = weight > 0 ? 0 : ownChange + current.costs.arrivalChange(item, node);
         fittingCount += weight > 0 ? 0 : 1;
         if (ownChange + departureChanges[item] > stake || (weight == 0 && change >= leastChange)) {
             return;

@@ -19,18 +19,18 @@ final class FaultRepair {
     /** One that succeeds earns its steps back, up to so many, so that a long plan needs no more effort. */
     private static final int EARNED_STEPS = 500_000;
 
-    private final Arrangement now;
+    private final Arrangement current;
     private final Layout layout;
     private final Problem problem;
     private final EjectionPool pool;
     /** By dimension, what the open nodes have free together. */
     private final long[] slack;
 
-    FaultRepair(Arrangement now, EjectionPool pool) {
-        this.now = now;
+    FaultRepair(Arrangement current, EjectionPool pool) {
+        this.current = current;
         this.pool = pool;
-        layout = now.layout;
-        problem = now.problem;
+        layout = current.layout;
+        problem = current.problem;
         slack = new long[layout.dimensionCount];
     }
 
@@ -41,7 +41,7 @@ final class FaultRepair {
         for (int item : begin()) {
             long before = layout.stepCount;
             if (before >= shortEnd) {
-                pool.hasLackedSteps |= now.isAtFault(item);
+                pool.hasLackedSteps |= current.isAtFault(item);
             } else if (isWorthTrying(item)) {
                 if (attempt(item, SHORT_ROUNDS, shortEnd + EARNED_STEPS)) {
                     keep();
@@ -57,14 +57,14 @@ final class FaultRepair {
                 keep();
             }
         }
-        return left.stream().anyMatch(now::isAtFault);
+        return left.stream().anyMatch(current::isAtFault);
     }
 
     /** Whether any fault can be mended. Changes nothing. */
     boolean probe(long endStep) {
         for (int item : begin()) {
             if (layout.stepCount < endStep && isWorthTrying(item) && attempt(item, SHORT_ROUNDS, endStep)) {
-                now.revert();
+                current.revert();
                 return true;
             }
         }
@@ -82,7 +82,7 @@ final class FaultRepair {
         Arrays.fill(slack, -1);
         return Arrays.stream(layout.variables)
                 .filter(item ->
-                        now.isAtFault(item) && (layout.nodeOf[item] != NO_NODE || problem.bundles[item] == item))
+                        current.isAtFault(item) && (layout.nodeOf[item] != NO_NODE || problem.bundles[item] == item))
                 .boxed()
                 .sorted(Comparator.comparingInt((Integer item) -> -problem.priorities[item])
                         .thenComparingDouble(item -> isOnOverfullNode(item) ? -layout.sizes[item] : layout.sizes[item])
@@ -96,14 +96,14 @@ final class FaultRepair {
     }
 
     private void keep() {
-        now.save();
+        current.save();
         Arrays.fill(slack, -1);
     }
 
     private boolean isWorthTrying(int item) {
-        if (!now.isAtFault(item)) {
+        if (!current.isAtFault(item)) {
             return false;
-        } else if (layout.movedChange(item, NO_NODE) + layout.moved.size() > now.movesMax) {
+        } else if (layout.movedChange(item, NO_NODE) + layout.moved.size() > current.movesMax) {
             pool.hasLackedMoves = true;
             return false;
         }
@@ -140,10 +140,10 @@ final class FaultRepair {
             pool.add(item);
         }
         boolean isBetter = pool.empty(Double.MAX_VALUE, (long) roundsPerItem * (end - first), endStep)
-                && now.keepsRules()
-                && now.beatsSaved(now.tolerance());
+                && current.keepsRules()
+                && current.beatsSaved(current.tolerance());
         if (!isBetter) {
-            now.revert();
+            current.revert();
             pool.resetWeights();
         }
         return isBetter;

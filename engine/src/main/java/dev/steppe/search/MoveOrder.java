@@ -69,25 +69,25 @@ final class MoveOrder {
     }
 
     /** Whether all arrivals are valid that the item's node and turn bear on. */
-    boolean holdsAround(int item) {
+    boolean isValidAround(int item) {
         int node = layout.nodeOf[item];
         int home = problem.homes[item];
         return node == NO_NODE
-                || (holdsOn(node, item)
-                        && (!problem.isOrdered || home == NO_NODE || home == node || holdsOn(home, item)));
+                || (isValidOn(node, item)
+                        && (!problem.isOrdered || home == NO_NODE || home == node || isValidOn(home, item)));
     }
 
-    private boolean holdsOn(int node, int item) {
+    private boolean isValidOn(int node, int item) {
         for (SiblingSet set : problem.setsOf[item]) {
-            if (set.isLimited() && !holdsIn(set, node)) {
+            if (set.isLimited() && !isValidIn(set, node)) {
                 return false;
             }
         }
-        return holdsOn(node);
+        return isValidOn(node);
     }
 
     /** Whether each visitor of the node is valid at its turn. */
-    boolean holdsOn(int node) {
+    boolean isValidOn(int node) {
         boolean isPlain = !layout.isOverfull(node) && (!problem.isOrdered || layout.absentCounts[node] == 0);
         if (isPlain && problem.nodeCheck == null) {
             return true;
@@ -153,7 +153,7 @@ final class MoveOrder {
         return true;
     }
 
-    private boolean holdsIn(SiblingSet set, int node) {
+    private boolean isValidIn(SiblingSet set, int node) {
         int value = set.valueOf(node);
         int count = set.count(value);
         if (!problem.isOrdered && count <= set.limit) {
@@ -182,10 +182,10 @@ final class MoveOrder {
         eventCount = 0;
         for (int i = 0; i < candidateCount; i++) {
             int item = candidates[i];
-            int now = layout.nodeOf[item];
+            int target = layout.nodeOf[item];
             int home = problem.homes[item];
-            if (now != home
-                    && (set.valueOf(now) == value || set.valueOf(home) == value)
+            if (target != home
+                    && (set.valueOf(target) == value || set.valueOf(home) == value)
                     && (!readsNode || layout.isMember(item, set))) {
                 events[eventCount++] = item;
             }

@@ -26,7 +26,7 @@ final class NodeClosing {
     /** Random exchanges end after so many failures in a row for each node. */
     private static final int FAILURES_PER_NODE = 300;
 
-    private final Arrangement now;
+    private final Arrangement current;
     private final Layout layout;
     private final Problem problem;
     private final EjectionPool pool;
@@ -38,12 +38,12 @@ final class NodeClosing {
     /** By dimension, what the open nodes have free together. */
     private final long[] slack;
 
-    NodeClosing(Arrangement now, EjectionPool pool) {
-        this.now = now;
+    NodeClosing(Arrangement current, EjectionPool pool) {
+        this.current = current;
         this.pool = pool;
-        layout = now.layout;
-        problem = now.problem;
-        random = now.random;
+        layout = current.layout;
+        problem = current.problem;
+        random = current.random;
         slack = new long[layout.dimensionCount];
     }
 
@@ -70,7 +70,7 @@ final class NodeClosing {
             long end = Math.min(endStep, layout.stepCount + (larger.isEmpty() ? attemptSteps : attemptSteps / 8));
             mayExchange = isPromising(closed, larger) && attempt(closed, larger, Integer.MAX_VALUE, end);
             if (mayExchange) {
-                now.save();
+                current.save();
                 survey();
             }
             position = mayExchange ? 0 : position + (larger.isEmpty() ? 1 : 0);
@@ -82,7 +82,7 @@ final class NodeClosing {
         survey();
         for (int node : closable) {
             if (layout.stepCount < endStep && closes(node, endStep)) {
-                now.revert();
+                current.revert();
                 return true;
             }
         }
@@ -97,7 +97,7 @@ final class NodeClosing {
             long earned = (long) layout.counts[node] * EARNED_STEPS;
             pool.hasLackedSteps |= before >= end && layout.counts[node] > 0;
             if (before < end && layout.counts[node] > 0 && closes(node, end + earned)) {
-                now.save();
+                current.save();
                 sumSlack();
                 end += Math.min(layout.stepCount - before, earned);
             }
@@ -193,7 +193,7 @@ final class NodeClosing {
             if (priceOf(closed) > problem.prices[node]
                     && isPromising(closed, opened)
                     && attempt(closed, opened, SHORT_ROUNDS, endStep)) {
-                now.save();
+                current.save();
                 survey();
             } else if (!closed.isEmpty()) { // Else a constraint may bar this node, and not its like.
                 refused.add(offer);
@@ -236,7 +236,7 @@ final class NodeClosing {
             }
             layout.stepCount += 30;
             if (isPromising(closed, opened) && attempt(closed, opened, SHORT_ROUNDS, endStep)) {
-                now.save();
+                current.save();
                 survey();
                 failureCount = 0;
             }
@@ -278,8 +278,8 @@ final class NodeClosing {
         if (Arrays.stream(left).anyMatch(amount -> amount < 0)) {
             return false;
         }
-        pool.hasLackedMoves |= moveCount > now.movesMax;
-        return moveCount <= now.movesMax
+        pool.hasLackedMoves |= moveCount > current.movesMax;
+        return moveCount <= current.movesMax
                 && closed.stream().flatMapToInt(this::itemsOn).allMatch(item -> hasOtherNode(item, closed, opened));
     }
 
@@ -305,10 +305,10 @@ final class NodeClosing {
         Arrays.stream(items).forEach(pool::add);
         boolean isBetter =
                 pool.empty(priceOf(closed) - priceOf(opened), (long) roundsPerItem * (items.length + 2), endStep)
-                        && now.keepsRules()
-                        && now.beatsSaved(now.tolerance());
+                        && current.keepsRules()
+                        && current.beatsSaved(current.tolerance());
         if (!isBetter) {
-            now.revert();
+            current.revert();
             pool.resetWeights();
             opened.forEach(pool.open::remove);
             closed.stream().filter(node -> problem.isOpen[node]).forEach(pool.open::add);

@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
 public final class Search {
     private static final long STEPS_PER_EFFORT = 1_000_000;
     /** A small problem gets less: for each unit of effort, so many steps of long chains for each pair of items. */
-    private static final long POOL_STEPS_PER_PAIR = 100;
+    private static final long EJECTION_STEPS_PER_PAIR = 100;
     /** The same for annealing, and each pair of an item and a node. */
     private static final long ANNEALING_STEPS_PER_PAIR = 40;
     /** With fewer, the last descent and the probes of a tiny problem would miss a plain shift. */
@@ -45,7 +45,7 @@ public final class Search {
     private static final int DESCENT_DIVISOR = 20;
 
     private final Problem problem;
-    private final Arrangement now;
+    private final Arrangement current;
     private final Layout layout;
     private final Candidates candidates;
     private final Steps steps;
@@ -54,7 +54,7 @@ public final class Search {
     private final boolean hasPrices;
     private final double startCost;
     private final long startFaults;
-    private long poolSteps;
+    private long ejectionSteps;
     private long descentSteps;
 
     /** What more of something would achieve. */
@@ -67,15 +67,15 @@ public final class Search {
     /** Begins with each item at its start. */
     public Search(Problem problem, long seed) {
         this.problem = problem;
-        now = new Arrangement(problem, seed);
-        layout = now.layout;
-        candidates = new Candidates(now);
-        steps = new Steps(now, candidates);
-        annealing = new Annealing(now, candidates, steps);
-        pool = new EjectionPool(now, candidates);
+        current = new Arrangement(problem, seed);
+        layout = current.layout;
+        candidates = new Candidates(current);
+        steps = new Steps(current, candidates);
+        annealing = new Annealing(current, candidates, steps);
+        pool = new EjectionPool(current, candidates);
         hasPrices = Arrays.stream(problem.prices).anyMatch(price -> price > 0);
-        startCost = now.cost();
-        startFaults = now.faults();
+        startCost = current.cost();
+        startFaults = current.faults();
     }
 
     /** Searches for up to about {@code effort} million steps. */
@@ -85,16 +85,18 @@ public final class Search {
             return;
         }
         long end = layout.stepCount + effort * STEPS_PER_EFFORT;
-        now.surcharge = problem.threshold / 2;
-        poolSteps = effort * Math.min(STEPS_PER_EFFORT, POOL_STEPS_PER_PAIR * itemCount * itemCount);
+        current.surcharge = problem.threshold / 2;
+        ejectionSteps = effort * Math.min(STEPS_PER_EFFORT, EJECTION_STEPS_PER_PAIR * itemCount * itemCount);
         boolean anneals = problem.seeksGains || problem.roles[layout.variables[0]] == Problem.Role.MOVABLE;
-        long poolEnd = layout.stepCount + Math.min(poolSteps, effort * STEPS_PER_EFFORT * (anneals ? 2 : 3) / 3);
+        long ejectionEnd =
+                layout.stepCount + Math.min(ejectionSteps, effort * STEPS_PER_EFFORT * (anneals ? 2 : 3) / 3);
         boolean mayWander = problem.isOrdered && itemCount <= WANDERING_ITEMS_MAX;
-        if (new FaultRepair(now, pool).run(mayWander ? (layout.stepCount + poolEnd) / 2 : poolEnd) && mayWander) {
-            wander(layout.stepCount + poolSteps);
+        if (new FaultRepair(current, pool).run(mayWander ? (layout.stepCount + ejectionEnd) / 2 : ejectionEnd)
+                && mayWander) {
+            wander(layout.stepCount + ejectionSteps);
         }
         if (hasPrices) {
-            new NodeClosing(now, pool).run(poolEnd);
+            new NodeClosing(current, pool).run(ejectionEnd);
         }
         anneal(effort, Math.max(end - layout.stepCount, effort * STEPS_PER_EFFORT / DESCENT_DIVISOR));
         prune();
@@ -106,11 +108,11 @@ public final class Search {
      * Random walks from the start, whose every step is a valid plan, find it.
      */
     private void wander(long endStep) {
-        while (layout.stepCount < endStep && Arrays.stream(layout.variables).anyMatch(now::isAtFault)) {
+        while (layout.stepCount < endStep && Arrays.stream(layout.variables).anyMatch(current::isAtFault)) {
             for (int item : layout.variables) {
-                now.move(item, problem.homes[item]);
+                current.move(item, problem.homes[item]);
             }
-            now.commit();
+            current.commit();
             candidates.findUrgent();
             annealing.wander(WALK_STEPS_PER_ITEM * layout.variables.length);
         }
@@ -118,7 +120,7 @@ public final class Search {
 
     private void anneal(int effort, long stepsLeft) {
         candidates.findUrgent();
-        boolean isOpenEnded = problem.seeksGains || now.hasRulesToRepair();
+        boolean isOpenEnded = problem.seeksGains || current.hasRulesToRepair();
         long itemCount = Math.min(layout.variables.length, isOpenEnded ? Long.MAX_VALUE : 4L * candidates.focusCount());
         long pairCount = itemCount * (isOpenEnded ? problem.nodeCount : Math.min(problem.nodeCount, 100));
         long least = isOpenEnded ? Math.min(ANNEALING_STEPS_MIN, ENOUGH_STEPS_PER_PAIR * pairCount) : 0;
@@ -142,7 +144,7 @@ public final class Search {
      * dropped. A search of the result finds only such moves, so planning again moves nothing.
      */
     private void applyThreshold() {
-        now.surcharge = problem.threshold;
+        current.surcharge = problem.threshold;
         if (!layout.moved.isEmpty() && !beatsStart()) {
             prune();
             annealing.descend(descentSteps);
@@ -154,7 +156,8 @@ public final class Search {
     }
 
     private boolean beatsStart() {
-        return now.faults() < startFaults || (now.faults() == startFaults && now.cost() < startCost - now.tolerance());
+        return current.faults() < startFaults
+                || (current.faults() == startFaults && current.cost() < startCost - current.tolerance());
     }
 
     /** Sends each item home whose move gains nothing, if need be in exchange for a visitor there. */
@@ -165,18 +168,18 @@ public final class Search {
                 hasPruned |= layout.moved.contains(item) && sendsHome(item);
             }
         }
-        now.save();
+        current.save();
     }
 
     private boolean sendsHome(int item) {
         int home = problem.homes[item];
         steps.begin();
-        now.move(item, home);
-        if (steps.conclude(now.tolerance())) {
+        current.move(item, home);
+        if (steps.conclude(current.tolerance())) {
             return true;
         }
         for (int other : Arrays.copyOf(layout.contents[home], layout.counts[home])) {
-            if (problem.homes[other] != home && steps.swap(item, other, now.tolerance())) {
+            if (problem.homes[other] != home && steps.swap(item, other, current.tolerance())) {
                 return true;
             }
         }
@@ -198,21 +201,21 @@ public final class Search {
                 tryLast(changed[i]);
             }
         }
-        now.save();
+        current.save();
         return Arrays.stream(changed)
                 .boxed()
-                .sorted(Comparator.comparingLong(item -> now.order.turns[item]))
+                .sorted(Comparator.comparingLong(item -> current.order.turns[item]))
                 .mapToInt(item -> item)
                 .toArray();
     }
 
     private void tryLast(int item) {
-        now.move(item, layout.nodeOf[item]);
-        now.order.makeLast(item);
-        if (now.isInOrder()) {
-            now.commit();
+        current.move(item, layout.nodeOf[item]);
+        current.order.makeLast(item);
+        if (current.isInOrder()) {
+            current.commit();
         } else {
-            now.rollBack(0);
+            current.rollBack(0);
         }
     }
 
@@ -227,15 +230,15 @@ public final class Search {
         for (int item : accepted) {
             kept.add(item);
             if (problem.isVariable(item)) {
-                now.move(item, layout.nodeOf[item]);
-                now.order.makeLast(item);
-                now.commit();
+                current.move(item, layout.nodeOf[item]);
+                current.order.makeLast(item);
+                current.commit();
             }
         }
         for (int item : layout.variables) {
             if (!kept.contains(item) && layout.nodeOf[item] != problem.homes[item]) {
-                now.move(item, problem.homes[item]);
-                now.commit();
+                current.move(item, problem.homes[item]);
+                current.commit();
             }
         }
         prune();
@@ -246,33 +249,34 @@ public final class Search {
 
     /** Finds out by a short search without the limit of moves. Changes nothing. */
     public Shortage shortage() {
-        now.movesMax = Integer.MAX_VALUE;
-        long end = layout.stepCount + poolSteps / DESCENT_DIVISOR;
+        current.movesMax = Integer.MAX_VALUE;
+        long end = layout.stepCount + ejectionSteps / DESCENT_DIVISOR;
         boolean lacksMoves = pool.hasLackedMoves
-                && (new FaultRepair(now, pool).probe(end) || (hasPrices && new NodeClosing(now, pool).probe(end)));
+                && (new FaultRepair(current, pool).probe(end)
+                        || (hasPrices && new NodeClosing(current, pool).probe(end)));
         Shortage shortage = lacksMoves ? Shortage.MOVES : pool.hasLackedSteps ? Shortage.EFFORT : Shortage.NONE;
         if (!lacksMoves && problem.seeksGains && descentSteps > 0) {
             annealing.probe(descentSteps);
             // A search that has converged still finds crumbs.
-            double crumbs = Math.max(now.tolerance(), (startCost - now.cost()) / 1_000);
-            if (layout.moved.size() > problem.movesMax && now.beatsSaved(now.tolerance())) {
+            double negligibleGain = Math.max(current.tolerance(), (startCost - current.cost()) / 1_000);
+            if (layout.moved.size() > problem.movesMax && current.beatsSaved(current.tolerance())) {
                 shortage = Shortage.MOVES;
-            } else if (now.beatsSaved(crumbs + problem.threshold)) {
+            } else if (current.beatsSaved(negligibleGain + problem.threshold)) {
                 shortage = Shortage.EFFORT;
             }
-            now.revert();
+            current.revert();
         }
-        now.movesMax = problem.movesMax;
+        current.movesMax = problem.movesMax;
         return shortage;
     }
 
     /** Whether the item lacks a node, is misplaced, or shares the blame for another fault. */
     public boolean isAtFault(int item) {
-        return problem.roles[item] != Problem.Role.RETIRING && now.isAtFault(item);
+        return problem.roles[item] != Problem.Role.RETIRING && current.isAtFault(item);
     }
 
     /** The items that would be better on another node, and what holds each back; of a large problem only a part. */
     public List<Hindrance> hindrances() {
-        return new Diagnosis(now, candidates).run();
+        return new Diagnosis(current, candidates).run();
     }
 }

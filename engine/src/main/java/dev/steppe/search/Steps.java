@@ -24,7 +24,7 @@ final class Steps {
     /** Counts as a cost of each moved item in the decision about a step, but not in the result. */
     double toll;
 
-    private final Arrangement now;
+    private final Arrangement current;
     private final Layout layout;
     private final Problem problem;
     private final Costs costs;
@@ -37,13 +37,13 @@ final class Steps {
     /** The moved item that gains least, as far as known. */
     private int weakest = NONE;
 
-    Steps(Arrangement now, Candidates candidates) {
-        this.now = now;
+    Steps(Arrangement current, Candidates candidates) {
+        this.current = current;
         this.candidates = candidates;
-        layout = now.layout;
-        problem = now.problem;
-        costs = now.costs;
-        random = now.random;
+        layout = current.layout;
+        problem = current.problem;
+        costs = current.costs;
+        random = current.random;
     }
 
     /** The change of the cost by a shift; NaN if the item does not fit. */
@@ -66,14 +66,14 @@ final class Steps {
         if (Double.isNaN(slack) || (slack <= 0 && !mayRepair(item)) || layout.isCrowdedOut(item, to)) {
             return false;
         }
-        boolean needsMove = layout.moved.size() + movedChange > now.movesMax;
-        if (needsMove && !(lossOfWeakest() < (mayRepair(item) ? Double.MAX_VALUE : slack + toll + now.surcharge))) {
+        boolean needsMove = layout.moved.size() + movedChange > current.movesMax;
+        if (needsMove && !(lossOfWeakest() < (mayRepair(item) ? Double.MAX_VALUE : slack + toll + current.surcharge))) {
             return false;
         }
         begin();
-        now.move(item, to);
+        current.move(item, to);
         if (needsMove) {
-            now.move(weakest, problem.homes[weakest]);
+            current.move(weakest, problem.homes[weakest]);
             weakest = NONE;
         }
         return conclude(allowance);
@@ -102,7 +102,7 @@ final class Steps {
         int from = layout.nodeOf[item];
         int to = layout.nodeOf[other];
         int movedChange = layout.movedChange(item, to) + layout.movedChange(other, from);
-        if (layout.moved.size() + movedChange > now.movesMax) {
+        if (layout.moved.size() + movedChange > current.movesMax) {
             return false;
         }
         double slack = slack(swapChange(item, other), movedChange, allowance);
@@ -110,24 +110,24 @@ final class Steps {
             return false;
         }
         begin();
-        now.move(item, to);
-        now.move(other, from);
+        current.move(item, to);
+        current.move(other, from);
         return conclude(allowance);
     }
 
     /** How much of the allowance a change leaves at best. */
     private double slack(double change, int movedChange, double allowance) {
-        return allowance + now.listenedCost() - change - (toll + now.surcharge) * movedChange;
+        return allowance + current.listenedCost() - change - (toll + current.surcharge) * movedChange;
     }
 
     private boolean mayRepair(int item) {
-        return now.hasRulesToRepair() || now.isAtFault(item);
+        return current.hasRulesToRepair() || current.isAtFault(item);
     }
 
     /** Gives a moved item another turn, which may free the way for later steps. */
     void reorder(int item) {
         begin();
-        now.move(item, layout.nodeOf[item]);
+        current.move(item, layout.nodeOf[item]);
         conclude(Double.MAX_VALUE);
     }
 
@@ -137,9 +137,9 @@ final class Steps {
         }
         int from = layout.nodeOf[item];
         begin();
-        now.move(item, to);
-        if (!ejectRivals(item, from) || !now.keepsRules() || !relieve(item, from)) {
-            now.rollBack(0);
+        current.move(item, to);
+        if (!ejectRivals(item, from) || !current.keepsRules() || !relieve(item, from)) {
+            current.rollBack(0);
             return false;
         }
         bringHome(from);
@@ -155,7 +155,7 @@ final class Steps {
                 if (target == NO_NODE) {
                     return false;
                 }
-                now.move(rival, target);
+                current.move(rival, target);
             }
         }
         return true;
@@ -216,7 +216,7 @@ final class Steps {
                     && !(problem.isMisplaced[item] && node == problem.homes[item])) {
                 double change = costs.arrivalChange(item, node)
                         + costs.ownChange(item, node)
-                        + (toll + now.surcharge) * layout.movedChange(item, node);
+                        + (toll + current.surcharge) * layout.movedChange(item, node);
                 if (change < targetChange && !layout.isCrowdedOut(item, node)) {
                     best = node;
                     targetChange = change;
@@ -230,7 +230,7 @@ final class Steps {
         for (int i = 0; layout.absentCounts[node] > 0 && i < layout.residents[node].length; i++) {
             int item = layout.residents[node][i];
             int at = layout.nodeOf[item];
-            if (at != node && at != NO_NODE && lossOf(item) < toll + now.surcharge) {
+            if (at != node && at != NO_NODE && lossOf(item) < toll + current.surcharge) {
                 moveWithinRules(item, node);
             }
         }
@@ -238,33 +238,33 @@ final class Steps {
     }
 
     private boolean moveWithinRules(int item, int to) {
-        int mark = now.mark();
-        now.move(item, to);
-        boolean isKept = now.keepsRules();
+        int mark = current.mark();
+        current.move(item, to);
+        boolean isKept = current.keepsRules();
         if (!isKept) {
-            now.rollBack(mark);
+            current.rollBack(mark);
         }
         return isKept;
     }
 
     /** Opens a step. */
     void begin() {
-        costBefore = now.cost();
-        faultsBefore = now.faults();
+        costBefore = current.cost();
+        faultsBefore = current.faults();
         movedBefore = layout.moved.size();
     }
 
     /** Commits the open step or takes it back; returns which. */
     boolean conclude(double allowance) {
         double costMax = costBefore + allowance - toll * (layout.moved.size() - movedBefore);
-        boolean isTaken = layout.moved.size() <= now.movesMax
-                && (now.faults() < faultsBefore || (now.faults() == faultsBefore && now.cost() < costMax))
-                && now.keepsRules()
-                && now.findTurns();
+        boolean isTaken = layout.moved.size() <= current.movesMax
+                && (current.faults() < faultsBefore || (current.faults() == faultsBefore && current.cost() < costMax))
+                && current.keepsRules()
+                && current.findTurns();
         if (isTaken) {
-            now.commit();
+            current.commit();
         } else {
-            now.rollBack(0);
+            current.rollBack(0);
         }
         return isTaken;
     }

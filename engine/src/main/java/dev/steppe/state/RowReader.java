@@ -31,7 +31,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class RowReader {
     private final ReferenceReader in = new ReferenceReader();
-    private final LoadedTemplates templates = new LoadedTemplates();
+    private final LoadedJobTemplates templates = new LoadedJobTemplates();
     private final ImageGroups.Reader groups = new ImageGroups.Reader();
 
     /** Starts reading at {@code offset}. */

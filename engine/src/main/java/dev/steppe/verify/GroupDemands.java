@@ -4,9 +4,9 @@ import dev.steppe.capacity.GroupResources;
 import dev.steppe.capacity.MemoryMax;
 import dev.steppe.feasible.PlacementConstraints;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobTemplateCache;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
-import dev.steppe.model.job.TemplateCache;
 
 /**
  * What each placement of a group needs, as far as that follows from the job's template.
@@ -18,7 +18,7 @@ import dev.steppe.model.job.TemplateCache;
  */
 record GroupDemands(GroupResources requested, int memoryMaxMb, boolean hasParts, boolean hasConstraints) {
     /** The demands of {@code group} of {@code job}, from {@code cache} if they are there. */
-    static GroupDemands of(Job job, TaskGroup group, TemplateCache<GroupDemands> cache) {
+    static GroupDemands of(Job job, TaskGroup group, JobTemplateCache<GroupDemands> cache) {
         GroupDemands known = cache.get(job, group);
         if (known == null) {
             known = of(job, group);

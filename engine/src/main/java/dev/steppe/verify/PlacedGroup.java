@@ -1,8 +1,8 @@
 package dev.steppe.verify;
 
+import dev.steppe.model.job.JobTemplateCache;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
-import dev.steppe.model.job.TemplateCache;
 import dev.steppe.model.placement.PlaceColumns;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.state.VerifyView;
@@ -28,7 +28,7 @@ record PlacedGroup(
         GroupDemands demands,
         PlanContext.LiveCount live) {
     /** The group of place {@code row}; null if the version or its group does not exist. */
-    static @Nullable PlacedGroup of(PlanContext context, int row, TemplateCache<GroupDemands> cache) {
+    static @Nullable PlacedGroup of(PlanContext context, int row, JobTemplateCache<GroupDemands> cache) {
         String name = context.places().group(row);
         long number = context.places().jobVersion(row);
         boolean isCurrent = number == context.job().version();

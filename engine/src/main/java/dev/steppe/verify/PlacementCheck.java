@@ -1,10 +1,10 @@
 package dev.steppe.verify;
 
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.JobTemplateCache;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.TaskGroup;
-import dev.steppe.model.job.TemplateCache;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
@@ -29,7 +29,7 @@ final class PlacementCheck {
     private final PlaceColumns places;
     private final NodeFreeCapacity capacity;
     private final PlacementConstraintsCheck constraintsCheck;
-    private final TemplateCache<GroupDemands> demands;
+    private final JobTemplateCache<GroupDemands> demands;
     private final Set<AllocationId> evicted; // never iterated
     private @Nullable OccupancyCheck occupancy; // null until a placement needs it
     private @Nullable NamedAmountsCheck namedAmounts; // the same
@@ -40,7 +40,7 @@ final class PlacementCheck {
             PlanContext context,
             NodeFreeCapacity capacity,
             PlacementConstraintsCheck constraintsCheck,
-            TemplateCache<GroupDemands> demands) {
+            JobTemplateCache<GroupDemands> demands) {
         this.context = context;
         this.capacity = capacity;
         this.constraintsCheck = constraintsCheck;

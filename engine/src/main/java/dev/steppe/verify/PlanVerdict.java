@@ -9,7 +9,7 @@ import java.util.List;
 /** The result of verifying a plan. */
 public sealed interface PlanVerdict {
     /** Whether row {@code row} of the plan's places is accepted. */
-    boolean holdsPlace(int row);
+    boolean acceptsPlace(int row);
 
     /** The node of row {@code row} of the plan's places, which must be accepted. */
     NodeRow nodeOf(int row);
@@ -18,13 +18,13 @@ public sealed interface PlanVerdict {
     Resources amountOf(int row);
 
     /** Whether row {@code row} of the plan's stops is accepted. */
-    boolean holdsStop(int row);
+    boolean acceptsStop(int row);
 
     /** Whether row {@code row} of the plan's updates is accepted. */
-    boolean holdsUpdate(int row);
+    boolean acceptsUpdate(int row);
 
     /** Whether row {@code row} of the plan's marks is accepted. Evictions are accepted together with their place. */
-    boolean holdsMark(int row);
+    boolean acceptsMark(int row);
 
     /**
      * The refused rows, if single rows were refused: stops first, then updates, marks and places, each in order of
@@ -56,22 +56,22 @@ public sealed interface PlanVerdict {
         }
 
         @Override
-        public boolean holdsPlace(int row) {
+        public boolean acceptsPlace(int row) {
             return true;
         }
 
         @Override
-        public boolean holdsStop(int row) {
+        public boolean acceptsStop(int row) {
             return true;
         }
 
         @Override
-        public boolean holdsUpdate(int row) {
+        public boolean acceptsUpdate(int row) {
             return true;
         }
 
         @Override
-        public boolean holdsMark(int row) {
+        public boolean acceptsMark(int row) {
             return true;
         }
     }
@@ -99,7 +99,7 @@ public sealed interface PlanVerdict {
         }
 
         @Override
-        public boolean holdsPlace(int row) {
+        public boolean acceptsPlace(int row) {
             return !places.get(row);
         }
 
@@ -114,17 +114,17 @@ public sealed interface PlanVerdict {
         }
 
         @Override
-        public boolean holdsStop(int row) {
+        public boolean acceptsStop(int row) {
             return !stops.get(row);
         }
 
         @Override
-        public boolean holdsUpdate(int row) {
+        public boolean acceptsUpdate(int row) {
             return !updates.get(row);
         }
 
         @Override
-        public boolean holdsMark(int row) {
+        public boolean acceptsMark(int row) {
             return !marks.get(row);
         }
 
@@ -156,7 +156,7 @@ public sealed interface PlanVerdict {
         }
 
         @Override
-        public boolean holdsPlace(int row) {
+        public boolean acceptsPlace(int row) {
             return false;
         }
 
@@ -171,17 +171,17 @@ public sealed interface PlanVerdict {
         }
 
         @Override
-        public boolean holdsStop(int row) {
+        public boolean acceptsStop(int row) {
             return false;
         }
 
         @Override
-        public boolean holdsUpdate(int row) {
+        public boolean acceptsUpdate(int row) {
             return false;
         }
 
         @Override
-        public boolean holdsMark(int row) {
+        public boolean acceptsMark(int row) {
             return false;
         }
     }

@@ -2,7 +2,7 @@ package dev.steppe.verify;
 
 import dev.steppe.feasible.ConditionCache;
 import dev.steppe.feasible.PluginChecks;
-import dev.steppe.model.job.TemplateCache;
+import dev.steppe.model.job.JobTemplateCache;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Usage;
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 public final class PlanVerifier implements Verifier {
     private final NodeFreeCapacity capacity = new NodeFreeCapacity();
     private final ConditionCache conditions = new ConditionCache();
-    private final TemplateCache<GroupDemands> demands = new TemplateCache<>();
+    private final JobTemplateCache<GroupDemands> demands = new JobTemplateCache<>();
     private final LegacyChecks legacyChecks;
 
     /** With the installed checks for plans below level 3. */

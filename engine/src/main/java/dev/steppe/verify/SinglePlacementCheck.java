@@ -7,9 +7,9 @@ import dev.steppe.feasible.ConditionParser;
 import dev.steppe.keyvalue.JobGate;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobTemplateCache;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.TaskGroup;
-import dev.steppe.model.job.TemplateCache;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.PlaceColumns;
 import dev.steppe.state.VerifyView;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SinglePlacementCheck {
     private final ConditionCache conditions = new ConditionCache();
-    private final TemplateCache<FirstGroup> groups = new TemplateCache<>();
+    private final JobTemplateCache<FirstGroup> groups = new JobTemplateCache<>();
 
     /**
      * The first group of a template, which is mostly its only one.

@@ -91,10 +91,10 @@ final class PlainPlansTest {
                         .places(List.of(places.get(row)))
                         .build();
                 assertEquals(
-                        verdict.holdsPlace(row) ? 1 : 0,
+                        verdict.acceptsPlace(row) ? 1 : 0,
                         commit(singly, single).placedCount(),
                         "seed " + seed + " row " + row);
-                repeatCount += row > 0 && places.repeats(row) && verdict.holdsPlace(row - 1) ? 1 : 0;
+                repeatCount += row > 0 && places.repeats(row) && verdict.acceptsPlace(row - 1) ? 1 : 0;
             }
             assertEquals(summary(singly.view(), job.key()), summary(together.view(), job.key()), "seed " + seed);
         }

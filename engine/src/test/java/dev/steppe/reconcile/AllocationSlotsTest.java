@@ -74,8 +74,8 @@ final class AllocationSlotsTest {
         assertEquals(1, many.takeAfter(many.next(), 9));
         assertEquals(0, many.takeAfter(many.next(), 8));
 
-        assertTrue(many.isHeld(5));
-        assertFalse(many.isHeld(6));
+        assertTrue(many.isTaken(5));
+        assertFalse(many.isTaken(6));
         assertEquals(1, many.freeCount());
     }
 

@@ -56,9 +56,9 @@ final class PlanVerifierTest {
         PlanVerdict verdict = verifier.verify(withPlaces(web, List.of(onFull)), store.view(), NOW_MS);
         PlanVerdict.Partial partial = assertInstanceOf(PlanVerdict.Partial.class, verdict);
         assertEquals("n3 refused: cpu 0+1000 > 500", partial.refusals().get(0).reason());
-        assertFalse(partial.holdsPlace(0));
-        assertTrue(partial.holdsStop(0));
-        assertTrue(partial.holdsUpdate(0));
+        assertFalse(partial.acceptsPlace(0));
+        assertTrue(partial.acceptsStop(0));
+        assertTrue(partial.acceptsUpdate(0));
     }
 
     /** The plan for the job {@code off}, with one new allocation of its current version. */
@@ -120,8 +120,8 @@ final class PlanVerifierTest {
                 web.deployment());
         PlanVerdict.Partial partial =
                 assertInstanceOf(PlanVerdict.Partial.class, verifier.verify(oneStopLess, store.view(), NOW_MS));
-        assertTrue(partial.holdsPlace(2));
-        assertFalse(partial.holdsPlace(3), last::toString);
+        assertTrue(partial.acceptsPlace(2));
+        assertFalse(partial.acceptsPlace(3), last::toString);
         assertEquals(
                 "web.g[3] is one more than group g may have",
                 partial.refusals().get(0).reason());

@@ -103,7 +103,10 @@ final class StopCheckTest {
 
         assertInstanceOf(PlanVerdict.Refused.class, verdict);
         assertEquals(2, verdict.refusals().size());
-        assertFalse(verdict.holdsStop(0) || verdict.holdsUpdate(0) || verdict.holdsMark(0) || verdict.holdsPlace(0));
+        assertFalse(verdict.acceptsStop(0)
+                || verdict.acceptsUpdate(0)
+                || verdict.acceptsMark(0)
+                || verdict.acceptsPlace(0));
     }
 
     @Test

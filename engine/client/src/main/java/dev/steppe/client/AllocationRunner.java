@@ -42,7 +42,7 @@ final class AllocationRunner {
     private final Consumer<AllocationRunner> changed;
     private final SortedMap<String, TaskRunner> tasks = new TreeMap<>();
     private final List<String> problems = new ArrayList<>();
-    private final StartGate gate;
+    private final StartConfirmation confirmation;
     private final GroupTasks groupTasks;
     private final AllocationServices services;
     private final AllocationNetwork network;
@@ -92,7 +92,7 @@ final class AllocationRunner {
         Health decided =
                 earlier != null && earlier.healthOf() == allocation.deploymentId() ? earlier.health() : Health.UNKNOWN;
         health = new HealthTracker(allocation.healthRules(), parts.loop().nowMs(), decided);
-        gate = new StartGate(
+        confirmation = new StartConfirmation(
                 parts.machine().bootId(), earlier, () -> any(TaskRunner::isResuming), () -> changed.accept(this));
         network = new AllocationNetwork(parts, allocation, this::advance, message -> fail("Setup Failure", message));
         for (Task task : allocation.group().tasks()) {
@@ -152,7 +152,7 @@ final class AllocationRunner {
                 hasNomadAddresses,
                 endsBySuccess,
                 progress,
-                gate,
+                confirmation,
                 this::advance);
     }
 
@@ -183,7 +183,7 @@ final class AllocationRunner {
 
     /** A server wants the allocation here. */
     void confirm() {
-        gate.confirm();
+        confirmation.confirm();
         advance();
     }
 
@@ -594,7 +594,7 @@ final class AllocationRunner {
                 health.health(),
                 allocation.deploymentId(),
                 all,
-                gate.bootId(),
+                confirmation.bootId(),
                 allocation.isCanary(),
                 services.progress(),
                 hasNomadAddresses,

@@ -41,7 +41,7 @@ final class TaskRunner {
     private final boolean endsBySuccess;
     private final TaskHistory history;
     private final RestartPolicy restarts;
-    private final StartGate gate;
+    private final StartConfirmation confirmation;
     private final TaskRuns runs;
     private final TaskPreparation preparation = new TaskPreparation();
     private final TaskStopper stopper;
@@ -77,7 +77,7 @@ final class TaskRunner {
             boolean hasNomadAddresses,
             boolean endsBySuccess,
             @Nullable TaskProgress earlier,
-            StartGate gate,
+            StartConfirmation confirmation,
             Runnable changed) {
         this.parts = parts;
         this.allocation = allocation;
@@ -86,7 +86,7 @@ final class TaskRunner {
         this.directories = directories;
         this.hasNomadAddresses = hasNomadAddresses;
         this.endsBySuccess = endsBySuccess;
-        this.gate = gate;
+        this.confirmation = confirmation;
         this.changed = changed;
         TaskProgress start = earlier != null
                 ? earlier
@@ -96,7 +96,7 @@ final class TaskRunner {
         restarts = new RestartPolicy(start.restartsMs(), start.intervalStartMs(), parts.steadyMs());
         runs = new TaskRuns(parts, allocation.id(), task, start);
         stopper = new TaskStopper(parts, this, runs);
-        startedMs = startedMs(start, parts, gate);
+        startedMs = startedMs(start, parts, confirmation);
         isPrepared = start.isPrepared();
         prerequisites = new TaskPrerequisites(parts, this, start.templates());
         wasPaused = start.isPaused();
@@ -105,10 +105,10 @@ final class TaskRunner {
     }
 
     /** The wall clock may have been set ahead since the start, which must not use up the time that a task has. */
-    private static long startedMs(TaskProgress start, ClientParts parts, StartGate gate) {
+    private static long startedMs(TaskProgress start, ClientParts parts, StartConfirmation confirmation) {
         long byWallClockMs = Math.min(start.state().startedAtMs(), parts.steadyMs());
         long monotonicMs = start.startedMonotonicMs();
-        boolean isSameClock = monotonicMs != 0 && monotonicMs <= parts.loop().nowMs() && !gate.isRebooted();
+        boolean isSameClock = monotonicMs != 0 && monotonicMs <= parts.loop().nowMs() && !confirmation.isRebooted();
         return isSameClock ? Math.max(byWallClockMs, monotonicMs + parts.epochOffsetMs()) : byWallClockMs;
     }
 
@@ -180,7 +180,7 @@ final class TaskRunner {
                 && running().isEmpty()
                 && !isEnding()
                 && !history.isRestartDue()
-                && !gate.isRebooted();
+                && !confirmation.isRebooted();
     }
 
     /** The time since its latest start. */
@@ -231,7 +231,7 @@ final class TaskRunner {
     /** A run that exists is always looked for. */
     private boolean isHeldBack() {
         boolean isRunFound = runs.hasUnrecorded() || (runs.isInherited() && !wasPaused);
-        return !isRunFound && !gate.admits(life());
+        return !isRunFound && !confirmation.admits(life());
     }
 
     TaskSetup setup() throws DriverFault {
@@ -255,7 +255,8 @@ final class TaskRunner {
         if (!isPrepared) {
             step = Step.WAITING;
             start();
-        } else if (!runs.hasUnrecorded() && !gate.admits(life())) { // The run before this one was found, not started.
+        } else if (!runs.hasUnrecorded()
+                && !confirmation.admits(life())) { // The run before this one was found, not started.
             step = Step.WAITING;
             wasPaused = true;
             changed.run();
@@ -285,7 +286,7 @@ final class TaskRunner {
         step = Step.BUSY;
         SortedMap<String, String> variables = prerequisites.starting();
         if (!runs.isAnyInherited()) {
-            gate.beforeNewRun();
+            confirmation.beforeNewRun();
         }
         changed.run();
         runs.start(runId -> setup().launch(runId, variables), this::driverEvent, this::started);
@@ -388,7 +389,7 @@ final class TaskRunner {
         } else if (exit.isSuccess() && endsBySuccess && intent == Intent.RUN && !history.isAskedToEnd()) {
             die(false);
         } else if (isInterruption(exit)) {
-            gate.interrupt();
+            confirmation.interrupt();
             rewound();
             changed.run();
         } else {
@@ -401,10 +402,10 @@ final class TaskRunner {
      * Neither is a failure of the task.
      */
     private boolean isInterruption(TaskExit exit) {
-        boolean mayBeStopped = gate.lacksRecord() && exit.signal() != 0 && !exit.oomKilled();
+        boolean mayBeStopped = confirmation.lacksRecord() && exit.signal() != 0 && !exit.oomKilled();
         return runs.isAnyInherited()
                 && intent != Intent.RESTART_UNHEALTHY
-                && (gate.isRebooted() || exit.exitCode() == TaskExit.UNKNOWN || mayBeStopped);
+                && (confirmation.isRebooted() || exit.exitCode() == TaskExit.UNKNOWN || mayBeStopped);
     }
 
     private void restart() {

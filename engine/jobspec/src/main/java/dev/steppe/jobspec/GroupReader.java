@@ -92,7 +92,7 @@ final class GroupReader {
                 diskMb,
                 meta,
                 unknownFields.opaque(),
-                unknownFields.loose(),
+                unknownFields.inPlaceFields(),
                 preferences,
                 policies,
                 needs);
@@ -142,7 +142,7 @@ final class GroupReader {
                 env,
                 meta,
                 unknownFields.opaque(),
-                unknownFields.loose(),
+                unknownFields.inPlaceFields(),
                 affinities,
                 needs,
                 life);

@@ -12,9 +12,9 @@ final class KeptFields {
     private KeptFields() {}
 
     /** Merges both sets, without the fields in {@code written}, which are written from the model. */
-    static SortedMap<String, Json> together(Opaque opaque, Opaque loose, Set<String> written) throws OperatingFault {
+    static SortedMap<String, Json> together(Opaque opaque, Opaque inPlace, Set<String> written) throws OperatingFault {
         SortedMap<String, Json> all = parse(opaque);
-        overlay(all, parse(loose));
+        overlay(all, parse(inPlace));
         all.keySet().removeAll(written);
         return all;
     }

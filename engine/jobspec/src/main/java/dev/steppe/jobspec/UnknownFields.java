@@ -17,7 +17,7 @@ import java.util.TreeMap;
 final class UnknownFields {
     private final BlockType type;
     private final SortedMap<String, Json> opaque = new TreeMap<>();
-    private final SortedMap<String, Json> loose = new TreeMap<>();
+    private final SortedMap<String, Json> inPlace = new TreeMap<>();
 
     /**
      * Splits {@code rest}, the unread fields of a group or task: names in {@code destructive} go to the first set,
@@ -33,7 +33,7 @@ final class UnknownFields {
             } else if (name.equals("LogConfig") && value instanceof Json.Obj logs) {
                 divide(name, logs, "Disabled");
             } else {
-                loose.put(name, value);
+                inPlace.put(name, value);
                 if (name.equals("Services") && value instanceof Json.Arr services) {
                     connections(services);
                 }
@@ -44,7 +44,7 @@ final class UnknownFields {
     private void divide(String name, Json.Obj object, String destructive) {
         Json part = object.fields().get(destructive);
         if (part == null || part.isEmpty()) {
-            loose.put(name, object);
+            inPlace.put(name, object);
             return;
         }
         SortedMap<String, Json> others = new TreeMap<>(object.fields());
@@ -77,15 +77,15 @@ final class UnknownFields {
 
     /** Keeps the unread fields of an object whose change is updated in place. */
     void inPlace(String name, SortedMap<String, Json> rest) {
-        loose.putAll(CanonicalFields.STORED.of(type, Map.of(name, new Json.Obj(rest, Json.Place.START))));
+        inPlace.putAll(CanonicalFields.STORED.of(type, Map.of(name, new Json.Obj(rest, Json.Place.START))));
     }
 
     Opaque opaque() {
         return of(opaque);
     }
 
-    Opaque loose() {
-        return of(loose);
+    Opaque inPlaceFields() {
+        return of(inPlace);
     }
 
     /** Encodes {@code fields} to be stored with a job. */

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public final class ValidJobs {
     /** By their first group: a valid job has one. */
-    private final TemplateCache<Job> jobs = new TemplateCache<>();
+    private final JobTemplateCache<Job> jobs = new JobTemplateCache<>();
 
     /** A valid job of the same template; null if none is known. */
     @Nullable

@@ -127,7 +127,7 @@ public final class PreemptionSearch implements VictimSearch {
     public long lossAtLeast(Wish request, GroupRequest needs, int nodeOrdinal, ProposedState proposal) {
         if (proposal.isChangedOn(nodeOrdinal)) {
             Victims victims = victims(request, needs, nodeOrdinal, proposal);
-            return victims == null ? PreemptionLoss.NONE_HELP : victims.loss();
+            return victims == null ? PreemptionLoss.IMPOSSIBLE : victims.loss();
         }
         StateView view = proposal.view();
         Node node = view.nodeAt(nodeOrdinal).node();

@@ -183,12 +183,12 @@ final class RankedAllocations {
      */
     long lossAtLeast(long[] lacking, int priorityMax) {
         if (!hasAnyUpTo(priorityMax)) {
-            return PreemptionLoss.NONE_HELP;
+            return PreemptionLoss.IMPOSSIBLE;
         }
         boolean isMeasured = !GroupNeed.isCovered(lacking);
         int enough = isMeasured ? enoughFor(lacking) : firstWithParts();
         if (enough == 0 || at(PRIORITY, enough - 1) > priorityMax) {
-            return PreemptionLoss.NONE_HELP;
+            return PreemptionLoss.IMPOSSIBLE;
         }
         int priority = at(PRIORITY, enough - 1);
         while (enough < count && at(PRIORITY, enough) == priority) {

@@ -37,7 +37,8 @@ class BatchYearTest {
     private static final long GROWTH_MAX_BYTES = 4L * 9 * MONTH_JOBS;
 
     /** These caches fill over months and start anew, so their size is bounded but not constant. */
-    private static final Set<String> CACHES = Set.of("TemplateCache", "JobTemplates", "RecentValues", "CachingDecoder");
+    private static final Set<String> CACHES =
+            Set.of("JobTemplateCache", "JobTemplates", "RecentValues", "CachingDecoder");
 
     /** For the caches of all servers together. */
     private static final long CACHES_MAX_BYTES = 8 << 20;

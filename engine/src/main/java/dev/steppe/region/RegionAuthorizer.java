@@ -10,21 +10,21 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Applies {@link RegionRights} to the requests of other regions. A request whose token does not suffice is held for a
- * moment before it is denied, as the token, its policy or the region's first copy may be on its way here. Owned by
+ * Applies {@link RegionRights} to the requests of other regions. A request whose token does not suffice is deferred for
+ * a moment before it is denied, as the token, its policy or the region's first copy may be on its way here. Owned by
  * {@link FederationState}.
  */
-final class RequestGate {
+final class RegionAuthorizer {
     /** Shorter than the time-out of a request, so that its sender learns the reason. */
-    private static final long HOLD_MS = 3_000;
+    private static final long DEFERRAL_MS = 3_000;
     /** Further requests are denied at once. */
-    private static final int HELD_MAX_COUNT = 1_024;
+    private static final int DEFERRED_MAX_COUNT = 1_024;
 
     /** A request, its sender, and the log time at which it is denied. */
-    record Held(String region, int memberId, JobRequest request, long untilMs) {}
+    record Deferred(String region, int memberId, JobRequest request, long untilMs) {}
 
     /** In the order of arrival, and so of their deadlines. */
-    private final List<Held> held = new ArrayList<>();
+    private final List<Deferred> deferred = new ArrayList<>();
 
     private FederationState.Acls acls = FederationState.Acls.NONE;
     private long checkedAclIndex;
@@ -34,13 +34,13 @@ final class RequestGate {
     }
 
     void clear() {
-        held.clear();
+        deferred.clear();
     }
 
-    /** Whether the request may be handled now; otherwise it is held or denied. */
+    /** Whether the request may be handled now; otherwise it is deferred or denied. */
     boolean admits(
             String region, int memberId, JobRequest request, StateView view, long nowMs, FederationOutput output) {
-        if (held.stream()
+        if (deferred.stream()
                 .anyMatch(earlier ->
                         earlier.region.equals(region) && earlier.request.id().equals(request.id()))) {
             return false;
@@ -50,17 +50,17 @@ final class RequestGate {
             return true;
         }
         boolean isHopeless = request.tokenHash().isEmpty() && AclTables.marker(view) != null;
-        if (isHopeless || held.size() >= HELD_MAX_COUNT) {
+        if (isHopeless || deferred.size() >= DEFERRED_MAX_COUNT) {
             output.addEffect(new Effect.Send(region, memberId, new Denied(request.id(), denial)));
         } else {
-            held.add(new Held(region, memberId, request, nowMs + HOLD_MS));
+            deferred.add(new Deferred(region, memberId, request, nowMs + DEFERRAL_MS));
         }
         return false;
     }
 
-    /** Whether requests are held, and the ACLs have changed since they were last released or are now off. */
+    /** Whether requests are deferred, and the ACLs have changed since they were last released or are now off. */
     boolean mayRelease(StateView view) {
-        return !held.isEmpty()
+        return !deferred.isEmpty()
                 && (aclIndexOf(view) != checkedAclIndex || !acls.areEnforced().test(view));
     }
 
@@ -70,26 +70,26 @@ final class RequestGate {
     }
 
     /** Removes and returns the requests that {@code view} allows, and denies those whose time is up. */
-    List<Held> release(StateView view, long nowMs, FederationOutput output) {
-        List<Held> admitted = new ArrayList<>();
-        List<Held> waiting = List.copyOf(held);
-        held.clear();
+    List<Deferred> release(StateView view, long nowMs, FederationOutput output) {
+        List<Deferred> admitted = new ArrayList<>();
+        List<Deferred> waiting = List.copyOf(deferred);
+        deferred.clear();
         checkedAclIndex = aclIndexOf(view);
-        for (Held next : waiting) {
+        for (Deferred next : waiting) {
             String denial = denial(next.region, next.request, view);
             if (denial.isEmpty()) {
                 admitted.add(next);
             } else if (nowMs >= next.untilMs) {
                 output.addEffect(new Effect.Send(next.region, next.memberId, new Denied(next.request.id(), denial)));
             } else {
-                held.add(next);
+                deferred.add(next);
             }
         }
         return admitted;
     }
 
     long nextDeadlineMs() {
-        return held.isEmpty() ? Long.MAX_VALUE : held.get(0).untilMs;
+        return deferred.isEmpty() ? Long.MAX_VALUE : deferred.get(0).untilMs;
     }
 
     private String denial(String region, JobRequest request, StateView view) {

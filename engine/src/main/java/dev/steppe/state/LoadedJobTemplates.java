@@ -13,7 +13,7 @@ import java.util.Map;
  * Lets the jobs of an image share their templates again ({@link Job#hasTemplateOf}), so that a restored state takes no
  * more memory than the one that was saved. Owned by the image reader.
  */
-final class LoadedTemplates {
+final class LoadedJobTemplates {
     /** A region of unique jobs must not keep a second record for each while it loads. */
     private static final int TEMPLATES_MAX = 1 << 14;
 

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * Holds back the starts of an interrupted allocation until a server has confirmed it: it may have been stopped or
  * replaced while the machine was off. Owned by the client's thread.
  */
-final class StartGate {
+final class StartConfirmation {
     private static final String UNKNOWN_BOOT = "";
 
     private final String currentBootId;
@@ -21,13 +21,13 @@ final class StartGate {
     private boolean hasRunSinceReboot;
 
     /**
-     * The gate of one allocation.
+     * For one allocation.
      *
      * @param earlier what an earlier client did; null if nothing, or if its record is lost
      * @param isResuming whether a task is still looked for; tasks start in their order once all have been found
      * @param recorder writes the record of the allocation at once
      */
-    StartGate(
+    StartConfirmation(
             String currentBootId, @Nullable AllocationProgress earlier, BooleanSupplier isResuming, Runnable recorder) {
         this.currentBootId = currentBootId;
         String bootId = earlier == null ? null : earlier.bootId();

@@ -9,10 +9,10 @@ import dev.steppe.model.job.TaskGroup;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-final class LoadedTemplatesTest {
+final class LoadedJobTemplatesTest {
     @Test
     void jobsWithOtherDependenciesShareATemplateAndKeepTheirOwn() {
-        LoadedTemplates templates = new LoadedTemplates();
+        LoadedJobTemplates templates = new LoadedJobTemplates();
         Job first = templates.shared(job("a").afterSuccessOf("fetch"));
         for (Job job : List.of(job("b"), job("c").afterEndOf("a"))) {
             Job loaded = templates.shared(job);

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param <V> what depends on the template alone
  */
 @Internal
-public final class TemplateCache<V> {
+public final class JobTemplateCache<V> {
     private static final int GROUPS_MAX = 1 << 10;
     /** A prime, so that templates that come in turns are all sampled. */
     private static final int SAMPLE_PERIOD = 31;

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-final class TemplateCacheTest {
-    private final TemplateCache<String> cache = new TemplateCache<>();
+final class JobTemplateCacheTest {
+    private final JobTemplateCache<String> cache = new JobTemplateCache<>();
 
     private long keptOf(int jobCount, int scriptBytes) {
         Task task = Task.of("t", "exec", 1, 1).toBuilder()
