@@ -49,7 +49,10 @@ public final class ControlPlane {
     private static Engine open(int id, Path directory) throws Exception {
         int port = Integer.getInteger("port", 4646);
         var members = Stream.of(1, 2, 3).map(peer -> new Member(peer, "localhost", port + 2 * peer)).toList();
-        return Engine.open(EngineConfig.in(directory.resolve("" + id)).withCluster(Cluster.member(id, members)));
+        return Engine.open(EngineConfig.builder()
+                .directory(directory.resolve("" + id))
+                .cluster(Cluster.member(id, members))
+                .build());
     }
 
     private void registerMachines() {
@@ -66,7 +69,7 @@ public final class ControlPlane {
     /** The service: 30 servers on amd64, spread over the zones, updated 10 at a time after one canary. */
     private static Job web(String release, double cores) {
         Update update = new Update(10, 0, 60_000, 0, true).withCanary(1, false); // Fails at once, and then reverts.
-        Task server = Task.of("server", "docker", Resources.cores(cores).memoryGib(1));
+        Task server = Task.of("server", Resources.cores(cores).memoryGib(1));
         return Job.of("web", TaskGroup.of("server", 30, server.withEnv(new TreeMap<>(Map.of("RELEASE", release))))
                         .withConstraints(List.of(new Constraint("${attr.cpu.arch}", "=", "amd64")))
                         .withSpread("${node.datacenter}").withUpdate(update))
@@ -95,7 +98,7 @@ public final class ControlPlane {
 
     /** Batch work fills every machine; then the service grows and preempts some of it. */
     private void scaleAndPreempt() throws Exception {
-        Task build = Task.of("build", "docker", Resources.cores(2).memoryGib(2));
+        Task build = Task.of("build", Resources.cores(2).memoryGib(2));
         Job ci = Job.batch("ci", TaskGroup.of("shard", 1_000, build)).withPriority(20);
         must(engine.submit(ci));
         int before = running(ci.key());

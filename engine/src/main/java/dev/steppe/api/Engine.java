@@ -35,19 +35,23 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A scheduler, durable in its directory; alone, or one of several that keep the same state
- * ({@link EngineConfig#withCluster}), where each takes every request. Methods may be called from any thread and do not
- * block, except reads after the opening ({@link #view()}) and, rarely, {@link #heartbeat}. With
+ * ({@link EngineConfig.Builder#cluster}), where each takes every request. Methods may be called from any thread and do
+ * not block, except reads after the opening ({@link #view()}) and, rarely, {@link #heartbeat}. With
  * {@link EngineThreads#INVOKED} the engine works only inside {@link #doWork()}, which one thread calls. Futures are
  * completed on a thread of the engine, or on the thread that drives it: run dependents that block, including
- * {@link #close()}, on an executor of your own, such as that of {@link EngineConfig#withCallbacks}. Where a dependent
- * cannot wait for another future of this engine, {@code join} and {@code get} throw {@code IllegalStateException}. A
- * null argument is refused with a {@code NullPointerException} that names it.
+ * {@link #close()}, on an executor of your own, such as that of {@link EngineConfig.Builder#callbacks}. Where a
+ * dependent cannot wait for another future of this engine, {@code join} and {@code get} throw
+ * {@code IllegalStateException}. A null argument is refused with a {@code NullPointerException} that names it.
  *
  * <p>A fault ends this engine and nothing else in the process: a disk that fails, a directory that was deleted, an
  * error in the engine. From then on it writes and acknowledges nothing. Open requests are answered with the reason, as
  * {@link EngineAnswer.Unknown} or, for {@link #settled}, as a cancellation; every later request is answered in the same
  * way at once. The threads end, the directory is released and may be opened again, and {@link EngineConfig#onFault()}
  * is called. Whatever was answered {@link EngineAnswer.Accepted} before is on the disk.
+ *
+ * <p><b>Do not implement this interface.</b> Only {@link #open} makes engines, and releases add methods. The defaults
+ * that refuse with {@link #NOT_SUPPORTED} only keep older implementations compiling. A test uses a real engine
+ * {@linkplain EngineConfig.Builder#inMemory in memory}.
  */
 public interface Engine extends WorkControl, AutoCloseable {
     /** The refusal of an implementation that was built before a method existed. */
@@ -426,7 +430,7 @@ public interface Engine extends WorkControl, AutoCloseable {
         return watch(0, listener, executor);
     }
 
-    /** The same on the executor of {@link EngineConfig#withCallbacks}; refused with a message if there is none. */
+    /** The same on the executor of {@link EngineConfig.Builder#callbacks}; refused with a message if there is none. */
     default Subscription watch(long sinceIndex, Consumer<? super StateChange> listener) {
         throw new UnsupportedOperationException(NOT_SUPPORTED);
     }

@@ -18,7 +18,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The configuration of an embedded engine.
+ * The configuration of an embedded engine. Make it with the {@linkplain #builder() builder}:
+ *
+ * <pre>{@code EngineConfig.builder().directory(path).heartbeats(Duration.ofSeconds(10)).build()}</pre>
  *
  * @param directory holds the log and the identity; created if absent. Null only for an engine in memory
  * @param region the name of this engine in region blocks of jobs, in messages and in thread names. It is not stored, so
@@ -46,6 +48,7 @@ import org.jspecify.annotations.Nullable;
  * @param environment what the {@linkplain #builder() builder} sets in place of the platform's disk and clock, and adds
  *     to its plugins
  */
+@SuppressWarnings("InlineMeSuggester") // Its annotation would be a dependency of embedders.
 public record EngineConfig(
         @Nullable Path directory,
         String region,
@@ -64,7 +67,10 @@ public record EngineConfig(
     /**
      * Refuses null, planners out of range, a negative heartbeat, an empty region, a cluster without threads, a
      * federation without a cluster, and what the environment excludes.
+     *
+     * @deprecated use {@link #builder()}
      */
+    @Deprecated(since = "1.1")
     public EngineConfig {
         if (!Required.value("environment", environment).isInMemory()) {
             Objects.requireNonNull(directory, "directory must not be null");
@@ -98,11 +104,16 @@ public record EngineConfig(
                     "an engine of a cluster needs threads for its connections: use SHARED or DEDICATED, not INVOKED");
         }
         if (federation != null && cluster == null) {
-            throw new IllegalArgumentException("a federated engine needs addresses: call withCluster first");
+            throw new IllegalArgumentException("a federated engine needs addresses: call cluster() too");
         }
     }
 
-    /** An engine that agrees to the newest level. */
+    /**
+     * An engine that agrees to the newest level.
+     *
+     * @deprecated use {@link #builder()}
+     */
+    @Deprecated(since = "1.1")
     public EngineConfig(
             Path directory,
             String region,
@@ -133,7 +144,12 @@ public record EngineConfig(
                 EngineEnvironment.DEFAULT);
     }
 
-    /** Without other regions. */
+    /**
+     * Without other regions.
+     *
+     * @deprecated use {@link #builder()}
+     */
+    @Deprecated(since = "1.1")
     public EngineConfig(
             Path directory,
             String region,
@@ -161,7 +177,12 @@ public record EngineConfig(
                 null);
     }
 
-    /** With the default rollout watcher. */
+    /**
+     * With the default rollout watcher.
+     *
+     * @deprecated use {@link #builder()}
+     */
+    @Deprecated(since = "1.1")
     public EngineConfig(
             Path directory,
             String region,
@@ -187,7 +208,12 @@ public record EngineConfig(
                 WatcherConfig.DEFAULT);
     }
 
-    /** Alone, without an executor for callbacks. */
+    /**
+     * Alone, without an executor for callbacks.
+     *
+     * @deprecated use {@link #builder()}
+     */
+    @Deprecated(since = "1.1")
     public EngineConfig(
             Path directory,
             String region,
@@ -200,7 +226,12 @@ public record EngineConfig(
         this(directory, region, threads, planners, heartbeatMs, retention, history, onFault, null, null);
     }
 
-    /** Without a fault callback: faults are only logged. */
+    /**
+     * Without a fault callback: faults are only logged.
+     *
+     * @deprecated use {@link #builder()}
+     */
+    @Deprecated(since = "1.1")
     public EngineConfig(
             Path directory,
             String region,
@@ -212,27 +243,52 @@ public record EngineConfig(
         this(directory, region, threads, planners, heartbeatMs, retention, history, fault -> {});
     }
 
-    /** With the default retention, no history and no fault callback. */
+    /**
+     * With the default retention, no history and no fault callback.
+     *
+     * @deprecated use {@link #builder()}
+     */
+    @Deprecated(since = "1.1")
     public EngineConfig(Path directory, String region, EngineThreads threads, int planners, long heartbeatMs) {
         this(directory, region, threads, planners, heartbeatMs, Retention.DEFAULT, HistoryLimits.NONE);
     }
 
-    /** Region {@code local}, one thread, one planner, no heartbeats. */
+    /**
+     * Region {@code local}, one thread, one planner, no heartbeats.
+     *
+     * @deprecated use {@code builder().directory(directory).build()}
+     */
+    @Deprecated(since = "1.1")
     public static EngineConfig in(Path directory) {
         return new EngineConfig(directory, "local", EngineThreads.SHARED, 1, 0);
     }
 
-    /** A copy with other threads. */
+    /**
+     * A copy with other threads.
+     *
+     * @deprecated use {@link Builder#threads}
+     */
+    @Deprecated(since = "1.1")
     public EngineConfig with(EngineThreads newThreads) {
         return toBuilder().threads(newThreads).build();
     }
 
-    /** A copy with a callback for a fault that ends the engine. */
+    /**
+     * A copy with a callback for a fault that ends the engine.
+     *
+     * @deprecated use {@link Builder#onFault}
+     */
+    @Deprecated(since = "1.1")
     public EngineConfig with(Consumer<EngineFault> newListener) {
         return toBuilder().onFault(newListener).build();
     }
 
-    /** A copy with another retention and history. */
+    /**
+     * A copy with another retention and history.
+     *
+     * @deprecated use {@link Builder#retention} and {@link Builder#history}
+     */
+    @Deprecated(since = "1.1")
     public EngineConfig with(Retention newRetention, HistoryLimits newHistory) {
         return toBuilder().retention(newRetention).history(newHistory).build();
     }
@@ -240,7 +296,10 @@ public record EngineConfig(
     /**
      * A copy for an engine that keeps its state together with others. Their region is the same. Clusters that can reach
      * each other have different regions, and with TLS certificates of their own.
+     *
+     * @deprecated use {@link Builder#cluster}
      */
+    @Deprecated(since = "1.1")
     public EngineConfig withCluster(Cluster newCluster) {
         return toBuilder().cluster(newCluster).build();
     }
@@ -248,22 +307,40 @@ public record EngineConfig(
     /**
      * A copy whose futures complete on {@code executor}, where dependents may block and may close the engine. Listeners
      * of {@link Engine#watch(long, java.util.function.Consumer)} are called there, too.
+     *
+     * @deprecated use {@link Builder#callbacks}
      */
+    @Deprecated(since = "1.1")
     public EngineConfig withCallbacks(Executor executor) {
         return toBuilder().callbacks(executor).build();
     }
 
-    /** A copy with another rollout watcher, such as {@code WatcherConfig.named("freeze")}. */
+    /**
+     * A copy with another rollout watcher, such as {@code WatcherConfig.named("freeze")}.
+     *
+     * @deprecated use {@link Builder#watcher}
+     */
+    @Deprecated(since = "1.1")
     public EngineConfig withWatcher(WatcherConfig newWatcher) {
         return toBuilder().watcher(newWatcher).build();
     }
 
-    /** A copy for a region with another name. */
+    /**
+     * A copy for a region with another name.
+     *
+     * @deprecated use {@link Builder#region}
+     */
+    @Deprecated(since = "1.1")
     public EngineConfig withRegion(String newRegion) {
         return toBuilder().region(newRegion).build();
     }
 
-    /** A copy whose region is federated with others; needs a {@link #withCluster cluster}. */
+    /**
+     * A copy whose region is federated with others; needs a cluster.
+     *
+     * @deprecated use {@link Builder#federation}
+     */
+    @Deprecated(since = "1.1")
     public EngineConfig withFederation(Federation newFederation) {
         return toBuilder().federation(newFederation).build();
     }
@@ -271,7 +348,10 @@ public record EngineConfig(
     /**
      * A copy that holds its region at {@code level}, so that the release of that level can still open the directory. A
      * region that has passed the level keeps its own, and a warning is logged.
+     *
+     * @deprecated use {@link Builder#maxLevel}
      */
+    @Deprecated(since = "1.1")
     public EngineConfig withMaxLevel(int level) {
         return toBuilder().maxLevel(level).build();
     }
@@ -380,73 +460,85 @@ public record EngineConfig(
             return duration.toMillis();
         }
 
-        /** See {@link EngineConfig#region()}. */
+        /** Names the region; {@code local} by default. See {@link EngineConfig#region()}. */
         public Builder region(String newRegion) {
             region = newRegion;
             return this;
         }
 
-        /** See {@link EngineConfig#threads()}. */
+        /** Chooses which threads run the engine; {@link EngineThreads#SHARED} by default. */
         public Builder threads(EngineThreads newThreads) {
             threads = newThreads;
             return this;
         }
 
-        /** See {@link EngineConfig#planners()}. */
+        /** Lets up to so many planners work in parallel, 1..64; 1 by default. */
         public Builder planners(int count) {
             planners = count;
             return this;
         }
 
-        /** See {@link EngineConfig#retention()}. */
+        /** Sets how long jobs, nodes and allocations are kept after their end. */
         public Builder retention(Retention newRetention) {
             retention = newRetention;
             return this;
         }
 
-        /** See {@link EngineConfig#history()}. */
+        /** Keeps collected allocations for {@link Engine#findCollected}. See {@link EngineConfig#history()}. */
         public Builder history(HistoryLimits newHistory) {
             history = newHistory;
             return this;
         }
 
-        /** See {@link EngineConfig#onFault()}. */
+        /** Calls {@code listener} once if a fault ends the engine. See {@link EngineConfig#onFault()}. */
         public Builder onFault(Consumer<EngineFault> listener) {
             onFault = listener;
             return this;
         }
 
-        /** See {@link EngineConfig#cluster()}. */
+        /**
+         * Keeps the state together with other engines of the same region. Clusters that can reach each other have
+         * different regions, and with TLS certificates of their own.
+         */
         public Builder cluster(Cluster newCluster) {
             cluster = Required.value("cluster", newCluster);
             return this;
         }
 
-        /** See {@link EngineConfig#callbacks()}. */
+        /**
+         * Completes futures on {@code executor}, where dependents may block and may close the engine. Listeners of
+         * {@link Engine#watch(long, Consumer)} are called there, too.
+         */
         public Builder callbacks(Executor executor) {
             callbacks = Required.value("executor", executor);
             return this;
         }
 
-        /** See {@link EngineConfig#watcher()}. */
+        /** Selects the rollout watcher, such as {@code WatcherConfig.named("freeze")}. */
         public Builder watcher(WatcherConfig newWatcher) {
             watcher = newWatcher;
             return this;
         }
 
-        /** See {@link EngineConfig#federation()}. */
+        /** Federates the region with others; needs a {@link #cluster}. */
         public Builder federation(Federation newFederation) {
             federation = Required.value("federation", newFederation);
             return this;
         }
 
-        /** See {@link EngineConfig#maxLevel()}. */
+        /**
+         * Holds the region at {@code level}, so that the release of that level can still open the directory. A region
+         * that has passed the level keeps its own, and a warning is logged.
+         */
         public Builder maxLevel(int level) {
             maxLevel = level;
             return this;
         }
 
-        /** Refuses what the constructor of {@link EngineConfig} refuses. */
+        /**
+         * Refuses planners out of range, an empty region, a federation without a cluster, a cluster with
+         * {@link EngineThreads#INVOKED} or a clock, and an engine in memory with a cluster or history.
+         */
         public EngineConfig build() {
             if (directory == null && !isInMemory) {
                 throw new IllegalStateException("the engine has no place for its log: call directory() or inMemory()");

@@ -12,8 +12,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * The part of an {@link Engine} that follows and steers work which was submitted: its workers, its progress, single
- * allocations, limits of the region, adoption and rebalancing. An implementation that was built before a method existed
- * throws {@link UnsupportedOperationException}.
+ * allocations, limits of the region, adoption and rebalancing. Like {@code Engine}, it is not for implementing.
  */
 public interface WorkControl {
     /**

@@ -112,7 +112,9 @@ public final class JobCodecs {
                             in.takeShared(BasicCodecs.OPAQUE),
                             ConditionCodecs.AFFINITIES.take(in),
                             in.takeShared(RequirementCodecs.TASK),
-                            in.takeShared(RequirementCodecs.LIFE)))
+                            in.takeShared(RequirementCodecs.LIFE),
+                            null,
+                            null))
             .rows();
 
     static final ValueCodec<List<TaskGroup>> GROUPS = ValueCodec.<TaskGroup>of(
@@ -141,7 +143,9 @@ public final class JobCodecs {
                             in.takeShared(BasicCodecs.OPAQUE),
                             in.takeShared(ConditionCodecs.PREFERENCES),
                             in.takeShared(PolicyCodecs.GROUP),
-                            in.takeShared(RequirementCodecs.GROUP)))
+                            in.takeShared(RequirementCodecs.GROUP),
+                            false,
+                            0))
             .rows();
 
     private static final ValueCodec<String> POOL = BasicCodecs.TEXT.unless(Job.DEFAULT_POOL);
@@ -212,7 +216,8 @@ public final class JobCodecs {
                 EnumCodec.JOB_TYPE.take(in),
                 in.takeShared(POOL),
                 in.takeShared(ConditionCodecs.PREFERENCES),
-                LINEAGE.take(in));
+                LINEAGE.take(in),
+                null);
     }
 
     private static void putMultiregion(Multiregion multiregion, ValueWriter out) {

@@ -229,10 +229,7 @@ final class ChildCommands {
     }
 
     private static Job child(Job parent, JobKey key, SortedMap<String, String> meta, Opaque opaque, Lineage lineage) {
-        return parent.instance(key, key.id(), meta).toBuilder()
-                .opaque(opaque)
-                .lineage(lineage)
-                .build();
+        return parent.instance(key, key.id(), meta).withOpaqueAndLineage(opaque, lineage);
     }
 
     /** A parent that is rolled out over regions launches its children in each region by itself. */

@@ -133,9 +133,7 @@ public final class CommandRules {
             JobVersion parent = state.job(dispatch.parent());
             return parent == null
                     ? null
-                    : parent.spec().toBuilder()
-                            .meta(OrderedCopy.overlay(parent.spec().meta(), dispatch.meta()))
-                            .build();
+                    : parent.spec().withMeta(OrderedCopy.overlay(parent.spec().meta(), dispatch.meta()));
         }
         JobVersion parent = command instanceof Command.LaunchPeriodic launch ? state.job(launch.parent()) : null;
         return parent == null ? null : parent.spec();

@@ -205,19 +205,15 @@ public record BatchRun(long firstVersion, SortedMap<String, Long> inherited) imp
 
     /** What level 3 compares: the job without priority and counts. What its regions add is part of this copy. */
     private static Job work(Job job) {
-        return job.toBuilder()
-                .priority(0)
-                .multiregion(null)
-                .groups(job.groups().stream().map(BatchRun::work).toList())
-                .build();
+        return job.withPriority(0)
+                .withMultiregion(null)
+                .withGroups(job.groups().stream().map(BatchRun::work).toList());
     }
 
     private static TaskGroup work(TaskGroup group) {
         GroupPolicies own = group.policies();
-        return group.toBuilder()
-                .count(0)
-                .policies(new GroupPolicies(
-                        own.reschedule(), own.migrate(), own.disconnect(), own.maxRunDurationMs(), null))
-                .build();
+        return group.withCount(0)
+                .withPolicies(new GroupPolicies(
+                        own.reschedule(), own.migrate(), own.disconnect(), own.maxRunDurationMs(), null));
     }
 }

@@ -115,9 +115,7 @@ final class PartReduction {
             for (DeviceAsk device : needs.devices()) {
                 devices.add(resized(device, next.next()));
             }
-            tasks.add(task.toBuilder()
-                    .needs(new TaskNeeds(coreCount, needs.memoryMaxMb(), needs.secretsMb(), devices))
-                    .build());
+            tasks.add(task.withNeeds(new TaskNeeds(coreCount, needs.memoryMaxMb(), needs.secretsMb(), devices)));
         }
         TaskGroup smaller = group.withTasks(tasks);
         return new Copy(smaller, new GroupRequest(smaller, rules, reader));

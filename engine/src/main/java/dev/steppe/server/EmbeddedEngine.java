@@ -797,7 +797,7 @@ final class EmbeddedEngine implements Engine {
         sender.requireNoToken();
         if (settings.callbacks() == null) {
             throw new IllegalStateException(
-                    "this engine has no executor for listeners: give one to watch, or to EngineConfig.withCallbacks");
+                    "this engine has no executor for listeners: give one to watch, or to the builder's callbacks()");
         }
         return watch(sinceIndex, listener, settings.callbacks());
     }

@@ -1,11 +1,7 @@
 package dev.steppe.state;
 
-import dev.steppe.model.job.Coordination;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
-import dev.steppe.model.job.Lineage;
-import dev.steppe.model.job.Opaque;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -27,23 +23,15 @@ final class LoadedJobTemplates {
         if (firstJobs.size() == TEMPLATES_MAX) {
             firstJobs.clear();
         }
-        Job template = job.toBuilder()
-                .key(ANY_KEY)
-                .name("")
-                .meta(Collections.emptySortedMap())
-                .coordination(Coordination.NONE)
-                .opaque(Opaque.NONE)
-                .lineage(Lineage.NONE)
-                .build();
+        Job template = job.template(ANY_KEY);
         Job first = firstJobs.putIfAbsent(template, job);
         if (first == null) {
             return job;
         }
-        return first
-                .instanceAsSpelled(job.key(), job.name(), job.meta().equals(first.meta()) ? first.meta() : job.meta())
-                .toBuilder()
-                .opaque(job.opaque().equals(first.opaque()) ? first.opaque() : job.opaque())
-                .lineage(job.lineage().equals(first.lineage()) ? first.lineage() : job.lineage())
-                .build();
+        return first.instanceAsSpelled(
+                        job.key(), job.name(), job.meta().equals(first.meta()) ? first.meta() : job.meta())
+                .withOpaqueAndLineage(
+                        job.opaque().equals(first.opaque()) ? first.opaque() : job.opaque(),
+                        job.lineage().equals(first.lineage()) ? first.lineage() : job.lineage());
     }
 }

@@ -44,7 +44,10 @@ final class EngineQueueTest {
 
     @BeforeEach
     void open() throws OperatingFault {
-        engine = Engine.open(EngineConfig.in(directory).with(EngineThreads.INVOKED));
+        engine = Engine.open(EngineConfig.builder()
+                .directory(directory)
+                .threads(EngineThreads.INVOKED)
+                .build());
         accept(engine.register(
                 Node.of("n", "dc1", Resources.cores(4).memoryGib(64).diskGib(100))));
     }

@@ -51,7 +51,7 @@ final class PlacingRulesTest {
     }
 
     private static Job gang(int count, int cpuMhz) {
-        return job("gang", count, cpuMhz).toBuilder().allAtOnce(true).build();
+        return job("gang", count, cpuMhz).withAllAtOnce(true);
     }
 
     @ParameterizedTest
@@ -183,10 +183,7 @@ final class PlacingRulesTest {
     void takesThePortsOfRunningWorkAsTheyAreGiven() {
         NetworkAsk anyPort = new NetworkAsk("", List.of(new NetworkAsk.Port("http", 0, 0, "", false)));
         Job web = Job.of(
-                "web",
-                job("web", 2, 10).groups().get(0).toBuilder()
-                        .needs(new GroupNeeds(anyPort, List.of(), false, false))
-                        .build());
+                "web", job("web", 2, 10).groups().get(0).withNeeds(new GroupNeeds(anyPort, List.of(), false, false)));
         List<Assignment> placed = searching(1).build().place(List.of(web)).assignments();
         assertEquals("[]", placed(searching(1).running(placed), web));
 

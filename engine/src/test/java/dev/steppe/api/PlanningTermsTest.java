@@ -167,7 +167,7 @@ final class PlanningTermsTest {
 
     @Test
     void saysThatAnOverfullNodeIsOutsideItsNamespace() {
-        Job own = job("own", 1, 100).toBuilder().key(new JobKey("shop", "own")).build();
+        Job own = job("own", 1, 100).withKey(new JobKey("shop", "own"));
         List<Assignment> running = new ArrayList<>(on(jobs(600, 600), 0, 0));
         running.addAll(on(own, 1));
         MovePlan plan = Planning.of(nodes(2), running)
@@ -190,9 +190,7 @@ final class PlanningTermsTest {
     @Test
     void plansAnOutageOnlyIfAllowedAndNamesIt() {
         GroupNeeds migrating = new GroupNeeds(NetworkAsk.NONE, List.of(), true, true);
-        Job sole = Job.of(
-                "sole",
-                job("any", 1, 10).groups().get(0).toBuilder().needs(migrating).build());
+        Job sole = Job.of("sole", job("any", 1, 10).groups().get(0).withNeeds(migrating));
         Planning planning = Planning.builder(nodes(2))
                 .running(on(sole, 0))
                 .leaving(List.of("n0"))
@@ -319,7 +317,7 @@ final class PlanningTermsTest {
     void keepsApartTheMembersOfAJobWithOneGroupForEach() {
         TaskGroup member = job("any", 1, 10).groups().get(0);
         List<TaskGroup> groups = List.of("a", "b", "c").stream()
-                .map(name -> member.toBuilder().name(name).build())
+                .map(name -> member.withName(name))
                 .toList();
         List<Node> nodes = nodes(4);
         List<Assignment> running = new ArrayList<>();

@@ -189,11 +189,7 @@ final class PlanningTest {
                         .toString());
         assertEquals(
                 List.of(),
-                planning.rebalance(
-                                RebalanceGoal.roomFor(job("gang", 2, 1_000).toBuilder()
-                                        .allAtOnce(true)
-                                        .build()),
-                                9)
+                planning.rebalance(RebalanceGoal.roomFor(job("gang", 2, 1_000).withAllAtOnce(true)), 9)
                         .moves());
     }
 
@@ -241,7 +237,7 @@ final class PlanningTest {
                 switch (random.nextInt(8)) {
                     case 0, 1 -> group.withConstraints(List.of(OWN_RACK));
                     case 2 -> group.withConstraints(List.of(FIRST_RACK));
-                    case 3 -> group.toBuilder().needs(PORT).build();
+                    case 3 -> group.withNeeds(PORT);
                     case 4 -> group.withSpread("${meta.rack}");
                     default -> group;
                 });

@@ -64,9 +64,7 @@ final class RebalanceGoalsTest {
                 named("a writable host volume", mounting(/* isReadOnly= */ false)),
                 named("a sticky disk", withStickyDisk(/* migrates= */ false)),
                 named("a gang that restarts whole", gang(MemberLoss.RESTART)),
-                named(
-                        "max_parallel = 0",
-                        Job.of("pair", GROUP.toBuilder().policies(pinned).build())),
+                named("max_parallel = 0", Job.of("pair", GROUP.withPolicies(pinned))),
                 named("a batch job", PAIR.withType(JobType.BATCH)));
     }
 
@@ -88,11 +86,11 @@ final class RebalanceGoalsTest {
     }
 
     private static Job needing(GroupNeeds needs) {
-        return Job.of("pair", GROUP.toBuilder().needs(needs).build());
+        return Job.of("pair", GROUP.withNeeds(needs));
     }
 
     private static Job gang(MemberLoss onLoss) {
-        return PAIR.toBuilder().allAtOnce(true).onMemberLoss(onLoss).build();
+        return PAIR.withAllAtOnce(true).withMemberLoss(onLoss);
     }
 
     private static Job inRack(String rack, Job job) {
@@ -145,11 +143,7 @@ final class RebalanceGoalsTest {
         List<Assignment> running = Stream.of(
                         job("cpu", 2, 400),
                         Job.of("memory", TaskGroup.of("g", 2, Task.of("run", "exec", 10, 300))),
-                        Job.of(
-                                "disk",
-                                TaskGroup.of("g", 2, small).toBuilder()
-                                        .diskMb(20_000)
-                                        .build()),
+                        Job.of("disk", TaskGroup.of("g", 2, small).withDiskMb(20_000)),
                         Job.of("mbit", TaskGroup.of("g", 2, small.withAmount("mbit", 100))))
                 .flatMap(job -> on(job, 0, 0).stream())
                 .toList();

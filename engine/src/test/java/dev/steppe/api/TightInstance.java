@@ -85,7 +85,7 @@ final class TightInstance {
             case OWN_ZONE -> group.withConstraints(List.of(new Constraint("${meta.zone}", "distinct_property", "1")));
             case TWO_IN_A_ZONE ->
                 group.withConstraints(List.of(new Constraint("${meta.zone}", "distinct_property", "2")));
-            case PORT -> group.toBuilder().needs(PORT).build();
+            case PORT -> group.withNeeds(PORT);
         };
         IntStream.range(0, count).forEach(ordinal -> items.add(new Item(jobs.size(), ordinal, needs, rule)));
         jobs.add(Job.of("j" + jobs.size(), hasSpread ? group.withSpread("${meta.zone}") : group));

@@ -41,11 +41,7 @@ final class WorkerSessionTest implements WorkerSession.Tasks {
 
     private static List<Start> work(Disconnect policy) {
         TaskGroup group = TaskGroup.of("g", 1, Task.of("run", "own", 100, 100));
-        Job job = Job.batch(
-                "build",
-                group.toBuilder()
-                        .policies(group.policies().withDisconnect(policy))
-                        .build());
+        Job job = Job.batch("build", group.withPolicies(group.policies().withDisconnect(policy)));
         return List.of(new Start(ID, new Allocation.Slot(job.key(), "g", 0), 7, job, Held.NONE));
     }
 

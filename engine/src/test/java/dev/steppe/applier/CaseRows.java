@@ -4,10 +4,7 @@ import dev.steppe.cases.CaseLine;
 import dev.steppe.model.condition.Preferences;
 import dev.steppe.model.condition.Spread;
 import dev.steppe.model.job.Job;
-import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
-import dev.steppe.model.job.Lineage;
-import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
@@ -105,21 +102,10 @@ final class CaseRows {
                 .withEnv(env)
                 .with(needs, TaskLife.MAIN);
         String type = line.text("type", "service").toUpperCase(Locale.ROOT);
-        return new Job(
-                JobKey.of(name),
-                name,
-                line.number("prio", 50),
-                line.has("all-at-once"),
-                List.of("*"),
-                List.of(),
-                new TreeMap<>(),
-                List.of(group(line, task)),
-                null,
-                Opaque.NONE,
-                JobType.valueOf(type),
-                Job.DEFAULT_POOL,
-                Preferences.NONE,
-                Lineage.NONE);
+        return Job.of(name, group(line, task))
+                .withPriority(line.number("prio", 50))
+                .withAllAtOnce(line.has("all-at-once"))
+                .withType(JobType.valueOf(type));
     }
 
     private static TaskGroup group(CaseLine line, Task task) {

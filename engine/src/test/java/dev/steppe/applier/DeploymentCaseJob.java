@@ -59,9 +59,6 @@ final class DeploymentCaseJob {
                         Task.of("server", "exec", 100, 100).withEnv(env))
                 .withUpdate(update)
                 .withConstraints(constraints);
-        return group.toBuilder()
-                .loose(Opaque.of(line.text("check", "")))
-                .build()
-                .withReschedule(reschedule);
+        return group.withLoose(Opaque.of(line.text("check", ""))).withReschedule(reschedule);
     }
 }

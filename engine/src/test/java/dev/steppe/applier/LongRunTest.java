@@ -180,17 +180,15 @@ final class LongRunTest {
             // Crashed allocations are not rescheduled for ever, or the region would never come to rest.
             job = job.withGroups(
                     job.groups().stream().map(Life::withoutReschedule).toList());
-            return new Job(
-                    key,
-                    job.name(),
-                    50 + (random.nextInt(4) == 0 ? 1 : 0),
-                    random.nextInt(6) == 0,
-                    job.datacenters(),
-                    job.constraints(),
-                    job.meta(),
-                    job.groups(),
-                    null,
-                    job.opaque());
+            return Job.of(job.name())
+                    .withKey(key)
+                    .withPriority(50 + (random.nextInt(4) == 0 ? 1 : 0))
+                    .withAllAtOnce(random.nextInt(6) == 0)
+                    .withDatacenters(job.datacenters())
+                    .withConstraints(job.constraints())
+                    .withMeta(job.meta())
+                    .withGroups(job.groups())
+                    .withOpaque(job.opaque());
         }
 
         private static TaskGroup withoutReschedule(TaskGroup group) {

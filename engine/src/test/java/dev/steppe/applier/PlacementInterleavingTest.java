@@ -26,7 +26,6 @@ import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -132,15 +131,8 @@ final class PlacementInterleavingTest {
     private static Job loadJob(int number) {
         TaskGroup group = JobFixture.group("web", COUNT_PER_JOB, JobFixture.rolling(1), "a");
         Task task = group.tasks().get(0);
-        Task sized = new Task(
-                task.name(),
-                task.driver(),
-                300 + 100 * (number % 5),
-                256 + 128 * (number % 5),
-                List.of(),
-                new TreeMap<>(),
-                new TreeMap<>(),
-                task.opaque());
+        Task sized = Task.of(task.name(), task.driver(), 300 + 100 * (number % 5), 256 + 128 * (number % 5))
+                .withOpaque(task.opaque());
         return JobFixture.job("job" + number, group.withTasks(List.of(sized)));
     }
 

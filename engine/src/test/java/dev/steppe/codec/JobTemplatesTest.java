@@ -82,7 +82,7 @@ final class JobTemplatesTest {
         for (Job job : List.of(
                 first.instance(first.key(), "b", new TreeMap<>(Map.of("", "no key"))),
                 first.instance(first.key(), "line\nbreak", first.meta()),
-                first.toBuilder().opaque(Opaque.of(new byte[1 << 20])).build(),
+                first.withOpaque(Opaque.of(new byte[1 << 20])),
                 first.withLineage(new Lineage(new Lineage.Periodic(true, List.of(), false, "UTC"), null, "", false)))) {
             assertTrue(job.hasTemplateOf(first));
             assertEquals(1, JobRules.check(job).size());
@@ -109,11 +109,7 @@ final class JobTemplatesTest {
         }
         assertTrue(read(connection, job("b", 1)).hasTemplateOf(first));
         for (int cpuMhz = 1; cpuMhz <= 30; cpuMhz++) {
-            read(
-                    connection,
-                    job("a", cpuMhz).toBuilder()
-                            .opaque(Opaque.of(new byte[3_000]))
-                            .build());
+            read(connection, job("a", cpuMhz).withOpaque(Opaque.of(new byte[3_000])));
         }
         assertFalse(read(connection, job("b", 1)).hasTemplateOf(first));
     }

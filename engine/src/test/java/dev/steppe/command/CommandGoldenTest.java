@@ -480,40 +480,29 @@ final class CommandGoldenTest {
     }
 
     private static Job job() {
-        Task task = new Task(
-                "server",
-                "docker",
-                500,
-                256,
-                List.of(new Constraint("${attr.arch}", Constraint.Operator.NOT_EQUAL, "arm64")),
-                new TreeMap<>(Map.of("PORT", "80", "MODE", "façade")),
-                new TreeMap<>(Map.of("tier", "1")),
-                Opaque.of("{\"Config\":{\"image\":\"shop:7\"}}"));
-        TaskGroup web = new TaskGroup(
-                        "web",
-                        0,
-                        List.of(),
-                        List.of(task),
-                        new Update(2, 10_000, 60_000, 0, true),
-                        300,
-                        new TreeMap<>(Map.of("team", "front")),
-                        Opaque.of("{\"RestartPolicy\":{}}"))
+        Task task = Task.of("server", "docker", 500, 256)
+                .withConstraints(List.of(new Constraint("${attr.arch}", Constraint.Operator.NOT_EQUAL, "arm64")))
+                .withEnv(new TreeMap<>(Map.of("PORT", "80", "MODE", "façade")))
+                .withMeta(new TreeMap<>(Map.of("tier", "1")))
+                .withOpaque(Opaque.of("{\"Config\":{\"image\":\"shop:7\"}}"));
+        TaskGroup web = TaskGroup.of("web", 0, task)
+                .withUpdate(new Update(2, 10_000, 60_000, 0, true))
+                .withMeta(new TreeMap<>(Map.of("team", "front")))
+                .withOpaque(Opaque.of("{\"RestartPolicy\":{}}"))
                 .with(preferences(), GroupPolicies.OF_SERVICE.withReschedule(Reschedule.OF_BATCH), needs());
-        return new Job(
-                SHOP,
-                "Shop",
-                70,
-                true,
-                List.of("eu-*", "tokyo-1"),
-                List.of(new Constraint("${node.class}", Constraint.Operator.EQUAL, "big")),
-                new TreeMap<>(Map.of("owner", "sales")),
-                List.of(web),
-                new Multiregion(
+        return Job.of("Shop", web)
+                .withKey(SHOP)
+                .withPriority(70)
+                .withAllAtOnce(true)
+                .withDatacenters(List.of("eu-*", "tokyo-1"))
+                .withConstraints(List.of(new Constraint("${node.class}", Constraint.Operator.EQUAL, "big")))
+                .withMeta(new TreeMap<>(Map.of("owner", "sales")))
+                .withMultiregion(new Multiregion(
                         1,
                         OnFailure.FAIL_ALL,
                         List.of(
                                 new RegionSpec("tokyo", 10, List.of("tokyo-1"), new TreeMap<>(Map.of("zone", "a"))),
-                                new RegionSpec("amsterdam", 5, List.of(), new TreeMap<>()))),
-                Opaque.of("{\"UI\":null}"));
+                                new RegionSpec("amsterdam", 5, List.of(), new TreeMap<>()))))
+                .withOpaque(Opaque.of("{\"UI\":null}"));
     }
 }

@@ -7,11 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.model.condition.Affinity;
 import dev.steppe.model.condition.Constraint;
-import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.DeviceAsk;
-import dev.steppe.model.job.need.TaskLife;
 import dev.steppe.model.job.need.TaskNeeds;
 import dev.steppe.model.node.DeviceGroup;
 import dev.steppe.model.node.Node;
@@ -171,19 +169,7 @@ final class DeviceMatchTest {
     private static TaskGroup group(DeviceAsk... requests) {
         List<Task> tasks = new ArrayList<>();
         for (DeviceAsk request : requests) {
-            tasks.add(new Task(
-                    "t" + tasks.size(),
-                    "exec",
-                    1,
-                    10,
-                    List.of(),
-                    new TreeMap<>(),
-                    new TreeMap<>(),
-                    Opaque.NONE,
-                    Opaque.NONE,
-                    List.of(),
-                    new TaskNeeds(0, 0, 0, List.of(request)),
-                    TaskLife.MAIN));
+            tasks.add(Task.of("t" + tasks.size(), "exec", 1, 10).withNeeds(new TaskNeeds(0, 0, 0, List.of(request))));
         }
         return FeasibleWorld.group("g").withTasks(tasks);
     }

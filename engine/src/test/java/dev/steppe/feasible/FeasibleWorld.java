@@ -7,8 +7,6 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.job.Lineage;
-import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
@@ -109,34 +107,17 @@ public final class FeasibleWorld {
 
     /** A job in every datacenter of the default pool. */
     public static Job job(JobKey key, JobType type, List<Constraint> constraints, TaskGroup... groups) {
-        return new Job(
-                key,
-                key.id(),
-                50,
-                false,
-                List.of("*"),
-                constraints,
-                new TreeMap<>(),
-                List.of(groups),
-                null,
-                Opaque.NONE,
-                type,
-                Job.DEFAULT_POOL,
-                Preferences.NONE,
-                Lineage.NONE);
+        return Job.of(key.id(), groups)
+                .withKey(key)
+                .withConstraints(constraints)
+                .withType(type);
     }
 
     /** A group of one task with the driver {@code exec}. */
     public static TaskGroup group(String name, Constraint... constraints) {
-        return new TaskGroup(
-                name,
-                1,
-                List.of(constraints),
-                List.of(Task.of("t", "exec", 100, 100)),
-                Update.DEFAULT,
-                300,
-                new TreeMap<>(),
-                Opaque.NONE);
+        return TaskGroup.of(name, 1, Task.of("t", "exec", 100, 100))
+                .withConstraints(List.of(constraints))
+                .withUpdate(Update.DEFAULT);
     }
 
     /** The same group with a network and volumes. */

@@ -12,18 +12,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.steppe.model.condition.Preferences;
 import dev.steppe.model.job.Job;
-import dev.steppe.model.job.JobKey;
-import dev.steppe.model.job.JobType;
-import dev.steppe.model.job.Lineage;
-import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.DeviceAsk;
 import dev.steppe.model.job.need.NetworkAsk;
-import dev.steppe.model.job.need.TaskLife;
 import dev.steppe.model.job.need.TaskNeeds;
 import dev.steppe.model.node.DeviceGroup;
 import dev.steppe.model.node.Equipment;
@@ -90,37 +84,17 @@ final class GroupFeasibilityTest {
 
     /** A job with a requirement of every kind. */
     private static Job demanding() {
-        List<Task> tasks = List.of(new Task(
-                "t",
-                "docker",
-                1,
-                10,
-                List.of(constraint("${attr.task}", "=", "yes")),
-                new TreeMap<>(),
-                new TreeMap<>(),
-                Opaque.NONE,
-                Opaque.NONE,
-                List.of(),
-                new TaskNeeds(0, 0, 0, List.of(new DeviceAsk("gpu", 1, 0, List.of(), List.of()))),
-                TaskLife.MAIN));
+        List<Task> tasks = List.of(Task.of("t", "docker", 1, 10)
+                .withConstraints(List.of(constraint("${attr.task}", "=", "yes")))
+                .withNeeds(new TaskNeeds(0, 0, 0, List.of(new DeviceAsk("gpu", 1, 0, List.of(), List.of())))));
         TaskGroup group = needing(
                 group("g", constraint("${node.unique.id}", "!=", "n4")).withTasks(tasks),
                 new NetworkAsk("bridge", List.of()));
-        return new Job(
-                JobKey.of("j"),
-                "j",
-                50,
-                false,
-                List.of("dc2", "eu-*"),
-                List.of(constraint("${attr.unique.serial}", "!=", "s2"), constraint("${attr.job}", "=", "yes")),
-                new TreeMap<>(),
-                List.of(group),
-                null,
-                Opaque.NONE,
-                JobType.SERVICE,
-                "gpu",
-                Preferences.NONE,
-                Lineage.NONE);
+        return Job.of("j", group)
+                .withDatacenters(List.of("dc2", "eu-*"))
+                .withConstraints(
+                        List.of(constraint("${attr.unique.serial}", "!=", "s2"), constraint("${attr.job}", "=", "yes")))
+                .withNodePool("gpu");
     }
 
     /** The pool {@code all} contains every node. */
@@ -167,9 +141,7 @@ final class GroupFeasibilityTest {
     void acceptsTheBridgeOfADriverForASingleTaskFromLevelTwo() {
         TaskGroup single = needing(group("g"), new NetworkAsk("bridge", List.of()));
         Task task = single.tasks().get(0);
-        TaskGroup pair = single.toBuilder()
-                .tasks(List.of(task, task.toBuilder().name("other").build()))
-                .build();
+        TaskGroup pair = single.withTasks(List.of(task, task.withName("other")));
         Node node = node(
                 "n",
                 Map.of(

@@ -193,38 +193,32 @@ final class SubmissionRulesTest {
 
     private static Job everywhere(Preferences requests) {
         DeviceAsk device = new DeviceAsk("gpu", 1, 0, List.of(TYPO), List.of(new Affinity(TYPO, 50)));
-        Task task = new Task(
-                TASK.name(),
-                TASK.driver(),
-                TASK.cpuMhz(),
-                TASK.memoryMb(),
-                List.of(TYPO),
-                TASK.env(),
-                TASK.meta(),
-                TASK.opaque(),
-                TASK.loose(),
-                List.of(new Affinity(TYPO, 50)),
-                new TaskNeeds(0, 0, 0, List.of(device)),
-                TaskLife.MAIN);
+        Task task = Task.of(TASK.name(), TASK.driver(), TASK.cpuMhz(), TASK.memoryMb())
+                .withConstraints(List.of(TYPO))
+                .withEnv(TASK.env())
+                .withMeta(TASK.meta())
+                .withOpaque(TASK.opaque())
+                .withLoose(TASK.loose())
+                .withAffinities(List.of(new Affinity(TYPO, 50)))
+                .withNeeds(new TaskNeeds(0, 0, 0, List.of(device)));
         NetworkAsk.Port port = new NetworkAsk.Port("http", 0, 0, "${node.network}", false);
         GroupNeeds needs = new GroupNeeds(new NetworkAsk("", List.of(port)), List.of(), false, false);
         TaskGroup group = TaskGroup.of("group", 1, task).withConstraints(List.of(TYPO));
         Job job = Job.of("job", group.with(requests, group.policies(), needs));
-        return new Job(
-                job.key(),
-                job.name(),
-                job.priority(),
-                job.allAtOnce(),
-                job.datacenters(),
-                List.of(TYPO),
-                job.meta(),
-                job.groups(),
-                job.multiregion(),
-                job.opaque(),
-                job.type(),
-                job.nodePool(),
-                requests,
-                job.lineage());
+        return Job.of(job.name())
+                .withKey(job.key())
+                .withPriority(job.priority())
+                .withAllAtOnce(job.allAtOnce())
+                .withDatacenters(job.datacenters())
+                .withConstraints(List.of(TYPO))
+                .withMeta(job.meta())
+                .withGroups(job.groups())
+                .withMultiregion(job.multiregion())
+                .withOpaque(job.opaque())
+                .withType(job.type())
+                .withNodePool(job.nodePool())
+                .withPreferences(requests)
+                .withLineage(job.lineage());
     }
 
     @ParameterizedTest(name = "{0} {1} {2}")

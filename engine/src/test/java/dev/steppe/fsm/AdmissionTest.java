@@ -48,16 +48,11 @@ final class AdmissionTest {
     private FsmWorld world = new FsmWorld();
 
     private static Job inTeam(String id) {
-        return StateSamples.job(id, 2, 100).toBuilder()
-                .key(new JobKey("team", id))
-                .build();
+        return StateSamples.job(id, 2, 100).withKey(new JobKey("team", id));
     }
 
     private static Job parent(String id, Lineage.Periodic periodic, Lineage.Parameterized parameterized) {
-        return inTeam(id).toBuilder()
-                .type(JobType.BATCH)
-                .lineage(new Lineage(periodic, parameterized, "", false))
-                .build();
+        return inTeam(id).withType(JobType.BATCH).withLineage(new Lineage(periodic, parameterized, "", false));
     }
 
     private static Command submission(Job job) {
@@ -137,7 +132,7 @@ final class AdmissionTest {
         allow(new AllowList(List.of(), List.of("exec")), ALL);
         submitJobs();
         assertAcceptedEverywhere();
-        world.submit(WEB.toBuilder().key(new JobKey("unknown", "web")).build());
+        world.submit(WEB.withKey(new JobKey("unknown", "web")));
     }
 
     @Test
@@ -155,7 +150,7 @@ final class AdmissionTest {
     void keepsTheNamespacesThatARegionUsedAtLevel1() {
         world = FsmWorld.atLevel1();
         submitJobs();
-        world.apply(staging(WEB.toBuilder().key(new JobKey("waiting", "web")).build()));
+        world.apply(staging(WEB.withKey(new JobKey("waiting", "web"))));
         world.write(Tables.VARIABLES.put(new NamespacedName("secrets", "db"), Opaque.of("x"), 0));
         world.refuses(new Command.DeclareNamespaces(), RefusalCode.LEVEL_TOO_LOW);
         world.apply(new Command.RaiseLevel(2));
@@ -176,10 +171,8 @@ final class AdmissionTest {
 
     @Test
     void refusesANewJobInAMissingPoolButKeepsThoseWhosePoolHasVanished() {
-        Job before =
-                StateSamples.job("before", 1, 100).toBuilder().nodePool("gpu").build();
-        Job after =
-                StateSamples.job("after", 1, 100).toBuilder().nodePool("gpu").build();
+        Job before = StateSamples.job("before", 1, 100).withNodePool("gpu");
+        Job after = StateSamples.job("after", 1, 100).withNodePool("gpu");
         world.nodes(StateSamples.node("n1", 9_000));
         world.submit(before);
         declare();
@@ -208,7 +201,7 @@ final class AdmissionTest {
     @Test
     void keepsAPoolThatAStagedVersionNames() {
         world.apply(new Command.PutNodePool(NodePool.of("gpu")));
-        world.apply(staging(WEB.toBuilder().nodePool("gpu").build()), CommandOutcome.JobStaged.class);
+        world.apply(staging(WEB.withNodePool("gpu")), CommandOutcome.JobStaged.class);
         world.refuses(new Command.DropNodePool("gpu"), RefusalCode.POOL_HAS_JOBS);
     }
 

@@ -71,9 +71,7 @@ final class ChildCommandsTest {
                 "{\"A\":{}}|{\"A\":{},\"Payload\":\"eA==\"}"
             })
     void thePayloadJoinsTheOpaqueFieldsOfTheParent(String fields, String expected) {
-        world.submit(parameterized("p", PayloadRule.OPTIONAL).toBuilder()
-                .opaque(Opaque.of(fields))
-                .build());
+        world.submit(parameterized("p", PayloadRule.OPTIONAL).withOpaque(Opaque.of(fields)));
 
         registers(new Command.DispatchNamed(dispatch("x"), "a"));
 

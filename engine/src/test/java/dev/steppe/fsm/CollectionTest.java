@@ -199,7 +199,7 @@ final class CollectionTest {
     void keepsAnEndedAllocationOfARemovedGroupUntilItIsStopped() {
         world.runAll(WEB, "n1");
         world.report(allocation(), ClientStatus.FAILED, Health.UNKNOWN);
-        world.submit(FsmSamples.withGroup(WEB, group -> group.name("h")));
+        world.submit(FsmSamples.withGroup(WEB, group -> group.withName("h")));
 
         assertFalse(rules().isCollectable(allocation()));
         assertTrue(rules().isCollectable(StateSamples.stopped(allocation(), 9)));

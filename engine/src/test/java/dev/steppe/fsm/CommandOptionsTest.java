@@ -45,7 +45,7 @@ final class CommandOptionsTest {
 
     @Test
     void eachStopOfAnEntryHasItsOwnOutcomeFromLevel4On() {
-        Job other = WEB.toBuilder().key(JobKey.of("other")).build();
+        Job other = WEB.withKey(JobKey.of("other"));
         FsmWorld raised = FsmWorld.atLevel(3);
         raised.submit(WEB);
         raised.submit(other);

@@ -228,8 +228,7 @@ final class CommandRulesTest {
         world = FsmWorld.atLevel(2);
         world.submit(LIMITED);
         TaskGroup group = FsmWorld.group(LIMITED);
-        Job wider =
-                LIMITED.withGroups(List.of(group, group.toBuilder().name("h").build()));
+        Job wider = LIMITED.withGroups(List.of(group, group.withName("h")));
 
         assertNull(levelOf(scaling(2), 2));
         assertNull(levelOf(scaling(1), 2));

@@ -46,15 +46,14 @@ final class FsmSamples {
         return batch(id).withLineage(new Lineage(null, rule, "", false));
     }
 
-    static Job withGroup(Job job, UnaryOperator<TaskGroup.Builder> change) {
-        return job.withGroups(
-                List.of(change.apply(FsmWorld.group(job).toBuilder()).build()));
+    static Job withGroup(Job job, UnaryOperator<TaskGroup> change) {
+        return job.withGroups(List.of(change.apply(FsmWorld.group(job))));
     }
 
     static Job withTask(Job job, UnaryOperator<Task> change) {
         return withGroup(
                 job,
-                group -> group.tasks(
+                group -> group.withTasks(
                         List.of(change.apply(FsmWorld.group(job).tasks().get(0)))));
     }
 
@@ -62,11 +61,12 @@ final class FsmSamples {
         GroupPolicies old = FsmWorld.group(job).policies();
         Scaling scaling = new Scaling(min, max, true);
         GroupPolicies policies = new GroupPolicies(old.reschedule(), old.migrate(), old.disconnect(), 0, scaling);
-        return withGroup(job, group -> group.policies(policies));
+        return withGroup(job, group -> group.withPolicies(policies));
     }
 
     static Job mounting(Job job, VolumeAsk request) {
-        return withGroup(job, group -> group.needs(new GroupNeeds(NetworkAsk.NONE, List.of(request), false, false)));
+        return withGroup(
+                job, group -> group.withNeeds(new GroupNeeds(NetworkAsk.NONE, List.of(request), false, false)));
     }
 
     /** The volume {@code data}. A host volume is on node {@code n1}. */

@@ -73,7 +73,7 @@ final class KeyValueCommandsTest {
         world.nodes(node("n1", 4000).toBuilder().nodePool("gpu").build());
         world.refuses(new Command.DropNodePool("gpu"), Code.WRONG_STATE);
         world.nodes(node("n1", 4000));
-        Job job = job("web", 1, 100).toBuilder().nodePool("gpu").build();
+        Job job = job("web", 1, 100).withNodePool("gpu");
         world.submit(job);
         world.refuses(new Command.DropNodePool("gpu"), Code.WRONG_STATE);
         world.apply(new Command.PurgeJob(job.key(), 0));

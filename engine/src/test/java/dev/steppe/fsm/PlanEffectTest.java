@@ -49,8 +49,7 @@ final class PlanEffectTest {
     @Test
     void eachPlacementHasItsOwnIdAndGroupAndCountsForItsDeployment() {
         TaskGroup group = FsmWorld.group(WEB);
-        Job job = WEB.withGroups(
-                List.of(group, group.toBuilder().name("h").count(1).build()));
+        Job job = WEB.withGroups(List.of(group, group.withName("h").withCount(1)));
         long evalId = world.submit(job);
         List<Place> places = new ArrayList<>(world.freshPlaces(job, "n1"));
         places.set(0, places.get(0).toBuilder().nodeId("n2").build());
@@ -112,7 +111,7 @@ final class PlanEffectTest {
                 .minHealthyTimeMs(Update.DEFAULT.minHealthyTimeMs() + longerMs)
                 .build();
         Job next = FsmSamples.withGroup(
-                WEB.withPriority(60), group -> group.update(update).loose(Opaque.of(loose)));
+                WEB.withPriority(60), group -> group.withUpdate(update).withLoose(Opaque.of(loose)));
         DeploymentChange change = new DeploymentChange(GroupGoal.allOf(next), first, false);
 
         world.commitFully(world.plan(world.submit(next), KEY, List.of(), List.of(), change).toBuilder()

@@ -305,16 +305,13 @@ final class PlanRowsTest {
     }
 
     private static Job important(Job job) {
-        return new Job(
-                job.key(),
-                job.name(),
-                60,
-                false,
-                job.datacenters(),
-                job.constraints(),
-                job.meta(),
-                job.groups(),
-                null,
-                job.opaque());
+        return Job.of(job.name())
+                .withKey(job.key())
+                .withPriority(60)
+                .withDatacenters(job.datacenters())
+                .withConstraints(job.constraints())
+                .withMeta(job.meta())
+                .withGroups(job.groups())
+                .withOpaque(job.opaque());
     }
 }

@@ -365,8 +365,8 @@ final class RunEndsTest {
         GroupPolicies own = group.policies();
         var limited = new GroupPolicies(own.reschedule(), own.migrate(), own.disconnect(), 1, null);
         var timetable = new Lineage.Periodic(true, List.of("* * * * *"), true, "UTC");
-        world.submit(Job.batch("first", group.toBuilder().policies(limited).build())
-                .withLineage(new Lineage(timetable, null, "", false)));
+        world.submit(
+                Job.batch("first", group.withPolicies(limited)).withLineage(new Lineage(timetable, null, "", false)));
         var launch = new Command.LaunchPeriodic(FIRST, 60_000);
         long evalId = world.apply(launch, CommandOutcome.JobRegistered.class).evalId();
         place(launch.child(), evalId);

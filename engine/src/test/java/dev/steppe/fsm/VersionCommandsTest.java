@@ -176,8 +176,8 @@ final class VersionCommandsTest {
         Job wrong = WEB.withPriority(-1);
 
         assertFalse(refusalOf(wrong).endsWith(" more)"));
-        assertTrue(
-                refusalOf(FsmSamples.withGroup(wrong, group -> group.count(-1))).endsWith(" (and 1 more)"));
+        assertTrue(refusalOf(FsmSamples.withGroup(wrong, group -> group.withCount(-1)))
+                .endsWith(" (and 1 more)"));
     }
 
     private String refusalOf(Job job) {

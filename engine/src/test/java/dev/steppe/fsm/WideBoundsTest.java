@@ -24,20 +24,15 @@ final class WideBoundsTest {
     private static final TaskGroup GROUP = WEB.groups().get(0);
 
     private static Job named(String id, String group, String task) {
-        return WEB.toBuilder()
-                .key(new JobKey("default", id))
-                .groups(List.of(GROUP.toBuilder()
-                        .name(group)
-                        .tasks(List.of(
-                                GROUP.tasks().get(0).toBuilder().name(task).build()))
-                        .build()))
-                .build();
+        return WEB.withKey(new JobKey("default", id))
+                .withGroups(List.of(GROUP.withName(group)
+                        .withTasks(List.of(GROUP.tasks().get(0).withName(task)))));
     }
 
     private static Job with(Migrate migrate, @Nullable Scaling scaling) {
         GroupPolicies before = GROUP.policies();
         GroupPolicies policies = new GroupPolicies(before.reschedule(), migrate, before.disconnect(), 0, scaling);
-        return WEB.withGroups(List.of(GROUP.toBuilder().policies(policies).build()));
+        return WEB.withGroups(List.of(GROUP.withPolicies(policies)));
     }
 
     private static List<Job> wide() {

@@ -197,9 +197,8 @@ final class PlannerAgentTest {
         Node node = Node.of("n2", "dc1", new Resources(1_000, 1_000, 9_000));
         log.write(new Command.RegisterNodes(
                 List.of(node.toBuilder().nodePool("other").build())));
-        Job first = Job.batch("first", TaskGroup.of("g", 1, Task.of("t", "docker", 1_000, 10))).toBuilder()
-                .nodePool("other")
-                .build();
+        Job first = Job.batch("first", TaskGroup.of("g", 1, Task.of("t", "docker", 1_000, 10)))
+                .withNodePool("other");
         log.place(first);
         log.place(ServerFixture.job(WEB, 8));
         for (JobKey stopped : List.of(WEB, first.key())) {

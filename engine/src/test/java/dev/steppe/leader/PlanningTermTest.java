@@ -543,17 +543,15 @@ final class PlanningTermTest {
     }
 
     private static Job urgent(Job job) {
-        return new Job(
-                job.key(),
-                job.name(),
-                90,
-                job.allAtOnce(),
-                job.datacenters(),
-                job.constraints(),
-                job.meta(),
-                job.groups(),
-                null,
-                job.opaque());
+        return Job.of(job.name())
+                .withKey(job.key())
+                .withPriority(90)
+                .withAllAtOnce(job.allAtOnce())
+                .withDatacenters(job.datacenters())
+                .withConstraints(job.constraints())
+                .withMeta(job.meta())
+                .withGroups(job.groups())
+                .withOpaque(job.opaque());
     }
 
     @Test

@@ -143,7 +143,7 @@ final class SweepPaceTest {
         ManualLog full = ManualLog.withNode();
         full.register("n2", "n3");
         TaskGroup huge = TaskGroup.of("a", 1, Task.of("t", "docker", 9_000, 10));
-        full.submit(Job.batch("web", huge, huge.toBuilder().name("b").build()));
+        full.submit(Job.batch("web", huge, huge.withName("b")));
         new ManualServer(full).lead();
         Planner planner = new Planner(PlannerConfig.DEFAULT);
         new JobInspection(full.view(), full.view().job(WEB), 0).change(planner, Claims.NONE, QueuePosition.LAST);

@@ -55,17 +55,17 @@ final class InterpolationTest {
     /** A job whose group web is sized by the region, and whose load balancer has one allocation everywhere. */
     private static Job talkJob() {
         TaskGroup web = WorldJobs.web("v1", 0, false);
-        TaskGroup tiered = new TaskGroup(
-                web.name(),
-                0,
-                List.of(),
-                web.tasks(),
-                web.update(),
-                web.diskMb(),
-                new TreeMap<>(Map.of("tier", "group")),
-                web.opaque());
-        TaskGroup balancer = new TaskGroup(
-                "lb", 1, List.of(), web.tasks(), web.update(), web.diskMb(), new TreeMap<>(), web.opaque());
+        TaskGroup tiered = TaskGroup.of(web.name(), 0)
+                .withTasks(web.tasks())
+                .withUpdate(web.update())
+                .withDiskMb(web.diskMb())
+                .withMeta(new TreeMap<>(Map.of("tier", "group")))
+                .withOpaque(web.opaque());
+        TaskGroup balancer = TaskGroup.of("lb", 1)
+                .withTasks(web.tasks())
+                .withUpdate(web.update())
+                .withDiskMb(web.diskMb())
+                .withOpaque(web.opaque());
         Job job = WorldJobs.job(
                 List.of(tiered, balancer), new Multiregion(1, OnFailure.DEFAULT, List.of(TOKYO, AMSTERDAM)));
         return job.withPlace(job.datacenters(), new TreeMap<>(Map.of("owner", "team", "tier", "job")));

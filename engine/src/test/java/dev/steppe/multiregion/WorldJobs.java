@@ -5,7 +5,6 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Multiregion;
 import dev.steppe.model.job.Multiregion.RegionSpec;
 import dev.steppe.model.job.OnFailure;
-import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.RolloutStrategy;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
@@ -40,16 +39,15 @@ final class WorldJobs {
     }
 
     static Job job(List<TaskGroup> groups, Multiregion multiregion) {
-        return new Job(
-                APP, "app", 50, false, List.of("*"), List.of(), new TreeMap<>(), groups, multiregion, Opaque.NONE);
+        return Job.of("app").withKey(APP).withGroups(groups).withMultiregion(multiregion);
     }
 
     static TaskGroup web(String release, int count, boolean autoRevert) {
         SortedMap<String, String> env = new TreeMap<>();
         env.put("RELEASE", release);
-        Task task = new Task("server", "exec", 100, 64, List.of(), env, new TreeMap<>(), Opaque.NONE);
+        Task task = Task.of("server", "exec", 100, 64).withEnv(env);
         Update update = new Update(1, 1_000, 60_000, 0, autoRevert);
-        return new TaskGroup("web", count, List.of(), List.of(task), update, 100, new TreeMap<>(), Opaque.NONE);
+        return TaskGroup.of("web", count, task).withUpdate(update).withDiskMb(100);
     }
 
     /** The release of a job. */

@@ -8,8 +8,6 @@ import dev.steppe.model.condition.Spread;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
-import dev.steppe.model.job.Lineage;
-import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.DeviceAsk;
@@ -80,21 +78,17 @@ final class JobDraw {
             groups.add(group("api", type));
         }
         boolean isEverywhere = type.isOnEveryNode();
-        return new Job(
-                key,
-                key.id(),
-                new int[] {20, 50, 60, 90}[random.nextInt(4)],
-                random.nextInt(12) == 0,
-                random.nextInt(3) == 0 ? List.of("dc0") : List.of("dc*"),
-                conditions(6, isEverywhere),
-                new TreeMap<>(),
-                groups,
-                null,
-                Opaque.NONE,
-                type,
-                new String[] {"default", "default", "default", "all", NodeDraw.OTHER_POOL}[random.nextInt(5)],
-                preferences(isEverywhere),
-                Lineage.NONE);
+        return Job.of(key.id())
+                .withKey(key)
+                .withPriority(new int[] {20, 50, 60, 90}[random.nextInt(4)])
+                .withAllAtOnce(random.nextInt(12) == 0)
+                .withDatacenters(random.nextInt(3) == 0 ? List.of("dc0") : List.of("dc*"))
+                .withConstraints(conditions(6, isEverywhere))
+                .withGroups(groups)
+                .withType(type)
+                .withNodePool(
+                        new String[] {"default", "default", "default", "all", NodeDraw.OTHER_POOL}[random.nextInt(5)])
+                .withPreferences(preferences(isEverywhere));
     }
 
     /** The same with a few members of another version: most of what runs goes on in place. */
@@ -103,35 +97,29 @@ final class JobDraw {
         TaskGroup like = other.groups().get(0);
         List<TaskGroup> groups = new ArrayList<>();
         for (TaskGroup group : now.groups()) {
-            groups.add(new TaskGroup(
-                    group.name(),
-                    either(group.count(), like.count()),
-                    either(group.constraints(), like.constraints()),
-                    random.nextInt(8) == 0 ? like.tasks() : group.tasks(),
-                    either(group.update(), like.update()),
-                    group.diskMb(),
-                    group.meta(),
-                    group.opaque(),
-                    group.loose(),
-                    either(group.preferences(), like.preferences()),
-                    either(group.policies(), like.policies()),
-                    group.needs()));
+            groups.add(TaskGroup.of(group.name(), either(group.count(), like.count()))
+                    .withConstraints(either(group.constraints(), like.constraints()))
+                    .withTasks(random.nextInt(8) == 0 ? like.tasks() : group.tasks())
+                    .withUpdate(either(group.update(), like.update()))
+                    .withDiskMb(group.diskMb())
+                    .withMeta(group.meta())
+                    .withOpaque(group.opaque())
+                    .withLoose(group.loose())
+                    .withPreferences(either(group.preferences(), like.preferences()))
+                    .withPolicies(either(group.policies(), like.policies()))
+                    .withNeeds(group.needs()));
         }
-        return new Job(
-                now.key(),
-                now.name(),
-                either(now.priority(), other.priority()),
-                either(now.allAtOnce(), other.allAtOnce()),
-                either(now.datacenters(), other.datacenters()),
-                either(now.constraints(), other.constraints()),
-                now.meta(),
-                groups,
-                null,
-                Opaque.NONE,
-                now.type(),
-                random.nextInt(10) == 0 ? other.nodePool() : now.nodePool(),
-                either(now.preferences(), other.preferences()),
-                Lineage.NONE);
+        return Job.of(now.name())
+                .withKey(now.key())
+                .withPriority(either(now.priority(), other.priority()))
+                .withAllAtOnce(either(now.allAtOnce(), other.allAtOnce()))
+                .withDatacenters(either(now.datacenters(), other.datacenters()))
+                .withConstraints(either(now.constraints(), other.constraints()))
+                .withMeta(now.meta())
+                .withGroups(groups)
+                .withType(now.type())
+                .withNodePool(random.nextInt(10) == 0 ? other.nodePool() : now.nodePool())
+                .withPreferences(either(now.preferences(), other.preferences()));
     }
 
     private <T> T either(T often, T seldom) {
@@ -184,19 +172,14 @@ final class JobDraw {
             tasks.add(task("first", new TaskLife(TaskLife.Phase.PRESTART, sidecar, false, 5_000)));
         }
         int count = isEverywhere ? 1 : random.nextInt(5);
-        return new TaskGroup(
-                name,
-                count,
-                conditions(9, isEverywhere),
-                tasks,
-                update(type),
-                10 + 50 * random.nextInt(5),
-                new TreeMap<>(),
-                Opaque.NONE,
-                Opaque.NONE,
-                preferences(isEverywhere),
-                policies(type),
-                needs());
+        return TaskGroup.of(name, count)
+                .withConstraints(conditions(9, isEverywhere))
+                .withTasks(tasks)
+                .withUpdate(update(type))
+                .withDiskMb(10 + 50 * random.nextInt(5))
+                .withPreferences(preferences(isEverywhere))
+                .withPolicies(policies(type))
+                .withNeeds(needs());
     }
 
     private Update update(JobType type) {

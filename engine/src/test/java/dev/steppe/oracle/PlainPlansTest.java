@@ -155,9 +155,7 @@ final class PlainPlansTest {
 
     private static TaskGroup plainGroup(String name, SplittableRandom random) {
         Task task = Task.of("run", "exec", 10 + random.nextInt(400), 32);
-        return TaskGroup.of(name, 1 + random.nextInt(12), task).toBuilder()
-                .diskMb(10)
-                .build();
+        return TaskGroup.of(name, 1 + random.nextInt(12), task).withDiskMb(10);
     }
 
     private static CommandOutcome.PlanOutcome commit(RegionHistory region, Plan plan) {

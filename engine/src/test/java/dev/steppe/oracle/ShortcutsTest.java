@@ -127,14 +127,13 @@ final class ShortcutsTest {
             return new JobDraw(random).job(key, TYPES.get(random.nextInt(TYPES.size())));
         }
         Task task = Task.of("run", "exec", random.nextInt(10) == 0 ? 3_000 : 10, 16);
-        TaskGroup first = TaskGroup.of("a", random.nextInt(8) == 0 ? 0 : 2, task).toBuilder()
-                .diskMb(10)
-                .build();
+        TaskGroup first =
+                TaskGroup.of("a", random.nextInt(8) == 0 ? 0 : 2, task).withDiskMb(10);
         Job job = Job.batch(key.id(), first, TaskGroup.of("b", 1, task));
         return switch (random.nextInt(16)) {
             case 0 -> job.withType(JobType.SERVICE);
             case 1 -> job.withNodePool(NodeDraw.OTHER_POOL);
-            case 2 -> job.toBuilder().allAtOnce(true).build();
+            case 2 -> job.withAllAtOnce(true);
             default -> job.withNodePool(Job.ALL_POOL);
         };
     }

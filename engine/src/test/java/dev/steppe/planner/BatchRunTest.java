@@ -208,16 +208,14 @@ final class BatchRunTest {
         assertEquals(List.of(0, 1, 2), liveNames());
     }
 
-    private static UnaryOperator<Job> inGroup(UnaryOperator<TaskGroup.Builder> change) {
-        return job -> job.withGroups(
-                List.of(change.apply(job.groups().get(0).toBuilder()).build()));
+    private static UnaryOperator<Job> inGroup(UnaryOperator<TaskGroup> change) {
+        return job -> job.withGroups(List.of(change.apply(job.groups().get(0))));
     }
 
-    private static UnaryOperator<Job> inTask(UnaryOperator<Task.Builder> change) {
+    private static UnaryOperator<Job> inTask(UnaryOperator<Task> change) {
         return job -> {
             Task task = job.groups().get(0).tasks().get(0);
-            return inGroup(group ->
-                            group.tasks(List.of(change.apply(task.toBuilder()).build())))
+            return inGroup(group -> group.withTasks(List.of(change.apply(task))))
                     .apply(job);
         };
     }
@@ -256,20 +254,18 @@ final class BatchRunTest {
                 job,
                 List.of(
                         each -> each.withConstraints(List.of(inDc1)),
-                        each -> each.toBuilder().name("Report").build(),
-                        each -> each.toBuilder().datacenters(List.of("dc1")).build(),
+                        each -> each.withName("Report"),
+                        each -> each.withDatacenters(List.of("dc1")),
                         each -> each.withNodePool(Job.ALL_POOL),
-                        each -> each.toBuilder()
-                                .opaque(Opaque.of("{\"UI\":{\"Description\":\"x\"}}"))
-                                .build(),
-                        inGroup(group -> group.policies(new GroupPolicies(
+                        each -> each.withOpaque(Opaque.of("{\"UI\":{\"Description\":\"x\"}}")),
+                        inGroup(group -> group.withPolicies(new GroupPolicies(
                                 policies.reschedule(), policies.migrate(), policies.disconnect(), 60_000, null))),
-                        inGroup(group -> group.diskMb(200).meta(meta("steppe_score_disk", "true"))),
-                        inGroup(group -> group.loose(Opaque.of("{\"Services\":[{\"Name\":\"x\"}]}"))),
-                        inTask(task -> task.cpuMhz(600).memoryMb(512)),
-                        inTask(task -> task.needs(new TaskNeeds(0, 1_024, 0, List.of()))),
-                        inTask(task -> task.meta(meta("steppe_amount_slots", "0"))),
-                        inTask(task -> task.life(new TaskLife(TaskLife.Phase.MAIN, false, false, 9_000)))));
+                        inGroup(group -> group.withDiskMb(200).withMeta(meta("steppe_score_disk", "true"))),
+                        inGroup(group -> group.withLoose(Opaque.of("{\"Services\":[{\"Name\":\"x\"}]}"))),
+                        inTask(task -> task.withCpuMhz(600).withMemoryMb(512)),
+                        inTask(task -> task.withNeeds(new TaskNeeds(0, 1_024, 0, List.of()))),
+                        inTask(task -> task.withMeta(meta("steppe_amount_slots", "0"))),
+                        inTask(task -> task.withLife(new TaskLife(TaskLife.Phase.MAIN, false, false, 9_000)))));
         assertNull(region.view().jobVersion(key, 0));
         assertEquals(count, progress().succeededCount());
 
@@ -286,30 +282,27 @@ final class BatchRunTest {
                 finish(),
                 job,
                 List.of(
-                        inTask(task -> task.opaque(Opaque.of("{\"User\":\"ann\"}"))),
-                        inTask(task -> task.name("renamed")),
-                        inTask(task -> task.life(new TaskLife(TaskLife.Phase.MAIN, false, true, 5_000))),
-                        inGroup(group -> group.opaque(Opaque.of("{\"Consul\":{\"Cluster\":\"x\"}}"))),
-                        each -> each.toBuilder().meta(meta("day", "1")).build(),
-                        inGroup(group -> group.meta(meta("day", "2"))),
-                        inTask(task -> task.meta(meta("day", "3")))));
+                        inTask(task -> task.withOpaque(Opaque.of("{\"User\":\"ann\"}"))),
+                        inTask(task -> task.withName("renamed")),
+                        inTask(task -> task.withLife(new TaskLife(TaskLife.Phase.MAIN, false, true, 5_000))),
+                        inGroup(group -> group.withOpaque(Opaque.of("{\"Consul\":{\"Cluster\":\"x\"}}"))),
+                        each -> each.withMeta(meta("day", "1")),
+                        inGroup(group -> group.withMeta(meta("day", "2"))),
+                        inTask(task -> task.withMeta(meta("day", "3")))));
     }
 
     @Test
     void driverVolumesAndPayloadAreWorkAndHiddenMetaIsNot() {
-        Job job = inTask(task -> task.meta(meta("day", "1"))).apply(batch(1, "monday"));
+        Job job = inTask(task -> task.withMeta(meta("day", "1"))).apply(batch(1, "monday"));
         Predicate<UnaryOperator<Job>> continues =
                 change -> BatchRun.continues(region.view(), JobFixture.row(job, 0), change.apply(job));
         VolumeAsk volume = new VolumeAsk("data", VolumeAsk.Kind.HOST, "data", false, "", "", false, false);
-        assertFalse(continues.test(inTask(task -> task.driver("docker"))));
+        assertFalse(continues.test(inTask(task -> task.withDriver("docker"))));
         assertFalse(continues.test(
-                inGroup(group -> group.needs(new GroupNeeds(NetworkAsk.NONE, List.of(volume), false, false)))));
-        assertFalse(continues.test(each ->
-                each.toBuilder().opaque(Opaque.of("{\"Payload\":\"eA==\"}")).build()));
-        assertFalse(continues.test(
-                each -> each.toBuilder().opaque(Opaque.of("no JSON")).build()));
-        assertTrue(
-                continues.test(each -> each.toBuilder().meta(meta("day", "2")).build()));
+                inGroup(group -> group.withNeeds(new GroupNeeds(NetworkAsk.NONE, List.of(volume), false, false)))));
+        assertFalse(continues.test(each -> each.withOpaque(Opaque.of("{\"Payload\":\"eA==\"}"))));
+        assertFalse(continues.test(each -> each.withOpaque(Opaque.of("no JSON"))));
+        assertTrue(continues.test(each -> each.withMeta(meta("day", "2"))));
         assertTrue(continues.test(each -> each.afterSuccessOf("other")));
     }
 
@@ -325,7 +318,7 @@ final class BatchRunTest {
         }
         assertEquals(Progress.Outcome.FAILED, progress().outcome());
 
-        submit(inTask(task -> task.memoryMb(512)).apply(job));
+        submit(inTask(task -> task.withMemoryMb(512)).apply(job));
         assertEquals(1, live().size());
         assertEquals(List.of(), live().get(0).history().tracker().attempts());
         finish();
@@ -338,7 +331,7 @@ final class BatchRunTest {
         Job job = job(JobType.SYSBATCH, 1, "monday");
         submit(job);
         report(live(), ClientStatus.FAILED);
-        submit(job.toBuilder().datacenters(List.of("elsewhere")).build());
+        submit(job.withDatacenters(List.of("elsewhere")));
         assertEquals(Progress.Outcome.UNFINISHED, progress().outcome());
     }
 
@@ -386,12 +379,10 @@ final class BatchRunTest {
 
     @Test
     void gangRepeatsAllItsGroups() {
-        groupsRunBy(film(JobType.BATCH, "a", "0").toBuilder().allAtOnce(true).build());
+        groupsRunBy(film(JobType.BATCH, "a", "0").withAllAtOnce(true));
         assertEquals(
                 List.of("audio", "video"),
-                groupsRunBy(film(JobType.BATCH, "a", "1").toBuilder()
-                        .allAtOnce(true)
-                        .build()));
+                groupsRunBy(film(JobType.BATCH, "a", "1").withAllAtOnce(true)));
     }
 
     @Test
@@ -423,8 +414,8 @@ final class BatchRunTest {
             return plan == null ? 0 : plan.places().size();
         };
         Job job = job(type, 1, "monday");
-        Job larger = inTask(task -> task.memoryMb(512)).apply(job);
-        Job named = larger.toBuilder().name("Report").build();
+        Job larger = inTask(task -> task.withMemoryMb(512)).apply(job);
+        Job named = larger.withName("Report");
         assertEquals(1, run.applyAsInt(job));
         assertEquals(1, run.applyAsInt(larger));
         assertEquals(type == JobType.BATCH ? 1 : 0, run.applyAsInt(named));

@@ -226,9 +226,9 @@ final class ChangedNodesTest {
         Constraint once = new Constraint("${node.datacenter}", Constraint.Operator.DISTINCT_PROPERTY, "1");
         world.status(NodeStatus.DOWN, "old-1", "old-2", "old-3");
         world.nodes(node("first"));
-        Job job = Job.of("unique", SteppedFleet.group("a", 1, 1)).withType(JobType.SYSTEM).toBuilder()
-                .constraints(List.of(once))
-                .build();
+        Job job = Job.of("unique", SteppedFleet.group("a", 1, 1))
+                .withType(JobType.SYSTEM)
+                .withConstraints(List.of(once));
         conclude(world.submit(job));
         world.heal(job.key());
         world.nodes(

@@ -6,9 +6,7 @@ import dev.steppe.model.condition.Constraint.Operator;
 import dev.steppe.model.condition.Preferences;
 import dev.steppe.model.condition.Spread;
 import dev.steppe.model.job.Job;
-import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
-import dev.steppe.model.job.Lineage;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
@@ -16,7 +14,6 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.DeviceAsk;
 import dev.steppe.model.job.need.GroupNeeds;
 import dev.steppe.model.job.need.NetworkAsk;
-import dev.steppe.model.job.need.TaskLife;
 import dev.steppe.model.job.need.TaskNeeds;
 import dev.steppe.model.job.need.VolumeAsk;
 import dev.steppe.model.job.policy.Disconnect;
@@ -62,40 +59,31 @@ public final class EverythingAsked {
                 0,
                 List.of(new Constraint("${device.attr.memory}", Operator.GREATER_OR_EQUAL, "4 GiB")),
                 List.of(new Affinity(new Constraint("${device.model}", Operator.EQUAL, "x1"), 50)));
-        Task task = new Task(
-                "server",
-                "exec",
-                0,
-                64,
-                List.of(new Constraint("${meta.rack}", Operator.IS_SET, "")),
-                texts("A", "b"),
-                texts("A", "b"),
-                MEMBERS,
-                MEMBERS,
-                List.of(),
-                new TaskNeeds(1, 128, 1, List.of(device)),
-                TaskLife.MAIN);
+        Task task = Task.of("server", "exec", 0, 64)
+                .withConstraints(List.of(new Constraint("${meta.rack}", Operator.IS_SET, "")))
+                .withEnv(texts("A", "b"))
+                .withMeta(texts("A", "b"))
+                .withOpaque(MEMBERS)
+                .withLoose(MEMBERS)
+                .withNeeds(new TaskNeeds(1, 128, 1, List.of(device)));
         boolean isService = type == JobType.SERVICE;
-        TaskGroup group = new TaskGroup(
-                "web",
-                type.isOnEveryNode() ? 1 : 2,
-                List.of(apart),
-                List.of(task),
-                new Update(1, 1_000, 2_000, 3_000, true).withCanary(1, true),
-                10,
-                texts("A", "b"),
-                MEMBERS,
-                MEMBERS,
-                preferences,
-                new GroupPolicies(
+        TaskGroup group = TaskGroup.of("web", type.isOnEveryNode() ? 1 : 2, task)
+                .withConstraints(List.of(apart))
+                .withUpdate(new Update(1, 1_000, 2_000, 3_000, true).withCanary(1, true))
+                .withDiskMb(10)
+                .withMeta(texts("A", "b"))
+                .withOpaque(MEMBERS)
+                .withLoose(MEMBERS)
+                .withPreferences(preferences)
+                .withPolicies(new GroupPolicies(
                         type.isOnEveryNode()
                                 ? Reschedule.NEVER
                                 : new Reschedule(2, 60_000, 5_000, Reschedule.Growth.FIBONACCI, 60_000, false),
                         Migrate.DEFAULT,
                         new Disconnect(5_000, 0, true, Disconnect.Keep.BEST_SCORE),
                         type.runsToCompletion() ? 60_000 : 0,
-                        new Scaling(0, 5, true)),
-                new GroupNeeds(
+                        new Scaling(0, 5, true)))
+                .withNeeds(new GroupNeeds(
                         new NetworkAsk(
                                 "host",
                                 List.of(
@@ -114,21 +102,13 @@ public final class EverythingAsked {
                                         false)),
                         true,
                         true));
-        return new Job(
-                JobKey.of(id),
-                id,
-                50,
-                false,
-                List.of("dc*"),
-                conditions,
-                texts("A", "b"),
-                List.of(group),
-                null,
-                MEMBERS,
-                type,
-                Job.DEFAULT_POOL,
-                isService ? preferences : Preferences.NONE,
-                Lineage.NONE);
+        return Job.of(id, group)
+                .withDatacenters(List.of("dc*"))
+                .withConstraints(conditions)
+                .withMeta(texts("A", "b"))
+                .withOpaque(MEMBERS)
+                .withType(type)
+                .withPreferences(isService ? preferences : Preferences.NONE);
     }
 
     /** A node that is feasible for {@link #job}. */

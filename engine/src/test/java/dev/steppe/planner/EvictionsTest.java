@@ -100,11 +100,7 @@ final class EvictionsTest {
 
     private static Job withPort(Job job) {
         NetworkAsk network = new NetworkAsk("", List.of(new NetworkAsk.Port("p", 80, 0, "", false)));
-        return each(
-                job,
-                group -> group.toBuilder()
-                        .needs(new GroupNeeds(network, List.of(), false, false))
-                        .build());
+        return each(job, group -> group.withNeeds(new GroupNeeds(network, List.of(), false, false)));
     }
 
     @Test
@@ -164,8 +160,7 @@ final class EvictionsTest {
         fleet.nodes(2, 8, 0);
         TaskGroup member = SteppedFleet.group("g", 1, 8).withUpdate(Update.DEFAULT.withCanary(1, false));
         fleet.submit(gang(Job.of("gang", member)).withPriority(20));
-        fleet.submit(
-                gang(Job.of("gang", member.toBuilder().diskMb(500).build())).withPriority(81));
+        fleet.submit(gang(Job.of("gang", member.withDiskMb(500))).withPriority(81));
         assertEquals(2, fleet.live("gang").size());
 
         fleet.submit(batch("urgent", 90, 1, 8));

@@ -156,12 +156,7 @@ final class ExplanationTest {
 
     private static Job needing(int coreCount, DeviceAsk... devices) {
         TaskNeeds needs = new TaskNeeds(coreCount, 0, 0, List.of(devices));
-        return withTask(
-                JOB,
-                task -> task.toBuilder()
-                        .cpuMhz(coreCount == 0 ? 1_000 : 0)
-                        .needs(needs)
-                        .build());
+        return withTask(JOB, task -> task.withCpuMhz(coreCount == 0 ? 1_000 : 0).withNeeds(needs));
     }
 
     private static DeviceAsk gpu(int count, int thousandths) {

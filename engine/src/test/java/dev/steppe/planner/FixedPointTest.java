@@ -147,11 +147,10 @@ final class FixedPointTest {
                 default -> new Disconnect(30_000, 0, random.nextInt(3) != 0, keep);
             };
             Constraint distinct = new Constraint("", Constraint.Operator.DISTINCT_HOSTS, "true");
-            return JobFixture.group(name, 1 + random.nextInt(5), update, release).toBuilder()
-                    .constraints(random.nextInt(4) == 0 ? List.of(distinct) : List.of())
-                    .policies(
-                            GroupPolicies.OF_SERVICE.withReschedule(reschedule).withDisconnect(disconnect))
-                    .build();
+            return JobFixture.group(name, 1 + random.nextInt(5), update, release)
+                    .withConstraints(random.nextInt(4) == 0 ? List.of(distinct) : List.of())
+                    .withPolicies(
+                            GroupPolicies.OF_SERVICE.withReschedule(reschedule).withDisconnect(disconnect));
         }
 
         private void reconnect(String nodeId) {

@@ -54,8 +54,7 @@ final class GangCostTest {
         assertEquals(
                 count,
                 commit(region.world.submit(job), planner, region).places().size());
-        Job changed =
-                SteppedFleet.each(job, group -> group.toBuilder().diskMb(500).build());
+        Job changed = SteppedFleet.each(job, group -> group.withDiskMb(500));
         assertEquals(
                 count,
                 commit(region.world.submit(changed), planner, region).stops().size());

@@ -52,7 +52,7 @@ final class GangTest {
     private static Job training(JobType type, MemberLoss onLoss) {
         Job job = each(
                 Job.of("gang", group("leader", 1, 8), group("worker", 2, 8)), group -> group.withReschedule(TWICE));
-        return gang(job).toBuilder().type(type).onMemberLoss(onLoss).build();
+        return gang(job).withType(type).withMemberLoss(onLoss);
     }
 
     private List<Allocation> start(Job job, int nodeCount) {
@@ -171,10 +171,7 @@ final class GangTest {
         List<Allocation> members = start(job, 3);
         fleet.end(members.get(1), ClientStatus.FAILED);
         assertEquals(List.of(), fleet.live("gang"));
-        fleet.submit(each(
-                job,
-                group ->
-                        group.withUpdate(Update.DEFAULT).toBuilder().diskMb(500).build()));
+        fleet.submit(each(job, group -> group.withUpdate(Update.DEFAULT).withDiskMb(500)));
         assertRunsAnew(members);
     }
 
@@ -216,9 +213,7 @@ final class GangTest {
         Disconnect stops = new Disconnect(0, 60_000, true, Disconnect.Keep.BEST_SCORE);
         Job job = each(
                 training(JobType.SERVICE, MemberLoss.RESTART),
-                group -> group.toBuilder()
-                        .policies(group.policies().withDisconnect(stops))
-                        .build());
+                group -> group.withPolicies(group.policies().withDisconnect(stops)));
         List<Allocation> members = start(job, 4);
         takeDown(members.get(1));
         fleet.finishShutdowns();
@@ -233,9 +228,7 @@ final class GangTest {
         Disconnect waits = new Disconnect(60_000, 0, true, Disconnect.Keep.BEST_SCORE);
         Job job = each(
                 training(JobType.SERVICE, MemberLoss.RESTART),
-                group -> group.toBuilder()
-                        .policies(group.policies().withDisconnect(waits))
-                        .build());
+                group -> group.withPolicies(group.policies().withDisconnect(waits)));
         List<Allocation> members = start(job, 4);
         fleet.write(new Command.SetNodeStatus(List.of(members.get(1).nodeId()), NodeStatus.DISCONNECTED));
         assertRunsAnew(members);
@@ -267,8 +260,8 @@ final class GangTest {
         List<Allocation> members = start(job, 3);
         fleet.end(members.get(0), ClientStatus.FAILED);
 
-        fleet.submit(job.withGroups(List.of(
-                job.groups().get(0), job.groups().get(1).toBuilder().diskMb(500).build())));
+        fleet.submit(
+                job.withGroups(List.of(job.groups().get(0), job.groups().get(1).withDiskMb(500))));
 
         assertEquals(
                 List.of(1L, 1L),
@@ -296,18 +289,15 @@ final class GangTest {
         assertEquals("", SubmissionRules.refusal(job, null));
         assertEquals(
                 "Meta sets steppe_on_member_loss to an unknown value; write replace or restart",
-                SubmissionRules.refusal(job.toBuilder().meta(typo).build(), null));
+                SubmissionRules.refusal(job.withMeta(typo), null));
         assertEquals(
                 "Meta sets steppe_on_member_loss, which needs AllAtOnce; set all_at_once = true, or remove it",
-                SubmissionRules.refusal(job.toBuilder().allAtOnce(false).build(), null));
+                SubmissionRules.refusal(job.withAllAtOnce(false), null));
         assertEquals(
                 "Meta sets steppe_on_member_loss in group leader, but it concerns all groups; set it in the meta of the job",
-                SubmissionRules.refusal(
-                        each(job, group -> group.toBuilder().meta(typo).build()), null));
-        Job system = gang(Job.of("agent", group("g", 1, 1))).toBuilder()
-                .type(JobType.SYSTEM)
-                .onMemberLoss(MemberLoss.RESTART)
-                .build();
+                SubmissionRules.refusal(each(job, group -> group.withMeta(typo)), null));
+        Job system =
+                gang(Job.of("agent", group("g", 1, 1))).withType(JobType.SYSTEM).withMemberLoss(MemberLoss.RESTART);
         assertEquals(
                 "Meta sets steppe_on_member_loss, which is for jobs of type service and batch only; remove it",
                 SubmissionRules.refusal(system, null));

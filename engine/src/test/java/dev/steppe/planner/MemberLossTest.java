@@ -35,8 +35,7 @@ final class MemberLossTest {
     private static final Reschedule DELAYED =
             new Reschedule(2, 3_600_000, 30_000, Reschedule.Growth.CONSTANT, 0, false);
     private static final Job REPLACING = each(gang(service("gang", 3, 2)), group -> group.withReschedule(DELAYED));
-    private static final Job RESTARTING =
-            REPLACING.toBuilder().onMemberLoss(MemberLoss.RESTART).build();
+    private static final Job RESTARTING = REPLACING.withMemberLoss(MemberLoss.RESTART);
 
     private PlannerFixture region = new PlannerFixture();
     private List<Allocation> members = List.of();
@@ -215,8 +214,7 @@ final class MemberLossTest {
         start(job);
         region.world.status(NodeStatus.DOWN, "n1");
         Update update = JobFixture.rolling(maxParallel).withCanary(canaryCount, false);
-        region.world.submit(each(
-                job, group -> group.withUpdate(update).toBuilder().diskMb(500).build()));
+        region.world.submit(each(job, group -> group.withUpdate(update).withDiskMb(500)));
         assertChanges(changes);
     }
 
@@ -224,9 +222,7 @@ final class MemberLossTest {
     void aLostCanaryRestartsNothing() {
         start(RESTARTING);
         Update update = JobFixture.rolling(1).withCanary(1, false);
-        region.world.submit(each(
-                RESTARTING,
-                group -> group.withUpdate(update).toBuilder().diskMb(500).build()));
+        region.world.submit(each(RESTARTING, group -> group.withUpdate(update).withDiskMb(500)));
         assertChanges("place 0");
         region.migrate(region.live(RESTARTING).get(3));
         assertChanges("MIGRATING 0, place 0");

@@ -220,14 +220,14 @@ final class MissingPartsTest {
         assertEquals(1, world.live(OTHER.key()).get(0).origin().jobVersion());
 
         Constraint elsewhere = new Constraint("${node.unique.id}", Constraint.Operator.EQUAL, "spare");
-        plan(world.submit(OTHER.toBuilder().constraints(List.of(elsewhere)).build()));
+        plan(world.submit(OTHER.withConstraints(List.of(elsewhere))));
         assertNotEquals(id, world.live(OTHER.key()).get(0).id());
     }
 
     @Test
     void anOutageOfConsulReplacesOnlyForANewConstraint() {
         Constraint anyConsul = new Constraint("${attr.consul.version}", Constraint.Operator.IS_SET, "");
-        Job job = OTHER.toBuilder().constraints(List.of(anyConsul)).build();
+        Job job = OTHER.withConstraints(List.of(anyConsul));
         TreeMap<String, String> attributes = new TreeMap<>(WHOLE.attributes());
         attributes.putAll(Map.of("consul.version", "1.20.0", "consul.sku", "oss"));
         Node withConsul = WHOLE.toBuilder().attributes(attributes).build();
@@ -236,12 +236,12 @@ final class MissingPartsTest {
         AllocationId id = world.live(job.key()).get(0).id();
         world.nodes(WHOLE, withConsul.toBuilder().id("spare").build());
 
-        plan(world.submit(job.toBuilder().priority(55).build()));
+        plan(world.submit(job.withPriority(55)));
         assertEquals(id, world.live(job.key()).get(0).id());
         assertEquals(1, world.live(job.key()).get(0).origin().jobVersion());
 
         Constraint added = new Constraint("${attr.consul.sku}", Constraint.Operator.EQUAL, "oss");
-        plan(world.submit(job.toBuilder().constraints(List.of(anyConsul, added)).build()));
+        plan(world.submit(job.withConstraints(List.of(anyConsul, added))));
         assertEquals("spare", world.live(job.key()).get(0).nodeId());
     }
 
@@ -265,9 +265,8 @@ final class MissingPartsTest {
     private static Job job(String id, int priority, int count) {
         DeviceAsk gpu = new DeviceAsk("gpu", 1, 0, List.of(), List.of());
         Task task = Task.of("task", "exec", 0, 500).with(new TaskNeeds(1, 0, 0, List.of(gpu)), TaskLife.MAIN);
-        return Job.of(id, TaskGroup.of("group", count, task).withUpdate(Update.NONE)).toBuilder()
-                .priority(priority)
-                .build();
+        return Job.of(id, TaskGroup.of("group", count, task).withUpdate(Update.NONE))
+                .withPriority(priority);
     }
 
     private static DeviceGroup.Instance gpu(String id, boolean isHealthy) {

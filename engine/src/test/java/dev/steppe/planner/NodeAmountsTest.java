@@ -126,9 +126,8 @@ final class NodeAmountsTest {
         Task task = Task.of("t", "exec", 0, 64)
                 .with(new TaskNeeds(2, 0, 0, List.of(new DeviceAsk("gpu", 1, 0, List.of(), List.of()))), TaskLife.MAIN)
                 .withAmount("mbit", 7);
-        NodeAmounts need = NodeAmounts.of(TaskGroup.of("g", 1, task).toBuilder()
-                .needs(new GroupNeeds(network, List.of(), false, false))
-                .build());
+        NodeAmounts need =
+                NodeAmounts.of(TaskGroup.of("g", 1, task).withNeeds(new GroupNeeds(network, List.of(), false, false)));
         EngineWorld world = new EngineWorld();
         world.nodes(EverythingAsked.node("n0"));
 

@@ -24,7 +24,7 @@ final class NodePreferenceTest {
 
     private static Job keepingData(Job job, boolean sticky, boolean migrates) {
         GroupNeeds needs = new GroupNeeds(NetworkAsk.NONE, List.of(), sticky, migrates);
-        return each(job, group -> group.toBuilder().needs(needs).build());
+        return each(job, group -> group.withNeeds(needs));
     }
 
     /** Runs the job on n0, and adds n1, which scores better. */

@@ -122,11 +122,7 @@ final class OverlappingEventsTest {
         Allocation original = fleet.live("web").get(0);
         fleet.setStatus(NodeStatus.DISCONNECTED, "n0");
         Disconnect policy = new Disconnect(lostAfterMs, 0, false, Disconnect.Keep.KEEP_ORIGINAL);
-        fleet.submit(each(
-                job,
-                group -> group.toBuilder()
-                        .policies(group.policies().withDisconnect(policy))
-                        .build()));
+        fleet.submit(each(job, group -> group.withPolicies(group.policies().withDisconnect(policy))));
 
         fleet.advance(lostAfterMs - 10_000);
         assertEquals(ClientStatus.UNKNOWN, current(original).status().client());
@@ -195,7 +191,7 @@ final class OverlappingEventsTest {
     void keepsAGangDownWhoseMemberFailsForGoodInADrain() {
         fleet.nodes(3, 8, 0);
         Job job = gang(each(batch("gang", 50, 2, 8), group -> group.withReschedule(Reschedule.NEVER)));
-        fleet.submit(job.toBuilder().onMemberLoss(MemberLoss.RESTART).build());
+        fleet.submit(job.withMemberLoss(MemberLoss.RESTART));
         Allocation member = fleet.live("gang").get(0);
 
         fleet.beforePlanning(() -> {

@@ -210,9 +210,7 @@ final class PlanBudgetTest {
         region.quota(QuotaLimit.of(quotaCores * 1_000, 0));
         region.write(RegionLimits.put("seats", seatCount));
         region.run(seated(service("web", 2, 1), 1));
-        Job next = each(
-                seated(service("web", 5, 1), 1),
-                group -> group.toBuilder().diskMb(500).build());
+        Job next = each(seated(service("web", 5, 1), 1), group -> group.withDiskMb(500));
 
         assertEquals(
                 replacedCount, planOf(region.attempt(rolling(next, 3))).stops().size());

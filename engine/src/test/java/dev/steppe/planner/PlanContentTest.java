@@ -51,7 +51,7 @@ final class PlanContentTest {
     private static Job withOwnVolumes(Job job) {
         VolumeAsk data = new VolumeAsk("data", VolumeAsk.Kind.HOST, "data", false, "", "", true, false);
         GroupNeeds needs = new GroupNeeds(NetworkAsk.NONE, List.of(data), false, false);
-        return each(job, group -> group.toBuilder().needs(needs).build());
+        return each(job, group -> group.withNeeds(needs));
     }
 
     private void registerVolumes(String... names) {
@@ -182,8 +182,7 @@ final class PlanContentTest {
         VolumeAsk shared = new VolumeAsk(
                 "data", VolumeAsk.Kind.CSI, "shared", true, "multi-node-reader-only", "file-system", false, false);
         GroupNeeds needs = new GroupNeeds(NetworkAsk.NONE, List.of(shared), false, false);
-        Job job = each(
-                service("web", 1, 1), group -> group.toBuilder().needs(needs).build());
+        Job job = each(service("web", 1, 1), group -> group.withNeeds(needs));
 
         assertEquals(1, region.attempt(job).waiting().blockage().missing().size());
     }

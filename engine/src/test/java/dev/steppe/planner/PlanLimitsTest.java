@@ -136,7 +136,7 @@ final class PlanLimitsTest {
     @CsvSource({"1, false, ''", "3, true, '; ask for fewer allocations, or leave out AllAtOnce'"})
     void whatCannotBeSplitFailsWithItsLength(int count, boolean allAtOnce, String advice) {
         region.nodes(8);
-        Job job = service("web", count, 1).toBuilder().allAtOnce(allAtOnce).build();
+        Job job = service("web", count, 1).withAllAtOnce(allAtOnce);
         Evaluation evaluation = region.world.submit(job);
         PlanAttempt whole = region.planner.attempt(evaluation, region.view());
         long sizeBytes = PlanSize.of(planOf(whole));

@@ -166,16 +166,13 @@ final class PlannerPropertyTest {
                 : JobFixture.job(key.id(), datacenters, constraints, web, api);
         return random.nextInt(5) != 0
                 ? job
-                : new Job(
-                        key,
-                        job.name(),
-                        50,
-                        true,
-                        job.datacenters(),
-                        job.constraints(),
-                        job.meta(),
-                        job.groups(),
-                        null,
-                        job.opaque());
+                : Job.of(job.name())
+                        .withKey(key)
+                        .withAllAtOnce(true)
+                        .withDatacenters(job.datacenters())
+                        .withConstraints(job.constraints())
+                        .withMeta(job.meta())
+                        .withGroups(job.groups())
+                        .withOpaque(job.opaque());
     }
 }

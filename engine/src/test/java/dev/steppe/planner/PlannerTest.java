@@ -15,7 +15,6 @@ import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
-import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
@@ -109,15 +108,12 @@ final class PlannerTest {
         Job job = job("two", group("web", 2, MP1, "a"), group("api", 1, MP1, "a"));
         Job constrained = job.withGroups(List.of(
                 job.groups().get(0),
-                new TaskGroup(
-                        "api",
-                        1,
-                        List.of(windows),
-                        job.groups().get(1).tasks(),
-                        MP1,
-                        150,
-                        new TreeMap<>(),
-                        job.opaque())));
+                TaskGroup.of("api", 1)
+                        .withConstraints(List.of(windows))
+                        .withTasks(job.groups().get(1).tasks())
+                        .withUpdate(MP1)
+                        .withDiskMb(150)
+                        .withOpaque(job.opaque())));
         PlanAttempt attempt = planner.attempt(world.submit(constrained), world.view());
         assertEquals(2, planOf(attempt).places().size());
         assertEquals(1, attempt.failures().size());
@@ -162,7 +158,7 @@ final class PlannerTest {
         world.nodes(EngineWorld.node("n1", 500));
         bringUp(web(1, "a"));
         TaskGroup group = web(1, "b").groups().get(0);
-        Task log = new Task("log", "exec", 100, 64, List.of(), new TreeMap<>(), new TreeMap<>(), Opaque.NONE);
+        Task log = Task.of("log", "exec", 100, 64);
         Job bigger = job("web", group.withTasks(List.of(group.tasks().get(0), log)));
         PlanAttempt attempt = planner.attempt(world.submit(bigger), world.view());
         assertEquals(1, attempt.failures().size());
@@ -224,7 +220,7 @@ final class PlannerTest {
     void saysThatAllAtOnceIsTooLongForAnEntry() {
         world.nodes(EngineWorld.node("n1", 20_000));
         Planner small = new Planner(PlannerConfig.DEFAULT.withEntryBytes(400));
-        Job job = web(10, "a").toBuilder().allAtOnce(true).build();
+        Job job = web(10, "a").withAllAtOnce(true);
         PlanAttempt attempt = small.attempt(world.submit(job), world.view());
         assertNull(attempt.plan());
         assertEquals(10, attempt.failures().get(0).unplacedCount());
@@ -434,16 +430,14 @@ final class PlannerTest {
     }
 
     private static Job allAtOnce(Job job) {
-        return new Job(
-                job.key(),
-                job.name(),
-                job.priority(),
-                true,
-                job.datacenters(),
-                job.constraints(),
-                job.meta(),
-                job.groups(),
-                null,
-                job.opaque());
+        return Job.of(job.name())
+                .withKey(job.key())
+                .withPriority(job.priority())
+                .withAllAtOnce(true)
+                .withDatacenters(job.datacenters())
+                .withConstraints(job.constraints())
+                .withMeta(job.meta())
+                .withGroups(job.groups())
+                .withOpaque(job.opaque());
     }
 }

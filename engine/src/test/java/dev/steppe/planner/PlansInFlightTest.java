@@ -138,9 +138,7 @@ final class PlansInFlightTest {
     @Test
     void systemJobEvictsAGangOnlyOnceItIsCommitted() {
         world.nodes(EngineWorld.node("n1", 1_000));
-        EvaluationRun first = run(job("gang", group("web", 2, Update.NONE, "a")).toBuilder()
-                .allAtOnce(true)
-                .build());
+        EvaluationRun first = run(job("gang", group("web", 2, Update.NONE, "a")).withAllAtOnce(true));
         EvaluationRun second = run(job("agent", group("web", 1, Update.NONE, "a"))
                 .withType(JobType.SYSTEM)
                 .withPriority(90));

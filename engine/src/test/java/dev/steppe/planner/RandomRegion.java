@@ -199,17 +199,13 @@ final class RandomRegion {
         List<TaskGroup> groups = random.nextInt(3) == 0 && !type.isOnEveryNode()
                 ? List.of(web, group("api", type, release))
                 : List.of(web);
-        Job plain = new Job(
-                JobKey.of("job" + number),
-                "job" + number,
-                1 + random.nextInt(100),
-                random.nextInt(6) == 0,
-                random.nextInt(5) == 0 ? List.of("dc1") : List.of("*"),
-                constraints(),
-                new TreeMap<>(),
-                groups,
-                null,
-                JobFixture.job("any").opaque());
+        Job plain = Job.of("job" + number)
+                .withPriority(1 + random.nextInt(100))
+                .withAllAtOnce(random.nextInt(6) == 0)
+                .withDatacenters(random.nextInt(5) == 0 ? List.of("dc1") : List.of("*"))
+                .withConstraints(constraints())
+                .withGroups(groups)
+                .withOpaque(JobFixture.job("any").opaque());
         world.apply(new Command.SubmitJob(plain.withType(type), Command.ANY_INDEX, 0));
     }
 
@@ -231,15 +227,10 @@ final class RandomRegion {
                 ? List.of()
                 : List.of(new DeviceAsk("gpu", random.nextBoolean() ? 1 : 0, 400, List.of(), List.of()));
         int coreCount = isPlain ? 0 : random.nextInt(2);
-        Task shaped = new Task(
-                        task.name(),
-                        task.driver(),
-                        coreCount == 0 ? 500 : 0,
-                        256,
-                        List.of(),
-                        task.env(),
-                        task.meta(),
-                        task.opaque())
+        Task shaped = Task.of(task.name(), task.driver(), coreCount == 0 ? 500 : 0, 256)
+                .withEnv(task.env())
+                .withMeta(task.meta())
+                .withOpaque(task.opaque())
                 .with(new TaskNeeds(coreCount, isPlain ? 0 : 512, 0, whole(devices)), TaskLife.MAIN);
         NetworkAsk network = isPlain
                 ? NetworkAsk.NONE

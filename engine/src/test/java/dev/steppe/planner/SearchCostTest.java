@@ -56,9 +56,7 @@ final class SearchCostTest {
         private final Job job;
 
         Kind(TaskGroup group) {
-            job = Job.batch(name(), group).toBuilder()
-                    .nodePool(name().equals("SMALL_POOL") ? "small" : "default")
-                    .build();
+            job = Job.batch(name(), group).withNodePool(name().equals("SMALL_POOL") ? "small" : "default");
         }
     }
 
@@ -71,9 +69,7 @@ final class SearchCostTest {
 
     private static TaskGroup withVolume(String source, boolean perAllocation) {
         VolumeAsk request = new VolumeAsk("v", VolumeAsk.Kind.HOST, source, false, "", "", perAllocation, false);
-        return THREE.toBuilder()
-                .needs(new GroupNeeds(NetworkAsk.NONE, List.of(request), false, false))
-                .build();
+        return THREE.withNeeds(new GroupNeeds(NetworkAsk.NONE, List.of(request), false, false));
     }
 
     /** The small pool and the single volumes are on the last nodes. Half of the devices are taken. */

@@ -152,11 +152,10 @@ final class ServiceConvergenceTest {
                 case 1 -> List.of(new Constraint("", Constraint.Operator.DISTINCT_HOSTS, "true"));
                 default -> List.of();
             };
-            return JobFixture.group(name, 1 + random.nextInt(6), update, release).toBuilder()
-                    .constraints(constraints)
-                    .policies(
-                            GroupPolicies.OF_SERVICE.withReschedule(reschedule).withDisconnect(disconnect))
-                    .build();
+            return JobFixture.group(name, 1 + random.nextInt(6), update, release)
+                    .withConstraints(constraints)
+                    .withPolicies(
+                            GroupPolicies.OF_SERVICE.withReschedule(reschedule).withDisconnect(disconnect));
         }
 
         private void crashOrMigrate() {

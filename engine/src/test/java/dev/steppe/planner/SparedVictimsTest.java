@@ -85,7 +85,7 @@ final class SparedVictimsTest {
     private static Job mounting(Job job) {
         VolumeAsk data = new VolumeAsk("data", VolumeAsk.Kind.HOST, "data", false, "", "", false, false);
         GroupNeeds needs = new GroupNeeds(NetworkAsk.NONE, List.of(data), false, false);
-        return each(job, group -> group.toBuilder().needs(needs).build());
+        return each(job, group -> group.withNeeds(needs));
     }
 
     private static Node withVolume(Node node) {

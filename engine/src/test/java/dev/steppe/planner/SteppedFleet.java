@@ -69,11 +69,7 @@ final class SteppedFleet implements AutoCloseable {
     /** The job's allocations are awaited for an hour if their node falls silent. */
     static Job awaited(Job job, boolean isReplaced) {
         Disconnect policy = new Disconnect(3_600_000, 0, isReplaced, Disconnect.Keep.KEEP_ORIGINAL);
-        return each(
-                job,
-                group -> group.toBuilder()
-                        .policies(group.policies().withDisconnect(policy))
-                        .build());
+        return each(job, group -> group.withPolicies(group.policies().withDisconnect(policy)));
     }
 
     /** Adds nodes n0, n1 and so on, each with its id in {@code meta.id}. */
@@ -107,7 +103,7 @@ final class SteppedFleet implements AutoCloseable {
     }
 
     static Job gang(Job job) {
-        return job.toBuilder().allAtOnce(true).build();
+        return job.withAllAtOnce(true);
     }
 
     static Job each(Job job, UnaryOperator<TaskGroup> change) {
@@ -118,10 +114,7 @@ final class SteppedFleet implements AutoCloseable {
     static Job gpus(Job job, int count, int thousandths) {
         TaskNeeds needs =
                 new TaskNeeds(0, 0, 0, List.of(new DeviceAsk("gpu", count, thousandths, List.of(), List.of())));
-        return each(
-                job,
-                group -> group.withTasks(
-                        List.of(group.tasks().get(0).toBuilder().needs(needs).build())));
+        return each(job, group -> group.withTasks(List.of(group.tasks().get(0).withNeeds(needs))));
     }
 
     /** Submits the jobs at the same moment. */

@@ -60,7 +60,7 @@ final class TopologyTest {
     }
 
     private static Job with(Topology topology, Job job) {
-        return gang(job).toBuilder().topology(topology).build();
+        return gang(job).withTopology(topology);
     }
 
     /** Each member fills a node. */
@@ -200,8 +200,7 @@ final class TopologyTest {
         racks(3, 6);
         region.run(service(required(2)));
         region.world.nodes(inRack("c", 0), inRack("c", 1));
-        Job changed = each(
-                service(required(2)), group -> group.toBuilder().diskMb(500).build());
+        Job changed = each(service(required(2)), group -> group.withDiskMb(500));
         assertEquals("aa", racksOf(region.attempt(changed)));
         assertEquals("a", racksOf(region.attempt(each(changed, group -> group.withUpdate(JobFixture.rolling(1))))));
 

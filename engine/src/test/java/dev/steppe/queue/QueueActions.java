@@ -159,11 +159,11 @@ final class QueueActions {
                 .mapToObj(i -> groups[i].named("g" + (groups.length - i)))
                 .map(group -> type == JobType.SYSTEM ? group.withCount(Math.min(2, group.count())) : group)
                 .toArray(TaskGroup[]::new);
-        Job job = Job.of(id, named).withType(type).toBuilder()
-                .key(new JobKey(namespace, id))
-                .priority(priority)
-                .allAtOnce(allAtOnce)
-                .build();
+        Job job = Job.of(id, named)
+                .withType(type)
+                .withKey(new JobKey(namespace, id))
+                .withPriority(priority)
+                .withAllAtOnce(allAtOnce);
         Job limited = type == JobType.BATCH && limitMs > 0 ? QueueWorld.limited(job, limitMs) : job;
         Command command = new Command.SubmitJob(limited, Command.ANY_INDEX, 0);
         return apply(command, "submit", namespace, id, priority, allAtOnce, limitMs, groups);

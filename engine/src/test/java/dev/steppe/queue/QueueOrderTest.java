@@ -131,9 +131,7 @@ final class QueueOrderTest {
     @Test
     void doesNotWakeAnAllAtOnceJobThatTheFleetHasNoRoomFor() {
         world.register(node("n", 2));
-        world.run(
-                batch("first", 2, 1),
-                batch("gang", 2, 1).toBuilder().allAtOnce(true).build());
+        world.run(batch("first", 2, 1), batch("gang", 2, 1).withAllAtOnce(true));
         int attemptCount = world.attemptCount();
         world.finish("first");
         assertEquals(attemptCount, world.attemptCount());
@@ -144,9 +142,7 @@ final class QueueOrderTest {
     @Test
     void wakesAnAllAtOnceServiceForTheReplacementThatWasDroppedWithAnother() {
         world.register(node("a", 1), node("b", 3));
-        Job service = Job.of("service", group("small", 1), group("large", 3)).toBuilder()
-                .allAtOnce(true)
-                .build();
+        Job service = Job.of("service", group("small", 1), group("large", 3)).withAllAtOnce(true);
         world.run(service, batch("onB", 1, 3).withPriority(90));
         world.live("service").forEach(world::end);
         world.settle();
@@ -163,10 +159,9 @@ final class QueueOrderTest {
 
     /** Two allocations on two nodes, or none: only a planner finds out that one node is not enough. */
     private static Job apart(String id) {
-        return batch(id, 2, 1).toBuilder()
-                .allAtOnce(true)
-                .constraints(List.of(new Constraint("", Constraint.Operator.DISTINCT_HOSTS, "true")))
-                .build();
+        return batch(id, 2, 1)
+                .withAllAtOnce(true)
+                .withConstraints(List.of(new Constraint("", Constraint.Operator.DISTINCT_HOSTS, "true")));
     }
 
     @Test

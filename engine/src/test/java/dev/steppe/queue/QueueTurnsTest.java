@@ -44,7 +44,7 @@ final class QueueTurnsTest {
     }
 
     private static Job gang(int count, double cores) {
-        return batch("gang", count, cores).toBuilder().allAtOnce(true).build();
+        return batch("gang", count, cores).withAllAtOnce(true);
     }
 
     /** How many of so many jobs of the namespace a reserve one of as many nodes, which the namespace b has filled. */

@@ -110,7 +110,7 @@ final class QueueWorld implements ServerWatch, AutoCloseable {
     }
 
     static Job in(String namespace, Job job) {
-        return job.toBuilder().key(new JobKey(namespace, job.key().id())).build();
+        return job.withKey(new JobKey(namespace, job.key().id()));
     }
 
     static Node node(String id, double cores) {
@@ -188,7 +188,7 @@ final class QueueWorld implements ServerWatch, AutoCloseable {
     }
 
     static Job gang(Job job) {
-        return job.toBuilder().allAtOnce(true).build();
+        return job.withAllAtOnce(true);
     }
 
     /** Each allocation of the job also needs so many of the limit {@code seat}. */

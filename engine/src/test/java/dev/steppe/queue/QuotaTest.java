@@ -64,9 +64,7 @@ final class QuotaTest {
         world.write(Quota.ASSIGNMENTS.put("other", "q", Command.ANY_INDEX));
         limitCores(3);
         world.submit(batch("first", 2, 1));
-        world.submit(batch("second", 2, 1).toBuilder()
-                .key(new JobKey("other", "second"))
-                .build());
+        world.submit(batch("second", 2, 1).withKey(new JobKey("other", "second")));
         IntStream.of(0, 1, 2, 1, 2, 3).forEach(world::step); // Both are planned before either is committed.
         assertEquals(2, world.attemptCount());
         assertEquals(3, world.live().size());
@@ -165,9 +163,7 @@ final class QuotaTest {
         world.register(node("n", 4));
         world.reserve(new ReservationConfig(0, true));
         limitCores(3);
-        Job other = batch("other", 1, 1).toBuilder()
-                .key(new JobKey("free", "other"))
-                .build();
+        Job other = batch("other", 1, 1).withKey(new JobKey("free", "other"));
         world.run(other, batch("large", 1, 4));
         assertEquals(Map.of(), world.reservations());
         limitCores(4);
@@ -299,8 +295,7 @@ final class QuotaTest {
         world.write(QueueSettings.WEIGHTS.put("other", 1, Command.ANY_INDEX));
         limitCores(12);
         world.run(batch("first", 10, 1), batch("next", 1, 4));
-        world.run(QueueWorld.in(
-                "other", batch("agent", 1, 1).toBuilder().type(JobType.SYSBATCH).build()));
+        world.run(QueueWorld.in("other", batch("agent", 1, 1).withType(JobType.SYSBATCH)));
         assertEquals(11, world.live().size());
     }
 

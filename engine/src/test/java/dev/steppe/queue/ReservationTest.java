@@ -132,9 +132,8 @@ final class ReservationTest {
         for (String release : List.of("a", "b")) {
             TaskGroup group = JobFixture.group("web", 1, update, release);
             Task task = Task.of(release, "exec", Resources.cores(0.75).memoryMib(100));
-            world.run(JobFixture.job("web", group.withTasks(List.of(task))).toBuilder()
-                    .allAtOnce(true)
-                    .build()
+            world.run(JobFixture.job("web", group.withTasks(List.of(task)))
+                    .withAllAtOnce(true)
                     .withPriority(90));
         }
         assertEquals(1, world.blocked().size(), "only one of the two canaries fits");
@@ -172,7 +171,7 @@ final class ReservationTest {
         world.write(Quota.TABLE.put("q", Quota.of(QuotaLimit.of(0, 300)), Command.ANY_INDEX));
         world.write(Quota.ASSIGNMENTS.put("default", "q", Command.ANY_INDEX));
         world.register(node("n", 20));
-        Job gang = batch("gang", 3, 1).toBuilder().allAtOnce(true).build();
+        Job gang = batch("gang", 3, 1).withAllAtOnce(true);
         world.run(batch("first", 1, 1), gang.withPriority(70), batch("lower", 1, 1));
         assertEquals(Set.of("first"), world.running());
 
@@ -391,7 +390,7 @@ final class ReservationTest {
         Constraint elsewhere = new Constraint("${node.datacenter}", Constraint.Operator.EQUAL, "dc2");
         IntStream.range(0, 10).forEach(i -> world.run(batch("huge" + i, 1, 3)));
         for (int i = 0; i < HolderChoice.HOLDERS_WHEN_DUE; i++) {
-            world.run(batch("gang" + i, 3, 2).toBuilder().allAtOnce(true).build());
+            world.run(batch("gang" + i, 3, 2).withAllAtOnce(true));
         }
         world.run(batch("picky", 1, 1).withConstraints(List.of(elsewhere)), batch("small", 2, 1.5));
         assertEquals(Map.of(), world.reservations());
@@ -403,10 +402,7 @@ final class ReservationTest {
     void holdsNodesForAllOfAnAllAtOnceJob() {
         world.reserve(AT_ONCE);
         world.register(node("a", 2), node("b", 2));
-        world.run(
-                batch("first", 4, 1),
-                batch("gang", 4, 1).toBuilder().allAtOnce(true).build(),
-                batch("small", 9, 1));
+        world.run(batch("first", 4, 1), batch("gang", 4, 1).withAllAtOnce(true), batch("small", 9, 1));
         IntStream.range(0, 4).forEach(i -> world.finish("first"));
         assertEquals(Set.of("gang"), world.running());
     }
@@ -571,9 +567,7 @@ final class ReservationTest {
                 .forEach(id ->
                         QueueActions.register(id, 2, id.substring(0, 1), 0).apply(world));
         TaskGroup apart = new QueueActions.Group(2, 2, 0, QueueActions.Need.DISTINCT_RACKS).named("g");
-        world.run(
-                batch("first", 6, 1),
-                Job.batch("gang", apart).toBuilder().allAtOnce(true).build());
+        world.run(batch("first", 6, 1), Job.batch("gang", apart).withAllAtOnce(true));
         assertEquals(Map.of("a1", "gang", "b1", "gang"), world.reservations());
     }
 

@@ -54,10 +54,9 @@ final class StartForecastTest {
         Random random = new Random(1);
         List<QueueEntry> entries = new ArrayList<>();
         for (int i = 0; i < 10 * StartForecast.JOBS_MAX; i++) {
-            Job gang = limited(batch("j", 1 << random.nextInt(12), 4), 1 + random.nextInt(100_000_000)).toBuilder()
-                    .key(JobKey.of("j" + i))
-                    .allAtOnce(true)
-                    .build();
+            Job gang = limited(batch("j", 1 << random.nextInt(12), 4), 1 + random.nextInt(100_000_000))
+                    .withKey(JobKey.of("j" + i))
+                    .withAllAtOnce(true);
             entries.add(new QueueEntry(gang, null, true, QueueOrder.BY_AGE, view));
         }
         StartForecast forecast = new StartForecast(view, PluginChecks.installed(), view.logTimeMs());

@@ -46,10 +46,7 @@ final class TopologyQueueTest {
     }
 
     private static Job gang(String id, int count, Topology topology) {
-        return batch(id, count, 1).toBuilder()
-                .allAtOnce(true)
-                .topology(topology)
-                .build();
+        return batch(id, count, 1).withAllAtOnce(true).withTopology(topology);
     }
 
     /** Fills the node with a job of the same name; 0 minutes = without a time limit. */

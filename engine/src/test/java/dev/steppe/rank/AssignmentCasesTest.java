@@ -306,17 +306,14 @@ final class AssignmentCasesTest {
 
     private static Job withPriority(String id, int priority) {
         Job job = Job.of(id, group(1, 1));
-        return new Job(
-                job.key(),
-                id,
-                priority,
-                false,
-                job.datacenters(),
-                job.constraints(),
-                job.meta(),
-                job.groups(),
-                null,
-                job.opaque());
+        return Job.of(id)
+                .withKey(job.key())
+                .withPriority(priority)
+                .withDatacenters(job.datacenters())
+                .withConstraints(job.constraints())
+                .withMeta(job.meta())
+                .withGroups(job.groups())
+                .withOpaque(job.opaque());
     }
 
     private static List<String> instances(RankWorld world, TaskNeeds needs) {

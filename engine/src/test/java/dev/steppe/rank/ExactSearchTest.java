@@ -102,9 +102,7 @@ final class ExactSearchTest {
             scan.show(new ProposedState(view));
             indexed.show(proposal);
             String pool = random.nextInt(4) == 0 ? Job.ALL_POOL : any(POOLS);
-            Job job = Job.of("job" + random.nextInt(4), group()).toBuilder()
-                    .nodePool(pool)
-                    .build();
+            Job job = Job.of("job" + random.nextInt(4), group()).withNodePool(pool);
             JobVersion version = RankWorld.versionOf(job);
             int refused = random.nextInt(7);
             NodeFilter filter = new NodeFilter() {

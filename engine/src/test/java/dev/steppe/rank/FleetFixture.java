@@ -3,7 +3,6 @@ package dev.steppe.rank;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
@@ -135,19 +134,8 @@ public final class FleetFixture {
     }
 
     private static Job fillerJob() {
-        Task task = new Task("t", "exec", 100, 64, List.of(), new TreeMap<>(), new TreeMap<>(), Opaque.NONE);
-        TaskGroup group =
-                new TaskGroup("g", 1, List.of(), List.of(task), Update.DEFAULT, 10, new TreeMap<>(), Opaque.NONE);
-        return new Job(
-                FILLER,
-                "filler",
-                50,
-                false,
-                List.of("*"),
-                List.of(),
-                new TreeMap<>(),
-                List.of(group),
-                null,
-                Opaque.NONE);
+        Task task = Task.of("t", "exec", 100, 64);
+        TaskGroup group = TaskGroup.of("g", 1, task).withUpdate(Update.DEFAULT).withDiskMb(10);
+        return Job.of("filler", group).withKey(FILLER);
     }
 }

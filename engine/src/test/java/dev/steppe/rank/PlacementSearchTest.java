@@ -71,7 +71,7 @@ final class PlacementSearchTest {
         world.config(random.nextInt(4) == 0 ? spreading() : SchedulerConfig.DEFAULT);
         Job job = Job.of("web", randomGroup(random));
         String pool = List.of("p0", "p0", "p1", Job.ALL_POOL).get(random.nextInt(4));
-        JobVersion web = RankWorld.versionOf(job.toBuilder().nodePool(pool).build());
+        JobVersion web = RankWorld.versionOf(job.withNodePool(pool));
         int[] ready = new int[nodeCount];
         for (int i = 0; i < nodeCount; i++) {
             ready[i] = i;

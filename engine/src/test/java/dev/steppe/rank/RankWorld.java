@@ -191,15 +191,13 @@ final class RankWorld {
     /** A group {@code g} whose allocations request {@code amount} of CPU and memory, and no disk. */
     static TaskGroup group(int count, int amount) {
         TaskGroup group = TaskGroup.of("g", count, Task.of("t", "exec", amount, amount));
-        return new TaskGroup(
-                group.name(),
-                count,
-                group.constraints(),
-                group.tasks(),
-                group.update(),
-                0,
-                group.meta(),
-                group.opaque());
+        return TaskGroup.of(group.name(), count)
+                .withConstraints(group.constraints())
+                .withTasks(group.tasks())
+                .withUpdate(group.update())
+                .withDiskMb(0)
+                .withMeta(group.meta())
+                .withOpaque(group.opaque());
     }
 
     static Affinity affinity(String left, String right, int weight) {

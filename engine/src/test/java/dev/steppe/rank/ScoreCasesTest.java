@@ -291,20 +291,19 @@ final class ScoreCasesTest {
     }
 
     private static Job preferring(Job job, Preferences preferences) {
-        return new Job(
-                job.key(),
-                job.name(),
-                job.priority(),
-                job.allAtOnce(),
-                job.datacenters(),
-                job.constraints(),
-                job.meta(),
-                job.groups(),
-                job.multiregion(),
-                job.opaque(),
-                job.type(),
-                job.nodePool(),
-                preferences,
-                job.lineage());
+        return Job.of(job.name())
+                .withKey(job.key())
+                .withPriority(job.priority())
+                .withAllAtOnce(job.allAtOnce())
+                .withDatacenters(job.datacenters())
+                .withConstraints(job.constraints())
+                .withMeta(job.meta())
+                .withGroups(job.groups())
+                .withMultiregion(job.multiregion())
+                .withOpaque(job.opaque())
+                .withType(job.type())
+                .withNodePool(job.nodePool())
+                .withPreferences(preferences)
+                .withLineage(job.lineage());
     }
 }

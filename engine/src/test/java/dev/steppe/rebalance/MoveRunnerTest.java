@@ -138,7 +138,7 @@ final class MoveRunnerTest {
         List<JobKey> jobs = new ArrayList<>();
         for (int i = 0; i < 6; i++) {
             jobs.add(JobKey.of("web-" + i));
-            Job job = web(1, 10, Update.NONE).toBuilder().key(jobs.get(i)).build();
+            Job job = web(1, 10, Update.NONE).withKey(jobs.get(i));
             world.commit(planOf(world.submit(job)).concludingAt(world.view().index()));
             world.heal(jobs.get(i));
         }

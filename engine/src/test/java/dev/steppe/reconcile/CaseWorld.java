@@ -208,22 +208,23 @@ final class CaseWorld {
     }
 
     private static TaskGroup group(String name, int count, TaskGroup like) {
-        return new TaskGroup(
-                name, count, List.of(), like.tasks(), like.update(), like.diskMb(), like.meta(), like.opaque());
+        return TaskGroup.of(name, count)
+                .withTasks(like.tasks())
+                .withUpdate(like.update())
+                .withDiskMb(like.diskMb())
+                .withMeta(like.meta())
+                .withOpaque(like.opaque());
     }
 
     private static Job withPriority(Job job, int priority) {
-        return new Job(
-                job.key(),
-                job.name(),
-                priority,
-                false,
-                job.datacenters(),
-                job.constraints(),
-                job.meta(),
-                job.groups(),
-                null,
-                job.opaque());
+        return Job.of(job.name())
+                .withKey(job.key())
+                .withPriority(priority)
+                .withDatacenters(job.datacenters())
+                .withConstraints(job.constraints())
+                .withMeta(job.meta())
+                .withGroups(job.groups())
+                .withOpaque(job.opaque());
     }
 
     private static GroupPolicies policies(CaseLine line) {

@@ -2,9 +2,7 @@ package dev.steppe.reconcile;
 
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.job.Job;
-import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.Update;
@@ -30,8 +28,8 @@ public final class JobFixture {
     public static TaskGroup group(String name, int count, Update update, String release) {
         TreeMap<String, String> env = new TreeMap<>();
         env.put("RELEASE", release);
-        Task task = new Task("server", "exec", 500, 256, List.of(), env, new TreeMap<>(), Opaque.NONE);
-        return new TaskGroup(name, count, List.of(), List.of(task), update, 150, new TreeMap<>(), Opaque.NONE);
+        Task task = Task.of("server", "exec", 500, 256).withEnv(env);
+        return TaskGroup.of(name, count, task).withUpdate(update).withDiskMb(150);
     }
 
     /** A job of these groups in every datacenter. */
@@ -41,17 +39,7 @@ public final class JobFixture {
 
     /** A job of these groups with datacenters and constraints. */
     public static Job job(String id, List<String> datacenters, List<Constraint> constraints, TaskGroup... groups) {
-        return new Job(
-                JobKey.of(id),
-                id,
-                50,
-                false,
-                datacenters,
-                constraints,
-                new TreeMap<>(),
-                List.of(groups),
-                null,
-                Opaque.NONE);
+        return Job.of(id, groups).withDatacenters(datacenters).withConstraints(constraints);
     }
 
     /** The columns of allocations that are ordered by id; see {@link EndedAllocations} for the other parameters. */

@@ -41,12 +41,20 @@ final class SpecDifferenceTest {
     void isDestructiveWhereTheGroupDiffers() {
         assertGroup(
                 true,
-                group -> new TaskGroup(
-                        group.name(), 3, List.of(), group.tasks(), group.update(), 151, group.meta(), group.opaque()));
+                group -> TaskGroup.of(group.name(), 3)
+                        .withTasks(group.tasks())
+                        .withUpdate(group.update())
+                        .withDiskMb(151)
+                        .withMeta(group.meta())
+                        .withOpaque(group.opaque()));
         assertGroup(
                 true,
-                group -> new TaskGroup(
-                        "web", 3, List.of(), group.tasks(), group.update(), 150, group.meta(), Opaque.of("{}")));
+                group -> TaskGroup.of("web", 3)
+                        .withTasks(group.tasks())
+                        .withUpdate(group.update())
+                        .withDiskMb(150)
+                        .withMeta(group.meta())
+                        .withOpaque(Opaque.of("{}")));
         GroupNeeds sticky = new GroupNeeds(NetworkAsk.NONE, List.of(), true, false);
         assertGroup(true, group -> group.with(group.preferences(), group.policies(), sticky));
         assertGroup(
@@ -55,8 +63,12 @@ final class SpecDifferenceTest {
                         group.tasks().get(0), with(group.tasks().get(0), "log", "exec", 100, 64, Opaque.NONE))));
         assertGroup(
                 true,
-                group -> new TaskGroup(
-                        "api", 3, List.of(), group.tasks(), group.update(), 150, group.meta(), group.opaque()));
+                group -> TaskGroup.of("api", 3)
+                        .withTasks(group.tasks())
+                        .withUpdate(group.update())
+                        .withDiskMb(150)
+                        .withMeta(group.meta())
+                        .withOpaque(group.opaque()));
     }
 
     @Test
@@ -66,8 +78,12 @@ final class SpecDifferenceTest {
         Job inJob = JOB.withPlace(JOB.datacenters(), meta);
         assertEquals(true, SpecDifference.isDestructive(JOB, inJob, "web", rule -> true));
         TaskGroup group = JOB.groups().get(0);
-        Job inGroup = JOB.withGroups(
-                List.of(new TaskGroup("web", 3, List.of(), group.tasks(), group.update(), 150, meta, group.opaque())));
+        Job inGroup = JOB.withGroups(List.of(TaskGroup.of("web", 3)
+                .withTasks(group.tasks())
+                .withUpdate(group.update())
+                .withDiskMb(150)
+                .withMeta(meta)
+                .withOpaque(group.opaque())));
         assertEquals(
                 false,
                 SpecDifference.isDestructive(inJob, inGroup, "web", rule -> true),
@@ -80,8 +96,13 @@ final class SpecDifferenceTest {
         assertGroup(false, group -> group.withUpdate(JobFixture.rolling(3)));
         assertGroup(
                 false,
-                group -> new TaskGroup(
-                        "web", 3, List.of(LINUX), group.tasks(), group.update(), 150, group.meta(), group.opaque()));
+                group -> TaskGroup.of("web", 3)
+                        .withConstraints(List.of(LINUX))
+                        .withTasks(group.tasks())
+                        .withUpdate(group.update())
+                        .withDiskMb(150)
+                        .withMeta(group.meta())
+                        .withOpaque(group.opaque()));
         assertTask(false, task -> task.with(task.needs(), new TaskLife(TaskLife.Phase.MAIN, false, false, 9_000)));
         assertEquals(
                 false,
@@ -94,8 +115,7 @@ final class SpecDifferenceTest {
         TaskGroup group = batch.groups().get(0);
         GroupPolicies old = group.policies();
         GroupPolicies policies = new GroupPolicies(old.reschedule(), old.migrate(), old.disconnect(), 60_000, null);
-        Job limited =
-                batch.withGroups(List.of(group.toBuilder().policies(policies).build()));
+        Job limited = batch.withGroups(List.of(group.withPolicies(policies)));
 
         assertEquals(true, SpecDifference.changesOnlyTimeLimit(batch, limited, "web"));
         assertEquals(false, SpecDifference.changesOnlyTimeLimit(batch, limited, "api"));
@@ -120,6 +140,9 @@ final class SpecDifferenceTest {
     }
 
     private static Task with(Task task, String name, String driver, int cpuMhz, int memoryMb, Opaque opaque) {
-        return new Task(name, driver, cpuMhz, memoryMb, List.of(), task.env(), task.meta(), opaque);
+        return Task.of(name, driver, cpuMhz, memoryMb)
+                .withEnv(task.env())
+                .withMeta(task.meta())
+                .withOpaque(opaque);
     }
 }

@@ -13,7 +13,6 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Multiregion;
 import dev.steppe.model.job.OnFailure;
-import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.Update;
@@ -137,7 +136,7 @@ final class FederationStateTest {
     @Test
     void tellsANewWatcherOfManyOpenRolloutsInPages() {
         for (int i = 0; i < 600; i++) {
-            Job job = job(REGIONS).toBuilder().key(JobKey.of("app-" + i)).build();
+            Job job = job(REGIONS).withKey(JobKey.of("app-" + i));
             fsm.apply(
                     new EntryPosition().at(++index, 1, index), new Command.StageJob(job, 0, 0, membership("r" + i), 0));
         }
@@ -444,22 +443,12 @@ final class FederationStateTest {
     }
 
     private static Job job(List<String> regions) {
-        Task task = new Task("server", "exec", 100, 64, List.of(), new TreeMap<>(), new TreeMap<>(), Opaque.NONE);
+        Task task = Task.of("server", "exec", 100, 64);
         TaskGroup group =
-                new TaskGroup("web", 1, List.of(), List.of(task), Update.DEFAULT, 100, new TreeMap<>(), Opaque.NONE);
+                TaskGroup.of("web", 1, task).withUpdate(Update.DEFAULT).withDiskMb(100);
         List<Multiregion.RegionSpec> specs = regions.stream()
                 .map(name -> new Multiregion.RegionSpec(name, 1, List.of(), new TreeMap<>()))
                 .toList();
-        return new Job(
-                APP,
-                "app",
-                50,
-                false,
-                List.of("*"),
-                List.of(),
-                new TreeMap<>(),
-                List.of(group),
-                new Multiregion(1, OnFailure.DEFAULT, specs),
-                Opaque.NONE);
+        return Job.of("app", group).withKey(APP).withMultiregion(new Multiregion(1, OnFailure.DEFAULT, specs));
     }
 }

@@ -218,17 +218,11 @@ final class RegionMessageCodecTest {
         RegionView bare = new RegionView("tokyo", 20, 1_000, APP, -1, -1, 0, 0, 0, false, List.of(), null);
         Multiregion multiregion = new Multiregion(
                 1, OnFailure.DEFAULT, List.of(new Multiregion.RegionSpec("tokyo", 1, List.of("dc1"), new TreeMap<>())));
-        Job job = new Job(
-                APP,
-                "app",
-                50,
-                true,
-                List.of("*"),
-                List.of(),
-                new TreeMap<>(),
-                List.of(),
-                multiregion,
-                Opaque.of("{}"));
+        Job job = Job.of("app")
+                .withKey(APP)
+                .withAllAtOnce(true)
+                .withMultiregion(multiregion)
+                .withOpaque(Opaque.of("{}"));
         List<RegionMessage> messages = new ArrayList<>(List.of(
                 new RegionMessage.ViewRequest(ID, APP, "tokyo-1-1"),
                 new RegionMessage.CommandRequest(ID, new Command.StageJob(job, 4, 19, membership, 123)),

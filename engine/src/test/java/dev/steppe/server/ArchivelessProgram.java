@@ -26,7 +26,8 @@ final class ArchivelessProgram implements Callable<String> {
     @Override
     public String call() throws Exception {
         JobKey key = JobKey.of("hello");
-        try (Engine engine = Engine.open(EngineConfig.in(directory))) {
+        try (Engine engine =
+                Engine.open(EngineConfig.builder().directory(directory).build())) {
             List<Allocation> placed = ServerFixture.placeThree(engine, key).running();
             engine.stop(key).join();
             engine.settled(key).join();
@@ -38,7 +39,11 @@ final class ArchivelessProgram implements Callable<String> {
                 return "kept by an engine that keeps nothing: " + placed;
             }
         }
-        EngineConfig keeping = EngineConfig.in(directory).with(Retention.DEFAULT, new HistoryLimits(100, 0));
+        EngineConfig keeping = EngineConfig.builder()
+                .directory(directory)
+                .retention(Retention.DEFAULT)
+                .history(new HistoryLimits(100, 0))
+                .build();
         try (Engine engine = Engine.open(keeping)) {
             return engine.view().index() < 0 ? "never" : "";
         } catch (OperatingFault e) {

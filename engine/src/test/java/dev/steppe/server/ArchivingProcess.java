@@ -76,7 +76,11 @@ public final class ArchivingProcess {
     }
 
     static EngineConfig config(Path directory) {
-        return EngineConfig.in(directory).with(Retention.DEFAULT, HISTORY);
+        return EngineConfig.builder()
+                .directory(directory)
+                .retention(Retention.DEFAULT)
+                .history(HISTORY)
+                .build();
     }
 
     /** Runs a job, stops it, and waits until its allocations are collected. */

@@ -35,7 +35,10 @@ final class BackPressureTest {
         List<Job> jobs = IntStream.range(0, ASKED / 2)
                 .mapToObj(i -> template.named(JobKey.of("j" + i), "j").withPriority(i == 700 ? 500 : 50))
                 .toList();
-        try (Engine engine = Engine.open(EngineConfig.in(directory).with(EngineThreads.INVOKED))) {
+        try (Engine engine = Engine.open(EngineConfig.builder()
+                .directory(directory)
+                .threads(EngineThreads.INVOKED)
+                .build())) {
             List<EngineAnswer> answers = ServerFixture.drive(engine, engine.submitAll(jobs));
 
             assertInstanceOf(EngineAnswer.Refused.class, answers.get(700));
@@ -50,7 +53,10 @@ final class BackPressureTest {
 
     @Test
     void answersBusyWhenQueuesAreFullAndLosesNothing() throws Exception {
-        try (Engine engine = Engine.open(EngineConfig.in(directory).with(EngineThreads.INVOKED))) {
+        try (Engine engine = Engine.open(EngineConfig.builder()
+                .directory(directory)
+                .threads(EngineThreads.INVOKED)
+                .build())) {
             List<CompletableFuture<EngineAnswer>> responses = new ArrayList<>();
             for (int i = 0; i < ASKED; i++) { // No agent runs meanwhile: every queue fills.
                 responses.add(engine.register(ServerFixture.node("n" + i)));

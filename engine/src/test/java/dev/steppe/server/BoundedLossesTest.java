@@ -221,11 +221,7 @@ final class BoundedLossesTest {
     void replacedDisconnectionCountsAndTheLastIsAwaited() throws OperatingFault {
         TaskGroup group = group(1, 2).withReschedule(ALWAYS);
         Disconnect patient = new Disconnect(60_000, 0, true, Disconnect.Keep.BEST_SCORE);
-        Job job = job(
-                JobType.SERVICE,
-                group.toBuilder()
-                        .policies(group.policies().withDisconnect(patient))
-                        .build());
+        Job job = job(JobType.SERVICE, group.withPolicies(group.policies().withDisconnect(patient)));
         try (SteppedRegion stepped = SteppedRegion.builder().open()) {
             stepped.write(new Command.RegisterNodes(List.of(node("a"), node("b"), node("c"))));
             stepped.submit(job);
@@ -293,11 +289,7 @@ final class BoundedLossesTest {
     private static Job keepingOriginals(JobType type) {
         TaskGroup group = group(1, 3).withReschedule(ALWAYS);
         Disconnect policy = new Disconnect(60_000, 0, true, Disconnect.Keep.KEEP_ORIGINAL);
-        return job(
-                type,
-                group.toBuilder()
-                        .policies(group.policies().withDisconnect(policy))
-                        .build());
+        return job(type, group.withPolicies(group.policies().withDisconnect(policy)));
     }
 
     private static Allocation startOnly(SteppedRegion stepped) {
@@ -320,12 +312,8 @@ final class BoundedLossesTest {
     @EnumSource
     void gangRestartsAsAWholeAndStaysDownAfterTheLastLoss(Loss loss) {
         open("a", "b", "c");
-        TaskGroup members =
-                group(2, 2).withTasks(List.of(task().toBuilder().memoryMb(5_000).build()));
-        region.submit(job(JobType.BATCH, members).toBuilder()
-                .allAtOnce(true)
-                .onMemberLoss(MemberLoss.RESTART)
-                .build());
+        TaskGroup members = group(2, 2).withTasks(List.of(task().withMemoryMb(5_000)));
+        region.submit(job(JobType.BATCH, members).withAllAtOnce(true).withMemberLoss(MemberLoss.RESTART));
         for (int life = 0; life < 2; life++) {
             assertEquals(List.of(0, 1), liveNames());
             Allocation other = region.live("j").stream()
@@ -356,9 +344,7 @@ final class BoundedLossesTest {
                 region.live("j").stream().map(Allocation::id).toList());
         assertEquals(1, livesUnder(Loss.WORKER_RESTARTED));
 
-        TaskGroup labelled = group(1, 4).toBuilder()
-                .meta(new TreeMap<>(Map.of("team", "film")))
-                .build();
+        TaskGroup labelled = group(1, 4).withMeta(new TreeMap<>(Map.of("team", "film")));
         assertEquals(Map.of("steppe_max_losses", "4", "team", "film"), labelled.meta());
         assertEquals(2, labelled.withMaxLosses(2).maxLosses());
         assertEquals(Map.of("team", "film"), labelled.withMaxLosses(0).meta());
@@ -369,9 +355,7 @@ final class BoundedLossesTest {
     @CsvSource({"0", "-1", "many", "1000001"})
     void refusesABoundThatIsNoPositiveNumber(String text) {
         open("a");
-        TaskGroup group = group(1, 0).toBuilder()
-                .meta(new TreeMap<>(Map.of("steppe_max_losses", text)))
-                .build();
+        TaskGroup group = group(1, 0).withMeta(new TreeMap<>(Map.of("steppe_max_losses", text)));
         String refusal = region.refusal(region.engine.submit(job(JobType.BATCH, group)));
         assertTrue(refusal.contains("steppe_max_losses: write a whole number from 1 to 1000000"), refusal);
     }

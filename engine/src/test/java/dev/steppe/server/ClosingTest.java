@@ -44,7 +44,8 @@ final class ClosingTest {
     void everyFutureEndsAndTheDirectoryIsFreeAtOnce(EngineThreads threads) throws Exception {
         for (int life = 0; life < 2; life++) {
             List<CompletableFuture<?>> futures = new ArrayList<>();
-            Engine engine = Engine.open(EngineConfig.in(directory).with(threads));
+            Engine engine = Engine.open(
+                    EngineConfig.builder().directory(directory).threads(threads).build());
             for (int i = 0; i < 500; i++) {
                 futures.add(engine.register(ServerFixture.node("n" + i)));
                 futures.add(engine.submit(ServerFixture.job(JobKey.of("job" + i), 1)));
@@ -61,7 +62,8 @@ final class ClosingTest {
     @ParameterizedTest
     @EnumSource(EngineThreads.class)
     void answersRequestsAfterTheEndAtOnce(EngineThreads threads) throws Exception {
-        Engine engine = Engine.open(EngineConfig.in(directory).with(threads));
+        Engine engine = Engine.open(
+                EngineConfig.builder().directory(directory).threads(threads).build());
         engine.close();
         engine.close();
         assertInstanceOf(
@@ -82,7 +84,10 @@ final class ClosingTest {
     @Test
     void futuresAskedForDuringTheCloseEnd() throws Exception {
         for (int life = 0; life < 5; life++) {
-            Engine engine = Engine.open(EngineConfig.in(directory).with(EngineThreads.SHARED));
+            Engine engine = Engine.open(EngineConfig.builder()
+                    .directory(directory)
+                    .threads(EngineThreads.SHARED)
+                    .build());
             CountDownLatch asking = new CountDownLatch(200);
             List<CompletableFuture<?>> futures = new ArrayList<>();
             Thread requester = new Thread(() -> {
@@ -141,7 +146,8 @@ final class ClosingTest {
     @Test
     void refusesAbsurdRequestsWithAMessageAndContinues() throws Exception {
         String longName = "x".repeat(100_000);
-        try (Engine engine = Engine.open(EngineConfig.in(directory))) {
+        try (Engine engine =
+                Engine.open(EngineConfig.builder().directory(directory).build())) {
             assertRefused(engine.register(ServerFixture.node(longName)), "Nodes[0].ID");
             TreeMap<String, String> attributes = new TreeMap<>();
             attributes.put("\ud800", "1");
@@ -168,7 +174,8 @@ final class ClosingTest {
     @EnumSource(EngineThreads.class)
     void settledAfterReopeningWaitsForWhatWasRecovered(EngineThreads threads) throws Exception {
         Placements before;
-        try (Engine engine = Engine.open(EngineConfig.in(directory))) {
+        try (Engine engine =
+                Engine.open(EngineConfig.builder().directory(directory).build())) {
             // More than twenty batches of the apply agent, so that some requests still wait.
             CompletableFuture<?>[] all = IntStream.range(0, 5_500)
                     .mapToObj(i -> engine.register(ServerFixture.node("n" + i % 50)))
@@ -178,7 +185,8 @@ final class ClosingTest {
             before = engine.settled(KEY).join();
         }
         assertEquals(3, before.running().size());
-        try (Engine engine = Engine.open(EngineConfig.in(directory).with(threads))) {
+        try (Engine engine = Engine.open(
+                EngineConfig.builder().directory(directory).threads(threads).build())) {
             CompletableFuture<Placements> settled = engine.settled(KEY);
             assertEquals(
                     before, threads == EngineThreads.INVOKED ? ServerFixture.drive(engine, settled) : settled.join());

@@ -44,11 +44,14 @@ final class ClusterFixture implements AutoCloseable {
     }
 
     EngineConfig config(int id) {
-        return options.apply(EngineConfig.in(directory.resolve("member-" + id)));
+        return options.apply(EngineConfig.builder()
+                .directory(directory.resolve("member-" + id))
+                .build());
     }
 
     Engine open(Cluster cluster) throws OperatingFault {
-        Engine engine = Engine.open(config(cluster.memberId()).withCluster(cluster));
+        Engine engine = Engine.open(
+                config(cluster.memberId()).toBuilder().cluster(cluster).build());
         engines.put(cluster.memberId(), engine);
         return engine;
     }

@@ -147,7 +147,8 @@ final class ClusterTest {
     @Test
     void completesFuturesAndCallsListenersWhereTheEmbedderWants() throws Exception {
         ExecutorService callbacks = Executors.newSingleThreadExecutor(task -> new Thread(task, "mine"));
-        try (ClusterFixture cluster = new ClusterFixture(directory, config -> config.withCallbacks(callbacks))) {
+        try (ClusterFixture cluster = new ClusterFixture(
+                directory, config -> config.toBuilder().callbacks(callbacks).build())) {
             cluster.members.add(cluster.newMember(1));
             Engine engine = cluster.open(Cluster.member(1, cluster.members));
             BlockingQueue<String> threads = new LinkedBlockingQueue<>();
@@ -201,7 +202,11 @@ final class ClusterTest {
         Cluster here = Cluster.member(1, List.of(new Member(1, "127.0.0.1", 4646)));
         String invoked = assertThrows(
                         IllegalArgumentException.class,
-                        () -> EngineConfig.in(directory).withCluster(here).with(EngineThreads.INVOKED))
+                        () -> EngineConfig.builder()
+                                .directory(directory)
+                                .cluster(here)
+                                .threads(EngineThreads.INVOKED)
+                                .build())
                 .getMessage();
         assertTrue(invoked.endsWith("use SHARED or DEDICATED, not INVOKED"), invoked);
         assertThrows(IllegalArgumentException.class, () -> Cluster.member(2, here.members()));

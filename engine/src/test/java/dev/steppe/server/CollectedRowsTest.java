@@ -87,8 +87,12 @@ final class CollectedRowsTest {
 
     @Test
     void areFoundInAnEngineWithoutThreads() throws Exception {
-        EngineConfig config =
-                EngineConfig.in(directory).with(EngineThreads.INVOKED).with(Retention.DEFAULT, HISTORY);
+        EngineConfig config = EngineConfig.builder()
+                .directory(directory)
+                .threads(EngineThreads.INVOKED)
+                .retention(Retention.DEFAULT)
+                .history(HISTORY)
+                .build();
         JobKey key = JobKey.of("one");
         try (Engine engine = Engine.open(config)) {
             ServerFixture.drive(engine, engine.register(ServerFixture.node("n1")));
@@ -170,7 +174,10 @@ final class CollectedRowsTest {
                 RegionServer.open(new ServerConfig(raft, path, ServerConfig.Lanes.NONE, work, new TreeMap<>()), world);
         assertNull(server.archiveFault());
         return new EmbeddedEngine(
-                server, new OpenRequests(EngineConfig.in(path)), world.wallClock(), new ChangeFeed("local", true));
+                server,
+                new OpenRequests(EngineConfig.builder().directory(path).build()),
+                world.wallClock(),
+                new ChangeFeed("local", true));
     }
 
     private long snapshotCount() throws IOException {

@@ -36,7 +36,10 @@ final class DeploymentRequestsTest {
 
     @BeforeEach
     void open() throws Exception {
-        engine = Engine.open(EngineConfig.in(directory).with(EngineThreads.INVOKED));
+        engine = Engine.open(EngineConfig.builder()
+                .directory(directory)
+                .threads(EngineThreads.INVOKED)
+                .build());
         accepted(engine.register(ServerFixture.node("n1")));
     }
 

@@ -39,10 +39,7 @@ final class DispatchLoad {
         Job job = ServerFixture.job(PARENT, 1);
         Lineage.Parameterized rule =
                 new Lineage.Parameterized(Lineage.PayloadRule.OPTIONAL, List.of(NUMBER), List.of());
-        ClusterTest.must(engine.submit(job.toBuilder()
-                .type(JobType.BATCH)
-                .lineage(new Lineage(null, rule, "", false))
-                .build()));
+        ClusterTest.must(engine.submit(job.withType(JobType.BATCH).withLineage(new Lineage(null, rule, "", false))));
     }
 
     /** Keeps {@code width} requests open at {@code engine}. */

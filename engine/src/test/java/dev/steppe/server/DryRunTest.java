@@ -37,7 +37,10 @@ final class DryRunTest {
 
     @BeforeEach
     void open() throws Exception {
-        engine = Engine.open(EngineConfig.in(directory).with(EngineThreads.INVOKED));
+        engine = Engine.open(EngineConfig.builder()
+                .directory(directory)
+                .threads(EngineThreads.INVOKED)
+                .build());
         ServerFixture.drive(engine, engine.register(List.of(ServerFixture.node("n1"), ServerFixture.node("n2"))));
     }
 
@@ -159,7 +162,10 @@ final class DryRunTest {
     void waitsForRecovery() throws Exception {
         place(ServerFixture.job(KEY, 4));
         engine.close();
-        engine = Engine.open(EngineConfig.in(directory).with(EngineThreads.INVOKED));
+        engine = Engine.open(EngineConfig.builder()
+                .directory(directory)
+                .threads(EngineThreads.INVOKED)
+                .build());
         DryRun run = ServerFixture.drive(engine, engine.explain(ServerFixture.job(KEY, 4)));
         assertEquals(Map.of(Change.IGNORE, 4), run.groups().get(0).changes());
     }

@@ -59,7 +59,10 @@ final class EmbeddedEngineTest {
     @Test
     void invokedStartsNoThread() throws Exception {
         Set<Thread> before = threads();
-        try (Engine engine = Engine.open(EngineConfig.in(directory).with(EngineThreads.INVOKED))) {
+        try (Engine engine = Engine.open(EngineConfig.builder()
+                .directory(directory)
+                .threads(EngineThreads.INVOKED)
+                .build())) {
             ServerFixture.drive(engine, engine.register(ServerFixture.node("n1")));
             ServerFixture.drive(engine, engine.submit(ServerFixture.job(KEY, 3)));
             Placements placements = ServerFixture.drive(engine, engine.settled(KEY));
@@ -74,7 +77,8 @@ final class EmbeddedEngineTest {
             names = {"DEDICATED", "SHARED"})
     void closeEndsEveryThread(EngineThreads threads) throws Exception {
         Set<Thread> before = threads();
-        try (Engine engine = Engine.open(EngineConfig.in(directory).with(threads))) {
+        try (Engine engine = Engine.open(
+                EngineConfig.builder().directory(directory).threads(threads).build())) {
             assertEquals(3, ServerFixture.placeThree(engine, KEY).running().size());
             assertNotEquals(List.of(), steppeThreadsSince(before), "it has threads of its own");
         }
@@ -83,19 +87,28 @@ final class EmbeddedEngineTest {
 
     @Test
     void twoEnginesInOneProcessDoNotTouch() throws Exception {
-        try (Engine first = Engine.open(EngineConfig.in(directory.resolve("one")));
-                Engine second = Engine.open(EngineConfig.in(directory.resolve("two")))) {
+        try (Engine first = Engine.open(EngineConfig.builder()
+                        .directory(directory.resolve("one"))
+                        .build());
+                Engine second = Engine.open(EngineConfig.builder()
+                        .directory(directory.resolve("two"))
+                        .build())) {
             ServerFixture.placeThree(first, KEY);
             second.register(ServerFixture.node("m1")).join();
             assertTrue(second.view().job(KEY).isEmpty());
             assertTrue(first.view().node("m1").isEmpty());
-            assertThrows(OperatingFault.class, () -> Engine.open(EngineConfig.in(directory.resolve("one"))));
+            assertThrows(
+                    OperatingFault.class,
+                    () -> Engine.open(EngineConfig.builder()
+                            .directory(directory.resolve("one"))
+                            .build()));
         }
     }
 
     @Test
     void healthMakesADeploymentSuccessfulAndItsVersionStable() throws Exception {
-        try (Engine engine = Engine.open(EngineConfig.in(directory))) {
+        try (Engine engine =
+                Engine.open(EngineConfig.builder().directory(directory).build())) {
             for (Allocation allocation : ServerFixture.placeThree(engine, KEY).running()) {
                 engine.report(
                                 allocation.nodeId(),
@@ -112,7 +125,8 @@ final class EmbeddedEngineTest {
 
     @Test
     void tellsWhichAllocationMustEndBeforeTheNextOneStarts() throws Exception {
-        try (Engine engine = Engine.open(EngineConfig.in(directory))) {
+        try (Engine engine =
+                Engine.open(EngineConfig.builder().directory(directory).build())) {
             engine.register(ServerFixture.node("n1")).join();
             engine.submit(withPort("a")).join();
             Allocation first = engine.settled(KEY).join().running().get(0);
@@ -144,7 +158,8 @@ final class EmbeddedEngineTest {
     /** No client reports again, as nothing happened to its allocations. */
     @Test
     void aDeploymentThatOnlyUpdatesHealthyAllocationsInPlaceEndsByItself() throws Exception {
-        try (Engine engine = Engine.open(EngineConfig.in(directory))) {
+        try (Engine engine =
+                Engine.open(EngineConfig.builder().directory(directory).build())) {
             for (Allocation allocation : ServerFixture.placeThree(engine, KEY).running()) {
                 engine.report(
                                 allocation.nodeId(),
@@ -163,7 +178,8 @@ final class EmbeddedEngineTest {
 
     @Test
     void lostMachineIsReplaced() throws Exception {
-        try (Engine engine = Engine.open(EngineConfig.in(directory))) {
+        try (Engine engine =
+                Engine.open(EngineConfig.builder().directory(directory).build())) {
             Placements before = ServerFixture.placeThree(engine, KEY);
             String lost = before.running().get(0).nodeId();
             engine.down(lost).join();
@@ -176,7 +192,10 @@ final class EmbeddedEngineTest {
 
     @Test
     void heartbeatOfAMachineThatWasCollectedIsRefusedUntilItRegistersAgain() throws Exception {
-        try (Engine engine = Engine.open(EngineConfig.in(directory).with(EngineThreads.INVOKED))) {
+        try (Engine engine = Engine.open(EngineConfig.builder()
+                .directory(directory)
+                .threads(EngineThreads.INVOKED)
+                .build())) {
             ServerFixture.drive(engine, engine.register(ServerFixture.node("n1")));
             assertInstanceOf(EngineAnswer.Accepted.class, engine.heartbeat("n1"));
             ServerFixture.drive(engine, engine.down("n1"));
@@ -195,7 +214,10 @@ final class EmbeddedEngineTest {
     /** The log is not applied yet. */
     @Test
     void heartbeatRightAfterARestartIsAccepted() throws Exception {
-        EngineConfig config = EngineConfig.in(directory).with(EngineThreads.INVOKED);
+        EngineConfig config = EngineConfig.builder()
+                .directory(directory)
+                .threads(EngineThreads.INVOKED)
+                .build();
         try (Engine engine = Engine.open(config)) {
             ServerFixture.drive(engine, engine.register(ServerFixture.node("n1")));
         }
@@ -207,7 +229,8 @@ final class EmbeddedEngineTest {
 
     @Test
     void stopStopsAll() throws Exception {
-        try (Engine engine = Engine.open(EngineConfig.in(directory))) {
+        try (Engine engine =
+                Engine.open(EngineConfig.builder().directory(directory).build())) {
             ServerFixture.placeThree(engine, KEY);
             engine.stop(KEY).join();
             assertEquals(List.of(), engine.settled(KEY).join().running());
@@ -216,7 +239,8 @@ final class EmbeddedEngineTest {
 
     @Test
     void whatDoesNotFitHasAReason() throws Exception {
-        try (Engine engine = Engine.open(EngineConfig.in(directory))) {
+        try (Engine engine =
+                Engine.open(EngineConfig.builder().directory(directory).build())) {
             engine.register(ServerFixture.node("n1")).join();
             engine.submit(ServerFixture.job(KEY, 9)).join();
             Placements placements = engine.settled(KEY).join();
@@ -230,7 +254,8 @@ final class EmbeddedEngineTest {
 
     @Test
     void unknownRegionIsRefusedWithAMessage() throws Exception {
-        try (Engine engine = Engine.open(EngineConfig.in(directory))) {
+        try (Engine engine =
+                Engine.open(EngineConfig.builder().directory(directory).build())) {
             EngineAnswer response =
                     engine.submit(ServerFixture.twoRegionJob(KEY)).join();
             EngineAnswer.Refused refused = assertInstanceOf(EngineAnswer.Refused.class, response);

@@ -39,7 +39,8 @@ final class EmbeddingTest {
     void twentyLinesPlaceAJob() throws Exception {
         List<String> seen = new ArrayList<>();
         // README: embedding
-        try (Engine engine = Engine.open(EngineConfig.in(directory))) {
+        try (Engine engine =
+                Engine.open(EngineConfig.builder().directory(directory).build())) {
             for (String id : List.of("n1", "n2", "n3")) {
                 engine.register(Node.of(id, "dc1", new Resources(4_000, 8_192, 100_000)))
                         .join()
@@ -94,10 +95,12 @@ final class EmbeddingTest {
     void placementsSurviveReopening() throws Exception {
         Placements before;
         JobKey key = JobKey.of("hello");
-        try (Engine engine = Engine.open(EngineConfig.in(directory))) {
+        try (Engine engine =
+                Engine.open(EngineConfig.builder().directory(directory).build())) {
             before = ServerFixture.placeThree(engine, key);
         }
-        try (Engine engine = Engine.open(EngineConfig.in(directory))) {
+        try (Engine engine =
+                Engine.open(EngineConfig.builder().directory(directory).build())) {
             ServerFixture.awaitIndex(engine, 1);
             assertEquals(before, engine.settled(key).join());
         }

@@ -97,7 +97,8 @@ final class EngineFaultTest {
     }
 
     private void open(ThreadLayout layout, ServerWorld world, Consumer<EngineFault> listener) throws OperatingFault {
-        OpenRequests requests = new OpenRequests(EngineConfig.in(directory).with(listener));
+        OpenRequests requests = new OpenRequests(
+                EngineConfig.builder().directory(directory).onFault(listener).build());
         server = RegionServer.open(ServerFixture.config(directory, layout, 1, 0), ServerTuning.NONE, world, requests);
         engine = new EmbeddedEngine(server, requests, world.wallClock(), new ChangeFeed("local", true));
     }
@@ -182,7 +183,8 @@ final class EngineFaultTest {
         open(ThreadLayout.SHARED, ServerWorld.real(), fault -> {
             engine.close();
             try {
-                next.add(Engine.open(EngineConfig.in(folder.resolve("next"))));
+                next.add(Engine.open(
+                        EngineConfig.builder().directory(folder.resolve("next")).build()));
             } catch (OperatingFault e) {
                 throw new AssertionError(e);
             }

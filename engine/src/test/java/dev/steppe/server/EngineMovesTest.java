@@ -132,10 +132,8 @@ final class EngineMovesTest {
                 Disconnect.DEFAULT,
                 0,
                 null);
-        manual.submit(WEB.withGroups(List.of(WEB.groups().get(0).toBuilder()
-                .policies(three)
-                .update(Update.NONE)
-                .build())));
+        manual.submit(
+                WEB.withGroups(List.of(WEB.groups().get(0).withPolicies(three).withUpdate(Update.NONE))));
         rebalance();
         assertEquals("MMMW", states());
     }

@@ -51,7 +51,10 @@ final class EngineRequestsTest {
 
     @BeforeEach
     void open() throws Exception {
-        engine = Engine.open(EngineConfig.in(directory).with(EngineThreads.INVOKED));
+        engine = Engine.open(EngineConfig.builder()
+                .directory(directory)
+                .threads(EngineThreads.INVOKED)
+                .build());
     }
 
     @AfterEach
@@ -115,10 +118,8 @@ final class EngineRequestsTest {
         Job job = ServerFixture.job(KEY, 1);
         TaskGroup group = job.groups().get(0);
         VolumeAsk mount = new VolumeAsk("data", VolumeAsk.Kind.HOST, "data", false, "", "", false, true);
-        group = group.toBuilder()
-                .needs(new GroupNeeds(group.needs().network(), List.of(mount), false, false))
-                .build();
-        drive(engine.submit(job.toBuilder().groups(List.of(group)).build()));
+        group = group.withNeeds(new GroupNeeds(group.needs().network(), List.of(mount), false, false));
+        drive(engine.submit(job.withGroups(List.of(group))));
         drive(engine.settled(KEY));
         assertEquals(1, sumOf("steppe_queue_jobs"));
 

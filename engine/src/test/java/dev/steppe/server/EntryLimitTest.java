@@ -50,7 +50,7 @@ final class EntryLimitTest {
         ServerWorld world = ServerWorld.real();
         try (Engine engine = new EmbeddedEngine(
                 ServerFixture.server(directory, ThreadLayout.DEDICATED, world),
-                new OpenRequests(EngineConfig.in(directory)),
+                new OpenRequests(EngineConfig.builder().directory(directory).build()),
                 world.wallClock(),
                 new ChangeFeed("local", false))) {
             register(engine);
@@ -110,8 +110,6 @@ final class EntryLimitTest {
         TaskNeeds needs =
                 new TaskNeeds(0, 0, 0, List.of(new DeviceAsk("gpu", GPUS_OF_ALLOCATION, 0, List.of(), List.of())));
         Task task = Task.of("train", "exec", 1_000, 1_000).with(needs, TaskLife.MAIN);
-        return Job.of(id, TaskGroup.of("web", ALLOCATION_COUNT, task)).toBuilder()
-                .allAtOnce(allAtOnce)
-                .build();
+        return Job.of(id, TaskGroup.of("web", ALLOCATION_COUNT, task)).withAllAtOnce(allAtOnce);
     }
 }

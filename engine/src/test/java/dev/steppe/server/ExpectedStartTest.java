@@ -166,9 +166,7 @@ final class ExpectedStartTest {
             manual.register(ManualEngine.node("n" + i).withMeta("rack", "r" + i / 2));
             submit(job("a" + i, 1, WHOLE_NODE, List.of(10, 40, 20, 30).get(i)));
         }
-        submit(gang("gang", 2, WHOLE_NODE, 60).toBuilder()
-                .topology(Topology.require("${meta.rack}"))
-                .build());
+        submit(gang("gang", 2, WHOLE_NODE, 60).withTopology(Topology.require("${meta.rack}")));
 
         assertEquals(Map.of("gang", 30L), comeTrue());
     }
@@ -208,9 +206,7 @@ final class ExpectedStartTest {
             manual.register(ManualEngine.node("n" + i).withMeta("rack", "r" + i / 2));
             submit(job("a" + i, 1, WHOLE_NODE, List.of(10, 100, 20, 200).get(i)));
         }
-        submit(gang("gang", 2, WHOLE_NODE, 10).withPriority(90).toBuilder()
-                .topology(Topology.prefer("${meta.rack}"))
-                .build());
+        submit(gang("gang", 2, WHOLE_NODE, 10).withPriority(90).withTopology(Topology.prefer("${meta.rack}")));
         submit(job("low", 1, WHOLE_NODE, 60));
 
         assertEquals(Map.of("gang", 20L, "low", 30L), comeTrue());
@@ -426,10 +422,10 @@ final class ExpectedStartTest {
     }
 
     private static Job gang(String id, int count, Task task, int minutes) {
-        return job(id, count, task, minutes).toBuilder().allAtOnce(true).build();
+        return job(id, count, task, minutes).withAllAtOnce(true);
     }
 
     private static Job in(String namespace, Job job) {
-        return job.toBuilder().key(new JobKey(namespace, job.key().id())).build();
+        return job.withKey(new JobKey(namespace, job.key().id()));
     }
 }

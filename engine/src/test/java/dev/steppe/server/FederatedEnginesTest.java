@@ -58,9 +58,11 @@ final class FederatedEnginesTest {
     }
 
     private EngineConfig config(String region, Member self, Cluster cluster) {
-        return EngineConfig.in(directory.resolve(region + "-" + self.port()))
-                .withRegion(region)
-                .withCluster(cluster);
+        return EngineConfig.builder()
+                .directory(directory.resolve(region + "-" + self.port()))
+                .region(region)
+                .cluster(cluster)
+                .build();
     }
 
     private Engine open(EngineConfig config) throws OperatingFault {
@@ -70,8 +72,9 @@ final class FederatedEnginesTest {
     }
 
     private Engine open(String region, Member only, Federation federation) throws OperatingFault {
-        return open(
-                config(region, only, Cluster.member(only.id(), List.of(only))).withFederation(federation));
+        return open(config(region, only, Cluster.member(only.id(), List.of(only))).toBuilder()
+                .federation(federation)
+                .build());
     }
 
     static Job jobIn(String... regions) {
@@ -180,11 +183,14 @@ final class FederatedEnginesTest {
         north.close();
 
         Member successor = member(2);
-        Engine next = open(config(
-                        "west",
-                        successor,
-                        Cluster.member(2, List.of(former, successor)).joining())
-                .withFederation(Federation.open()));
+        Engine next =
+                open(config(
+                                "west",
+                                successor,
+                                Cluster.member(2, List.of(former, successor)).joining())
+                        .toBuilder()
+                        .federation(Federation.open())
+                        .build());
         must(west.addMember(successor));
         awaitAccepted(() -> west.promoteMember(2));
         awaitRegions(east, "{north=[], west=[1, 2]}");

@@ -62,13 +62,19 @@ final class HeldLevelTest {
 
     @Test
     void refusesALevelThatThisBuildLacks() {
-        EngineConfig config = EngineConfig.in(directory);
-        assertThrows(IllegalArgumentException.class, () -> config.withMaxLevel(NEWEST + 1));
-        assertThrows(IllegalArgumentException.class, () -> config.withMaxLevel(-1));
+        EngineConfig config = EngineConfig.builder().directory(directory).build();
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> config.toBuilder().maxLevel(NEWEST + 1).build());
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> config.toBuilder().maxLevel(-1).build());
     }
 
     private EngineConfig configured(EngineConfig config) {
-        return config.directory().endsWith("member-2") ? config.withMaxLevel(levelOfSecond) : config;
+        return config.directory().endsWith("member-2")
+                ? config.toBuilder().maxLevel(levelOfSecond).build()
+                : config;
     }
 
     private static <T> List<T> ofMembers(Engine engine, Function<ClusterMember, T> value) {

@@ -177,7 +177,7 @@ final class InMemoryEngineTest {
                 .check((node, job, group) -> null)
                 .maxLevel(2)
                 .build();
-        assertEquals(all, all.withRegion("east").withRegion("local"));
+        assertEquals(all, all.toBuilder().region("east").region("local").build());
         assertEquals(7_000, all.heartbeatMs());
     }
 

@@ -29,7 +29,10 @@ final class JobEndsTest {
 
     @Test
     void seesAnEndThatListenersGotBeforeItWasPublished(@TempDir Path directory) throws Exception {
-        EngineConfig config = EngineConfig.in(directory).with(EngineThreads.INVOKED);
+        EngineConfig config = EngineConfig.builder()
+                .directory(directory)
+                .threads(EngineThreads.INVOKED)
+                .build();
         ServerWorld world = EmbeddedEngineProvider.worldOf(config).withViews(this::onView);
         server = RegionServer.open(EmbeddedEngineProvider.serverOf(config), world);
         OpenRequests requests = new OpenRequests(config);

@@ -26,9 +26,8 @@ import org.junit.jupiter.api.Test;
 /** Which gangs of up to 10,000 members a region accepts. */
 final class LargeGangTest {
     private static Job gang(int count) {
-        return Job.batch("gang", TaskGroup.of("g", count, Task.of("t", "exec", 1_000, 100))).toBuilder()
-                .allAtOnce(true)
-                .build();
+        return Job.batch("gang", TaskGroup.of("g", count, Task.of("t", "exec", 1_000, 100)))
+                .withAllAtOnce(true);
     }
 
     private static Job withPorts(Job job, String... labels) {
@@ -36,8 +35,7 @@ final class LargeGangTest {
                 .map(label -> new NetworkAsk.Port(label, 0, 0, "default", false))
                 .toList();
         GroupNeeds needs = new GroupNeeds(new NetworkAsk("host", ports), List.of(), false, false);
-        return job.withGroups(
-                List.of(job.groups().get(0).toBuilder().needs(needs).build()));
+        return job.withGroups(List.of(job.groups().get(0).withNeeds(needs)));
     }
 
     /** Nodes with the longest ids, which have room for 10,000 members together. */

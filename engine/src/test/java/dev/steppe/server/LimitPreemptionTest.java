@@ -102,7 +102,7 @@ final class LimitPreemptionTest {
     void evictsFewLargeHoldersHoweverLittleElseTheyHave() {
         open(4, 8);
         manual.submit(
-                batch("small", 4, holding(1).toBuilder().cpuMhz(500).build()).withPriority(10),
+                batch("small", 4, holding(1).withCpuMhz(500)).withPriority(10),
                 batch("large", 2, holding(2)).withPriority(10));
         submit("urgent", 90, 1, 4);
         assertEquals(List.of(4, 0, 1), liveCounts("small", "large", "urgent"));
@@ -122,12 +122,10 @@ final class LimitPreemptionTest {
         open(4, 2);
         manual.must(manual.engine.putQuota("q", QuotaLimit.of(300, 0)));
         manual.must(manual.engine.assignQuota("default", "q"));
-        Job outside = batch("outside", 1, holding(1)).toBuilder()
-                .key(new JobKey("other", "outside"))
-                .build();
+        Job outside = batch("outside", 1, holding(1)).withKey(new JobKey("other", "outside"));
         manual.submit(outside.withPriority(10));
         run("plain", 10, task());
-        run("both", 10, holding(1).toBuilder().cpuMhz(200).build());
+        run("both", 10, holding(1).withCpuMhz(200));
 
         submit("urgent", 90, 1, 1);
 

@@ -67,7 +67,7 @@ final class LiveSchedulingTest {
                 () -> nowNs += TICK_NS, () -> nowNs / 1_000_000, real.entropy(), real.haltSwitch(), null, real.views());
         engine = new EmbeddedEngine(
                 ServerFixture.server(directory, ThreadLayout.INVOKED, world),
-                new OpenRequests(EngineConfig.in(directory)),
+                new OpenRequests(EngineConfig.builder().directory(directory).build()),
                 world.wallClock(),
                 new ChangeFeed("local", true));
         did(engine.register(ServerFixture.node("n1")));
@@ -291,21 +291,16 @@ final class LiveSchedulingTest {
                 0,
                 null);
         Job plain = Job.of(key.id(), group.with(group.preferences(), policies, group.needs()));
-        return new Job(
-                key,
-                plain.name(),
-                priority,
-                false,
-                plain.datacenters(),
-                List.of(),
-                plain.meta(),
-                plain.groups(),
-                null,
-                plain.opaque(),
-                type,
-                plain.nodePool(),
-                plain.preferences(),
-                Lineage.NONE);
+        return Job.of(plain.name())
+                .withKey(key)
+                .withPriority(priority)
+                .withDatacenters(plain.datacenters())
+                .withMeta(plain.meta())
+                .withGroups(plain.groups())
+                .withOpaque(plain.opaque())
+                .withType(type)
+                .withNodePool(plain.nodePool())
+                .withPreferences(plain.preferences());
     }
 
     private void submit(Job job) {

@@ -55,8 +55,11 @@ final class MisuseTest {
 
     @BeforeEach
     void open() throws Exception {
-        engine = Engine.open(
-                EngineConfig.in(directory).with(EngineThreads.INVOKED).with(faults::add));
+        engine = Engine.open(EngineConfig.builder()
+                .directory(directory)
+                .threads(EngineThreads.INVOKED)
+                .onFault(faults::add)
+                .build());
         ServerFixture.drive(engine, engine.register(ServerFixture.node("n1")));
     }
 
@@ -81,9 +84,21 @@ final class MisuseTest {
     private Stream<Mistake> mistakes() {
         return Stream.of(
                 new Mistake("config", () -> Engine.open(null)),
-                new Mistake("directory", () -> EngineConfig.in(null)),
-                new Mistake("region", () -> new EngineConfig(directory, null, EngineThreads.SHARED, 1, 0)),
-                new Mistake("threads", () -> EngineConfig.in(directory).with((EngineThreads) null)),
+                new Mistake(
+                        "directory",
+                        () -> EngineConfig.builder().directory(null).build()),
+                new Mistake(
+                        "region",
+                        () -> EngineConfig.builder()
+                                .directory(directory)
+                                .region(null)
+                                .build()),
+                new Mistake(
+                        "threads",
+                        () -> EngineConfig.builder()
+                                .directory(directory)
+                                .threads(null)
+                                .build()),
                 new Mistake("node", () -> engine.register((Node) null)),
                 new Mistake("nodeId", () -> engine.heartbeat(null)),
                 new Mistake("nodeId", () -> engine.down(null)),
@@ -138,8 +153,7 @@ final class MisuseTest {
                 new Mistake("Node.capacity", () -> engine.register(Node.of("x", "dc", (Resources) null))),
                 new Mistake("Job.name", () -> {
                     Job good = ServerFixture.job(KEY, 1);
-                    engine.submit(new Job(
-                            KEY, null, 50, false, List.of("*"), List.of(), good.meta(), good.groups(), null, null));
+                    engine.submit(good.withName(null));
                 }),
                 new Mistake(
                         "Job.groups[1]",

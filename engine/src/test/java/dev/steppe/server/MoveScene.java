@@ -53,9 +53,8 @@ abstract class MoveScene {
     /** A service whose moves stop first. */
     static Job single(String id, int count, Task task) {
         Job job = service(id, count, task);
-        return job.withGroups(List.of(job.groups().get(0).toBuilder()
-                .meta(new TreeMap<>(Map.of(SchedulingMeta.STOPS_FIRST, "true")))
-                .build()));
+        return job.withGroups(
+                List.of(job.groups().get(0).withMeta(new TreeMap<>(Map.of(SchedulingMeta.STOPS_FIRST, "true")))));
     }
 
     static Task sized(int cpuMhz) {

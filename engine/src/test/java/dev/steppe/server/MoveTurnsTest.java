@@ -61,8 +61,7 @@ final class MoveTurnsTest extends MoveScene {
     void waitsUntilTheRestOfItsGroupRunsAndIsHealthy(Allocation.ClientStatus status, Allocation.Health health) {
         Job web = service("web", 2, task());
         TaskGroup group = web.groups().get(0);
-        manual.submit(
-                web.withGroups(List.of(group, group.toBuilder().name("other").build())));
+        manual.submit(web.withGroups(List.of(group, group.withName("other"))));
         Allocation rest = live("web", 1);
         manual.report(
                 manual.live("web").stream().filter(row -> !row.equals(rest)).toList(), AllocationReport::running);
@@ -100,9 +99,7 @@ final class MoveTurnsTest extends MoveScene {
     @Test
     void waitsUntilAnEarlierMoveHasFreedAPortOfItsTarget() {
         NetworkAsk port = new NetworkAsk("", List.of(new NetworkAsk.Port("http", 80, 0, "", false)));
-        TaskGroup listening = TaskGroup.of("g", 1, task()).toBuilder()
-                .needs(new GroupNeeds(port, List.of(), false, false))
-                .build();
+        TaskGroup listening = TaskGroup.of("g", 1, task()).withNeeds(new GroupNeeds(port, List.of(), false, false));
         adopt(Job.of("leaving", listening), "b");
         adopt(Job.of("arriving", listening), "a");
         rebalance(move("leaving", 0, "c"), move("arriving", 0, "b"));

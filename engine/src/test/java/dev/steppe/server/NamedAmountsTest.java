@@ -97,10 +97,7 @@ final class NamedAmountsTest {
         TaskGroup group = TaskGroup.of("g", 1, task());
         assertEquals(
                 List.of("a", "b", "c"),
-                Stream.of(
-                                group.toBuilder().diskMb(900).build(),
-                                group.withTasks(List.of(mbit(900))),
-                                group.withScoredDisk(900))
+                Stream.of(group.withDiskMb(900), group.withTasks(List.of(mbit(900))), group.withScoredDisk(900))
                         .map(each -> manual.done(engine.explain(Job.of("j", each)))
                                 .groups()
                                 .get(0)
@@ -227,7 +224,7 @@ final class NamedAmountsTest {
         manual.must(engine.putLimit("nuke", 1));
         manual.submit(service("web", 1, LICENSED), batch("waiting", 1, LICENSED).withPriority(90));
         List<Allocation> old = manual.live("web");
-        manual.submit(service("web", 1, LICENSED.toBuilder().cpuMhz(200).build()));
+        manual.submit(service("web", 1, LICENSED.withCpuMhz(200)));
         AllocationId successor = manual.live("web").get(0).id();
         assertEquals(List.of(old.get(0).id()), engine.view().startsAfter(successor));
         manual.report(old, AllocationReport::complete);
@@ -257,9 +254,7 @@ final class NamedAmountsTest {
         String message = "Meta has an invalid steppe_amount_mbit: write a whole number from 0 to 1000000000000";
         assertEquals(
                 "Nodes[0]." + message, manual.refusal(engine.register(node("a").withMeta("steppe_amount_mbit", text))));
-        Task task = task().toBuilder()
-                .meta(new TreeMap<>(Map.of("steppe_amount_mbit", text)))
-                .build();
+        Task task = task().withMeta(new TreeMap<>(Map.of("steppe_amount_mbit", text)));
         assertEquals("TaskGroups[0].Tasks[0]." + message, manual.refusal(engine.submit(batch("work", 1, task))));
     }
 
@@ -272,9 +267,7 @@ final class NamedAmountsTest {
                 .contains("needs the limit \"nuke\", which does not exist"));
         assertEquals(
                 "Meta sets steppe_limit_nuke, which has no effect there; set it in the meta of the task",
-                manual.refusal(engine.submit(batch("work", 1, task()).toBuilder()
-                        .meta(LICENSED.meta())
-                        .build())));
+                manual.refusal(engine.submit(batch("work", 1, task()).withMeta(LICENSED.meta()))));
         assertThrows(IllegalArgumentException.class, () -> task().withAmount("memory", 1));
         assertThrows(IllegalArgumentException.class, () -> engine.putLimit("nuke", -1));
     }

@@ -57,9 +57,10 @@ final class NettyOffTest {
 
         @Override
         public String call() throws Exception {
-            Engine.open(EngineConfig.in(directory)).close();
+            Engine.open(EngineConfig.builder().directory(directory).build()).close();
             Cluster cluster = Cluster.member(1, List.of(new Member(1, "127.0.0.1", 4646)));
-            try (Engine engine = Engine.open(EngineConfig.in(directory).withCluster(cluster))) {
+            try (Engine engine = Engine.open(
+                    EngineConfig.builder().directory(directory).cluster(cluster).build())) {
                 return "opened: " + engine;
             } catch (OperatingFault fault) {
                 return fault.getMessage();

@@ -32,7 +32,8 @@ final class OtherFileSystemsTest {
     @Test
     void keepsItsStateWithoutPosix() throws Exception {
         Path plain = new PlainFileSystem().of(folder);
-        EngineConfig config = EngineConfig.in(plain.resolve("new/data"));
+        EngineConfig config =
+                EngineConfig.builder().directory(plain.resolve("new/data")).build();
         Placements placed;
         try (Engine engine = Engine.open(config)) {
             placed = ServerFixture.placeThree(engine, KEY);
@@ -48,7 +49,10 @@ final class OtherFileSystemsTest {
     void refusesAFileSystemThatCannotMapFiles() throws Exception {
         try (FileSystem zip = FileSystems.newFileSystem(folder.resolve("data.zip"), Map.of("create", "true"))) {
             String message = assertThrows(
-                            OperatingFault.class, () -> Engine.open(EngineConfig.in(zip.getPath("/data"))))
+                            OperatingFault.class,
+                            () -> Engine.open(EngineConfig.builder()
+                                    .directory(zip.getPath("/data"))
+                                    .build()))
                     .getMessage();
             assertTrue(message.startsWith("the file system of /data cannot lock, map or force files; choose"), message);
         }

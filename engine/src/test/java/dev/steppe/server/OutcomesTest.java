@@ -60,7 +60,7 @@ final class OutcomesTest {
         TaskGroup group = TaskGroup.of("g", count, task().withLimit("licences", 1));
         GroupPolicies old = group.policies();
         GroupPolicies policies = new GroupPolicies(reschedule, old.migrate(), old.disconnect(), limitMs, null);
-        return Job.batch("work", group.toBuilder().policies(policies).build());
+        return Job.batch("work", group.withPolicies(policies));
     }
 
     private static Job unlicensed(JobType type, long limitMs) {
@@ -240,11 +240,10 @@ final class OutcomesTest {
     @Test
     void aMemberThatHangsStopsItsGang() {
         TaskGroup hanging = limited(1, LIMIT_MS, ONCE).groups().get(0);
-        run(Job.batch("work", hanging).toBuilder()
-                .groups(List.of(hanging, TaskGroup.of("other", 1, task())))
-                .allAtOnce(true)
-                .onMemberLoss(MemberLoss.RESTART)
-                .build());
+        run(Job.batch("work", hanging)
+                .withGroups(List.of(hanging, TaskGroup.of("other", 1, task())))
+                .withAllAtOnce(true)
+                .withMemberLoss(MemberLoss.RESTART));
         List<Allocation> others = manual.live("work").stream()
                 .filter(row -> row.slot().group().equals("other"))
                 .toList();
@@ -260,12 +259,8 @@ final class OutcomesTest {
     @Test
     void aGangReplacesAFailedMemberOnceAnOverdueOneHangs() {
         TaskGroup hanging = limited(1, LIMIT_MS, ONCE).groups().get(0);
-        TaskGroup other =
-                limited(1, 0, ONCE).groups().get(0).toBuilder().name("other").build();
-        run(Job.batch("work", hanging).toBuilder()
-                .groups(List.of(hanging, other))
-                .allAtOnce(true)
-                .build());
+        TaskGroup other = limited(1, 0, ONCE).groups().get(0).withName("other");
+        run(Job.batch("work", hanging).withGroups(List.of(hanging, other)).withAllAtOnce(true));
         manual.pass(DUE_MS);
         manual.report(manual.live("work"), id -> AllocationReport.failed(id, "exit 1"));
         manual.pass(2 * ONCE.delayMs());
@@ -285,11 +280,7 @@ final class OutcomesTest {
         try (SteppedRegion region = SteppedRegion.builder().open()) {
             region.write(new Command.RegisterNodes(List.of(node("a"))));
             region.write(RegionLimits.put("licences", 1));
-            region.submit(Job.batch(
-                    "work",
-                    group.toBuilder()
-                            .policies(group.policies().withDisconnect(patient))
-                            .build()));
+            region.submit(Job.batch("work", group.withPolicies(group.policies().withDisconnect(patient))));
             AllocationId id = region.settle().allocationsOfJob(WORK).get(0).id();
             Command running =
                     new Command.ReportAllocations("a", List.of(new Report(id, ClientStatus.RUNNING, Health.UNKNOWN)));
@@ -405,7 +396,7 @@ final class OutcomesTest {
     }
 
     private static Job everywhere() {
-        return batch("work", 1, task()).toBuilder().type(JobType.SYSBATCH).build();
+        return batch("work", 1, task()).withType(JobType.SYSBATCH);
     }
 
     @Test

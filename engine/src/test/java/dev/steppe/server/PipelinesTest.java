@@ -351,8 +351,8 @@ final class PipelinesTest {
     @Test
     void logsAMisspeltDependencyOnce() {
         var meta = new TreeMap<>(Map.of("steppe_after_sucess", "first"));
-        Job left = job("left").toBuilder().meta(meta).build();
-        Job right = job("right").toBuilder().meta(meta).build();
+        Job left = job("left").withMeta(meta);
+        Job right = job("right").withMeta(meta);
 
         assertEquals(
                 List.of("job default/left: meta has steppe_after_sucess, which is no setting and only a label; did you"

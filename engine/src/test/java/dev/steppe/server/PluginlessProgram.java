@@ -18,7 +18,8 @@ final class PluginlessProgram implements Callable<String> {
     @Override
     public String call() throws Exception {
         JobKey key = JobKey.of("two");
-        try (Engine engine = Engine.open(EngineConfig.in(directory))) {
+        try (Engine engine =
+                Engine.open(EngineConfig.builder().directory(directory).build())) {
             EngineAnswer response =
                     engine.submit(ServerFixture.twoRegionJob(key)).join();
             if (response instanceof EngineAnswer.Refused refused

@@ -54,7 +54,8 @@ final class RecoveryTest {
     }
 
     private static Engine open(EngineThreads threads) throws Exception {
-        return Engine.open(EngineConfig.in(directory).with(threads));
+        return Engine.open(
+                EngineConfig.builder().directory(directory).threads(threads).build());
     }
 
     private static void assertCurrent(EngineView view) {

@@ -53,8 +53,7 @@ final class RegionLimitsTest {
 
     @Test
     void countsAllTasksAndGroupsOfAPlan() {
-        TaskGroup pair = TaskGroup.of(
-                "pair", 1, holding(1), holding(1).toBuilder().name("second").build());
+        TaskGroup pair = TaskGroup.of("pair", 1, holding(1), holding(1).withName("second"));
         Job work = Job.batch("work", pair, TaskGroup.of("single", 2, holding(1)));
         assertFalse(manual.done(engine.explain(work)).isComplete());
 
@@ -103,7 +102,7 @@ final class RegionLimitsTest {
 
     @Test
     void startsAGangOnlyWhenTheLimitHasRoomForAllMembers() {
-        Job gang = batch("gang", 3, holding(1)).toBuilder().allAtOnce(true).build();
+        Job gang = batch("gang", 3, holding(1)).withAllAtOnce(true);
         manual.submit(batch("first", 1, holding(1)), gang);
         assertEquals(List.of("limit nuke"), manual.waitsFor("gang"));
         assertEquals(List.of(JobState.Reason.LIMIT), manual.reasons("gang"));
@@ -140,7 +139,7 @@ final class RegionLimitsTest {
     @Test
     void wakesASuccessorThatLacksOnlyANodeWhileTheLimitIsUsedUp() {
         manual.submit(service("web", 1, holding(3)), batch("filler", 2, Task.of("run", "exec", 7_000, 100)));
-        manual.submit(service("web", 1, holding(3).toBuilder().cpuMhz(2_000).build()));
+        manual.submit(service("web", 1, holding(3).withCpuMhz(2_000)));
         assertEquals(0, manual.live("web").get(0).origin().jobVersion());
 
         manual.complete("filler");
@@ -165,7 +164,7 @@ final class RegionLimitsTest {
 
     @Test
     void reportsAsDemandOnlyWhatTheLimitHasRoomFor() {
-        Task huge = holding(1).toBuilder().cpuMhz(9_000).build();
+        Task huge = holding(1).withCpuMhz(9_000);
         manual.submit(batch("first", 2, huge), batch("second", 2, huge));
         assertEquals(
                 List.of(3L),

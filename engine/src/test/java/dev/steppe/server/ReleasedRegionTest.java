@@ -133,17 +133,11 @@ final class ReleasedRegionTest {
 
     private static List<Job> pipeline() {
         Task serve = task().withAmount("mbit", 100);
-        Task prestart = serve.toBuilder()
-                .name("fetch")
-                .life(new TaskLife(TaskLife.Phase.PRESTART, false, false, 5_000))
-                .build();
+        Task prestart = serve.withName("fetch").withLife(new TaskLife(TaskLife.Phase.PRESTART, false, false, 5_000));
         TaskGroup web =
                 TaskGroup.of("g", 2, prestart, serve).withUpdate(Update.NONE).withScoredDisk(500);
         return List.of(
-                Job.of("web", web).toBuilder()
-                        .allAtOnce(true)
-                        .onMemberLoss(MemberLoss.RESTART)
-                        .build(),
+                Job.of("web", web).withAllAtOnce(true).withMemberLoss(MemberLoss.RESTART),
                 batch("fetch", 1, task()),
                 batch("render", 5, task().withLimit("licence", 1)).afterSuccessOf("fetch"),
                 batch("encode", 1, task()).afterSuccessOf("render"),

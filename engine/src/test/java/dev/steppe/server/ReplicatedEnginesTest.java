@@ -137,9 +137,11 @@ final class ReplicatedEnginesTest {
     }
 
     private Engine open(String region, Member self, Federation federation) throws OperatingFault {
-        return Engine.open(EngineConfig.in(directory.resolve(region))
-                .withRegion(region)
-                .withCluster(Cluster.member(self.id(), List.of(self)))
-                .withFederation(federation.withAuthoritativeRegion("east")));
+        return Engine.open(EngineConfig.builder()
+                .directory(directory.resolve(region))
+                .region(region)
+                .cluster(Cluster.member(self.id(), List.of(self)))
+                .federation(federation.withAuthoritativeRegion("east"))
+                .build());
     }
 }

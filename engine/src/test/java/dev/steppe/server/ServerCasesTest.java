@@ -40,7 +40,8 @@ final class ServerCasesTest {
             Path ownDirectory = directory.resolve("server" + caseCount++);
             try (Engine engine = new EmbeddedEngine(
                     ServerFixture.server(ownDirectory, ThreadLayout.DEDICATED, world, first.number("planners", 1), 0),
-                    new OpenRequests(EngineConfig.in(ownDirectory)),
+                    new OpenRequests(
+                            EngineConfig.builder().directory(ownDirectory).build()),
                     world.wallClock(),
                     new ChangeFeed("local", true))) {
                 Play play = new Play(engine);

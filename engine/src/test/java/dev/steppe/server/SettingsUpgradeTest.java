@@ -29,10 +29,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What amounts, limits, scored disk and member loss do at levels 3 and 4, and across the raise. */
 final class SettingsUpgradeTest {
     private static final Task SERVE = task().withAmount("mbit", 400).withLimit("licence", 1);
-    private static final Task FETCH = SERVE.toBuilder()
-            .name("fetch")
-            .life(new TaskLife(TaskLife.Phase.PRESTART, false, false, 5_000))
-            .build();
+    private static final Task FETCH =
+            SERVE.withName("fetch").withLife(new TaskLife(TaskLife.Phase.PRESTART, false, false, 5_000));
     private static final Job WEB =
             Job.of("web", TaskGroup.of("g", 3, FETCH, SERVE).withUpdate(Update.NONE));
 
@@ -76,18 +74,15 @@ final class SettingsUpgradeTest {
     void whatOnlyTheSchedulerReadsChangesInPlaceFromLevel4(int level) {
         List<UnaryOperator<Job>> changes = List.of(
                 job -> withGroup(job, group -> group.withScoredDisk(group.diskMb())),
-                job -> job.toBuilder().onMemberLoss(MemberLoss.RESTART).build(),
+                job -> job.withMemberLoss(MemberLoss.RESTART),
                 job -> withTask(
                         job,
-                        task -> task.toBuilder()
-                                .meta(new TreeMap<>(Map.of("steppe_amount_mbit", " 400", "steppe_amount_iops", "0")))
-                                .build()));
+                        task -> task.withMeta(
+                                new TreeMap<>(Map.of("steppe_amount_mbit", " 400", "steppe_amount_iops", "0")))));
         try (ManualEngine manual =
                 new ManualEngine(EngineConfig.builder().inMemory().maxLevel(level))) {
             manual.register(node("a").withAmount("mbit", 9_000));
-            Job job = service("web", 2, task().withAmount("mbit", 400)).toBuilder()
-                    .allAtOnce(true)
-                    .build();
+            Job job = service("web", 2, task().withAmount("mbit", 400)).withAllAtOnce(true);
             List<AllocationId> before = running(manual, job);
             for (UnaryOperator<Job> change : changes) {
                 job = change.apply(job);

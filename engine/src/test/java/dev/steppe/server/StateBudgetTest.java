@@ -74,7 +74,10 @@ final class StateBudgetTest {
                 new ServerConfig(raft, directory, plain.lanes(), plain.work(), plain.watcher()), world);
         server.limitState(BUDGET_BYTES);
         engine = new EmbeddedEngine(
-                server, new OpenRequests(EngineConfig.in(directory)), world.wallClock(), new ChangeFeed("local", true));
+                server,
+                new OpenRequests(EngineConfig.builder().directory(directory).build()),
+                world.wallClock(),
+                new ChangeFeed("local", true));
         accepted(engine.register(node("n1")));
     }
 
@@ -336,9 +339,7 @@ final class StateBudgetTest {
     }
 
     private static TaskGroup group(int count, String script) {
-        Task task = Task.of("t", "exec", 10, 16).toBuilder()
-                .opaque(Opaque.of(script))
-                .build();
+        Task task = Task.of("t", "exec", 10, 16).withOpaque(Opaque.of(script));
         return TaskGroup.of("g", count, task).withUpdate(Update.NONE);
     }
 

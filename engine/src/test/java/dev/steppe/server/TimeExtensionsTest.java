@@ -168,10 +168,9 @@ final class TimeExtensionsTest {
     @CsvSource({"false, 1", "true, 0"})
     void asManyAllocationsRunLongerAsTheReservationCanSpare(boolean isGang, long raisedCount) {
         Task unit = Scarce.CPU.needing(1);
-        leaveOneToSpare(
-                timed("short", 2, unit, 30).toBuilder().allAtOnce(isGang).build());
+        leaveOneToSpare(timed("short", 2, unit, 30).withAllAtOnce(isGang));
 
-        manual.submit(timed("short", 2, unit, 120).toBuilder().allAtOnce(isGang).build());
+        manual.submit(timed("short", 2, unit, 120).withAllAtOnce(isGang));
 
         assertEquals(List.of(raisedCount, 0L), versions("short"));
     }

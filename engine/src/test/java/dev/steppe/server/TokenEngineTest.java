@@ -79,7 +79,10 @@ final class TokenEngineTest {
 
     @BeforeEach
     void open() throws Exception {
-        engine = Engine.open(EngineConfig.in(directory).with(EngineThreads.INVOKED));
+        engine = Engine.open(EngineConfig.builder()
+                .directory(directory)
+                .threads(EngineThreads.INVOKED)
+                .build());
         acls = engine.acls();
         accept(engine.register(ServerFixture.node("n1")));
     }

@@ -27,14 +27,14 @@ import org.junit.jupiter.api.Test;
 /** The topology of a gang, as an embedder meets it. */
 final class TopologyRequestsTest {
     private static final Job PLAIN = batch("gang", 2, Task.of("run", "exec", 8_000, 100));
-    private static final Job GANG = PLAIN.toBuilder().allAtOnce(true).build();
+    private static final Job GANG = PLAIN.withAllAtOnce(true);
     private static final Job RACKED = with(Topology.require("${meta.rack}"), GANG);
     private static final List<Node> NODES = Stream.of("a0", "b0", "c0", "b1")
             .map(id -> node(id).withMeta("rack", id.substring(0, 1)))
             .toList();
 
     private static Job with(Topology topology, Job job) {
-        return job.toBuilder().topology(topology).build();
+        return job.withTopology(topology);
     }
 
     private static SortedMap<String, String> meta(String key, String value) {
@@ -45,7 +45,7 @@ final class TopologyRequestsTest {
     void theMetaSpellsTheTopologyAndIsNoLabel() {
         assertEquals(meta(Topology.REQUIRE_KEY, "${meta.rack}"), RACKED.meta());
         assertEquals(Map.of(), RACKED.labels());
-        assertEquals(RACKED, GANG.toBuilder().meta(RACKED.meta()).build());
+        assertEquals(RACKED, GANG.withMeta(RACKED.meta()));
         assertEquals(GANG, with(Topology.NONE, RACKED));
         assertEquals(
                 meta(Topology.PREFER_KEY, "${meta.row}"),
@@ -68,10 +68,8 @@ final class TopologyRequestsTest {
             both.putAll(RACKED.meta());
             assertEquals(
                     "Meta sets both steppe_topology_require and steppe_topology_prefer; keep one of them",
-                    manual.refusal(
-                            manual.engine.submit(GANG.toBuilder().meta(both).build())));
-            Job inGroup = GANG.withGroups(
-                    List.of(GANG.groups().get(0).toBuilder().meta(RACKED.meta()).build()));
+                    manual.refusal(manual.engine.submit(GANG.withMeta(both))));
+            Job inGroup = GANG.withGroups(List.of(GANG.groups().get(0).withMeta(RACKED.meta())));
             assertEquals(
                     "TaskGroups[0].Meta sets steppe_topology_require, which has no effect there; set it in the meta of"
                             + " the job",
@@ -116,9 +114,8 @@ final class TopologyRequestsTest {
 
     @Test
     void rebalancingMovesAMemberOnlyWithinARequiredValue() {
-        Job pair = ManualEngine.service("pair", 2, Task.of("run", "exec", 3_000, 100)).toBuilder()
-                .allAtOnce(true)
-                .build();
+        Job pair = ManualEngine.service("pair", 2, Task.of("run", "exec", 3_000, 100))
+                .withAllAtOnce(true);
         Job bound = with(Topology.require("${meta.rack}"), pair);
         assertEquals(List.of("a0"), targetsOfEven(pair, NODES.subList(0, 2)));
         assertEquals(List.of(), targetsOfEven(bound, NODES.subList(0, 2)));

@@ -118,12 +118,15 @@ final class UnloadingTest {
             Planning.of(List.of(ServerFixture.node("n1")), List.of()).place(List.of(ServerFixture.job(KEY, 1)));
             for (EngineConfig config : List.of(
                     EngineConfig.builder().inMemory().build(),
-                    EngineConfig.in(directory).withCallbacks(pool))) {
+                    EngineConfig.builder().directory(directory).callbacks(pool).build())) {
                 try (Engine engine = Engine.open(config)) {
                     use(engine, pool);
                 }
             }
-            try (Engine engine = Engine.open(EngineConfig.in(directory).with(EngineThreads.INVOKED))) {
+            try (Engine engine = Engine.open(EngineConfig.builder()
+                    .directory(directory)
+                    .threads(EngineThreads.INVOKED)
+                    .build())) {
                 ServerFixture.drive(engine, engine.submit(ServerFixture.job(KEY, 1)));
             }
         }
@@ -135,8 +138,10 @@ final class UnloadingTest {
             }
             List<Engine> engines = new ArrayList<>();
             for (int id = 1; id <= 3; id++) {
-                engines.add(Engine.open(
-                        EngineConfig.in(directory.resolve("member-" + id)).withCluster(Cluster.member(id, members))));
+                engines.add(Engine.open(EngineConfig.builder()
+                        .directory(directory.resolve("member-" + id))
+                        .cluster(Cluster.member(id, members))
+                        .build()));
             }
             engines.forEach(engine -> use(engine, pool));
             engines.forEach(Engine::close);

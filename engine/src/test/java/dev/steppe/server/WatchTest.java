@@ -40,7 +40,10 @@ final class WatchTest {
 
     @BeforeEach
     void open() throws Exception {
-        engine = Engine.open(EngineConfig.in(directory).with(EngineThreads.INVOKED));
+        engine = Engine.open(EngineConfig.builder()
+                .directory(directory)
+                .threads(EngineThreads.INVOKED)
+                .build());
     }
 
     @AfterEach
@@ -198,7 +201,8 @@ final class WatchTest {
         CountDownLatch hanging = new CountDownLatch(1);
         CountDownLatch released = new CountDownLatch(1);
         BlockingQueue<Long> indexes = new LinkedBlockingQueue<>();
-        try (Engine threaded = Engine.open(EngineConfig.in(directory.resolve("threaded")))) {
+        try (Engine threaded = Engine.open(
+                EngineConfig.builder().directory(directory.resolve("threaded")).build())) {
             threaded.watch(
                     change -> {
                         hanging.countDown();
@@ -222,7 +226,8 @@ final class WatchTest {
 
     @Test
     void listenerMayCloseTheEngine() throws Exception {
-        Engine threaded = Engine.open(EngineConfig.in(directory.resolve("closing")));
+        Engine threaded = Engine.open(
+                EngineConfig.builder().directory(directory.resolve("closing")).build());
         CountDownLatch closed = new CountDownLatch(1);
         threaded.watch(
                 change -> {
@@ -231,7 +236,10 @@ final class WatchTest {
                 },
                 Runnable::run);
         closed.await();
-        Engine.open(EngineConfig.in(directory.resolve("closing"))).close();
+        Engine.open(EngineConfig.builder()
+                        .directory(directory.resolve("closing"))
+                        .build())
+                .close();
     }
 
     @Test

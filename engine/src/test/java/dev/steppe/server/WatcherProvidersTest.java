@@ -68,16 +68,22 @@ final class WatcherProvidersTest {
 
     @Test
     void anEngineRefusesAnUnknownNameOrSettingAndFreesItsDirectory(@TempDir Path directory) throws Exception {
-        EngineConfig config = EngineConfig.in(directory);
+        EngineConfig config = EngineConfig.builder().directory(directory).build();
         assertEquals(
                 "the rollout watcher \"freeze\" is not on the class path, which has [multiregion]: add its jar, or"
                         + " correct the name",
-                refusal(() -> Engine.open(
-                        config.withWatcher(WatcherConfig.named("freeze")).with(EngineThreads.INVOKED))));
+                refusal(() -> Engine.open(config.toBuilder()
+                        .watcher(WatcherConfig.named("freeze"))
+                        .threads(EngineThreads.INVOKED)
+                        .build())));
         WatcherConfig builtIn = WatcherConfig.named("multiregion");
-        String setting = refusal(() -> Engine.open(config.withWatcher(builtIn.withSettings(Map.of("tock", "1")))));
+        String setting = refusal(() -> Engine.open(config.toBuilder()
+                .watcher(builtIn.withSettings(Map.of("tock", "1")))
+                .build()));
         assertTrue(setting.contains("refuses its settings") && setting.contains("'tock'"), setting);
-        Engine.open(config.withWatcher(builtIn.withSettings(Map.of("tickMs", "1000"))))
+        Engine.open(config.toBuilder()
+                        .watcher(builtIn.withSettings(Map.of("tickMs", "1000")))
+                        .build())
                 .close();
     }
 }

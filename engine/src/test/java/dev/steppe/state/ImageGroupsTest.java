@@ -20,8 +20,7 @@ import org.junit.jupiter.api.Test;
 
 final class ImageGroupsTest {
     private static Job child(int number, String script) {
-        Task task =
-                Task.of("t", "exec", 1, 1).toBuilder().opaque(Opaque.of(script)).build();
+        Task task = Task.of("t", "exec", 1, 1).withOpaque(Opaque.of(script));
         return Job.batch("work/" + number, TaskGroup.of("g", 1, task))
                 .withLineage(new Lineage(null, null, "work", true));
     }

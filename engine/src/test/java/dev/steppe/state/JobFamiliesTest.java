@@ -71,11 +71,10 @@ final class JobFamiliesTest {
 
     @Test
     void restoresJobsWithTheirOwnMetaPayloadAndLineageAsOneTemplate() throws Exception {
-        Job child = StateSamples.job("child", 1, 100).toBuilder()
-                .meta(new TreeMap<>(Map.of("item", "7")))
-                .opaque(Opaque.of("{\"Payload\":\"eA==\"}"))
-                .lineage(new Lineage(null, null, "first", true))
-                .build();
+        Job child = StateSamples.job("child", 1, 100)
+                .withMeta(new TreeMap<>(Map.of("item", "7")))
+                .withOpaque(Opaque.of("{\"Payload\":\"eA==\"}"))
+                .withLineage(new Lineage(null, null, "first", true));
         List<Job> jobs = List.of(StateSamples.job("first", 1, 100), child, StateSamples.job("larger", 2, 100));
         StateStore store = new StateStore();
         jobs.forEach(job -> store.tx().putJob(StateSamples.version(job, 0, 1)));

@@ -3,7 +3,6 @@ package dev.steppe.state;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
@@ -36,9 +35,10 @@ public final class StateSamples {
      * A job with one group {@code g} whose allocations request {@code amount} of CPU and memory, and 300 MiB of disk.
      */
     public static Job job(String id, int count, int amount) {
-        Task task = new Task("t", "exec", amount, amount, List.of(), NONE, NONE, Opaque.NONE);
-        TaskGroup group = new TaskGroup("g", count, List.of(), List.of(task), Update.DEFAULT, 300, NONE, Opaque.NONE);
-        return new Job(JobKey.of(id), id, 50, false, List.of("*"), List.of(), NONE, List.of(group), null, Opaque.NONE);
+        Task task = Task.of("t", "exec", amount, amount).withEnv(NONE).withMeta(NONE);
+        TaskGroup group =
+                TaskGroup.of("g", count, task).withUpdate(Update.DEFAULT).withMeta(NONE);
+        return Job.of(id, group).withMeta(NONE);
     }
 
     /** The row of a version that entry {@code index} wrote first. */

@@ -25,7 +25,8 @@ import org.junit.jupiter.api.Test;
 
 /** The goals that a plan may give to a deployment, and when it may end one. */
 final class DeploymentCheckTest {
-    private static final Job CANARIED = PlanScene.webWith(group -> group.update(Update.DEFAULT.withCanary(2, false)));
+    private static final Job CANARIED =
+            PlanScene.webWith(group -> group.withUpdate(Update.DEFAULT.withCanary(2, false)));
     private static final String FIXED = "does not follow the number of nodes";
 
     private PlanScene scene = new PlanScene(WEB);
@@ -88,7 +89,7 @@ final class DeploymentCheckTest {
 
     @Test
     void theGoalsOfASystemJobFollowItsNodes() {
-        Job system = PlanScene.webWith(group -> group.count(1).update(Update.DEFAULT.withCanary(50, false)))
+        Job system = PlanScene.webWith(group -> group.withCount(1).withUpdate(Update.DEFAULT.withCanary(50, false)))
                 .withType(JobType.SYSTEM);
         scene = new PlanScene(system);
         scene.refuses(adjusting("g", 2, 0), "has no deployment whose goals could be adjusted");

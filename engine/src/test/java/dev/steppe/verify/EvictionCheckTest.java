@@ -64,8 +64,7 @@ final class EvictionCheckTest {
 
     @Test
     void aGangIsEvictedWholeAndOnEveryNode() {
-        scene.state()
-                .putJob(StateSamples.version(FULL.toBuilder().allAtOnce(true).build(), 0, 1));
+        scene.state().putJob(StateSamples.version(FULL.withAllAtOnce(true), 0, 1));
         AllocationId near = victim("n1");
         AllocationId far = victim("n2");
 

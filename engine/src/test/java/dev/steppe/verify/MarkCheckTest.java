@@ -26,8 +26,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class MarkCheckTest {
     private static final Disconnect PATIENT = new Disconnect(77_000, 0, true, Disconnect.Keep.BEST_SCORE);
 
-    private final PlanScene scene =
-            new PlanScene(PlanScene.webWith(group -> group.policies(GroupPolicies.OF_SERVICE.withDisconnect(PATIENT))));
+    private final PlanScene scene = new PlanScene(
+            PlanScene.webWith(group -> group.withPolicies(GroupPolicies.OF_SERVICE.withDisconnect(PATIENT))));
 
     @ParameterizedTest
     @CsvSource({
@@ -117,7 +117,7 @@ final class MarkCheckTest {
     @Test
     void aFollowUpNeedsTheGroupOfItsAllocation() {
         AllocationId id = AllocationId.of(1, 1, 0);
-        Job other = PlanScene.webWith(group -> group.name("h"));
+        Job other = PlanScene.webWith(group -> group.withName("h"));
         scene.state().putAllocation(StateSamples.allocation(id, other, 0, "n1", 3));
 
         scene.refuses(disconnecting(id, 80_000), "its group is unknown");

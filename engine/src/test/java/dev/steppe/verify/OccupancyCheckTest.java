@@ -49,7 +49,7 @@ final class OccupancyCheckTest {
 
     @Test
     void aSystemJobHasEachNameOnceOnANode() {
-        scene = new PlanScene(PlanScene.webWith(group -> group.count(1)).withType(JobType.SYSTEM));
+        scene = new PlanScene(PlanScene.webWith(group -> group.withCount(1)).withType(JobType.SYSTEM));
         scene.accepts(scene.placing(scene.place(0, "n1"), scene.place(0, "n2")));
         scene.refuses(scene.placing(scene.place(0, "n1"), scene.place(0, "n1")), "web.g[0] is there already");
 
@@ -169,7 +169,7 @@ final class OccupancyCheckTest {
                         .mapToObj(i -> new NetworkAsk.Port("p" + i, 0, 0, "", false))
                         .toList());
         scene = new PlanScene(
-                PlanScene.webWith(group -> group.needs(new GroupNeeds(network, List.of(), false, false))));
+                PlanScene.webWith(group -> group.withNeeds(new GroupNeeds(network, List.of(), false, false))));
         SchedulerConfig.Preemption none = new SchedulerConfig.Preemption(false, false, false, false);
         scene.state().putConfig(new SchedulerConfig(SchedulerConfig.Algorithm.BINPACK, none, false, false, false));
     }
@@ -183,7 +183,7 @@ final class OccupancyCheckTest {
 
     private static PlanScene withTask(UnaryOperator<Task> change) {
         Task task = change.apply(WEB.groups().get(0).tasks().get(0));
-        return new PlanScene(PlanScene.webWith(group -> group.tasks(List.of(task))));
+        return new PlanScene(PlanScene.webWith(group -> group.withTasks(List.of(task))));
     }
 
     private Place holding(int ordinal, Held held) {

@@ -26,7 +26,8 @@ import org.junit.jupiter.api.Test;
 
 /** The name, the version and the assigned resources of a placement. */
 final class PlacementCheckTest {
-    private static final Job CANARIED = PlanScene.webWith(group -> group.update(Update.DEFAULT.withCanary(1, false)));
+    private static final Job CANARIED =
+            PlanScene.webWith(group -> group.withUpdate(Update.DEFAULT.withCanary(1, false)));
     private static final Task TASK = WEB.groups().get(0).tasks().get(0);
 
     private PlanScene scene = new PlanScene(WEB);
@@ -78,16 +79,15 @@ final class PlacementCheckTest {
         scene.deployment(0, DeploymentStatus.SUCCESSFUL, 2, Canaries.NONE);
         scene.accepts(scene.placing(earlier));
 
-        scene = new PlanScene(PlanScene.webWith(group -> group.update(Update.NONE)), CANARIED);
+        scene = new PlanScene(PlanScene.webWith(group -> group.withUpdate(Update.NONE)), CANARIED);
         scene.accepts(scene.placing(earlier));
-        scene = new PlanScene(PlanScene.webWith(group -> group.update(Update.NONE)), WEB);
+        scene = new PlanScene(PlanScene.webWith(group -> group.withUpdate(Update.NONE)), WEB);
         scene.refuses(scene.placing(earlier), "of version 0, must be of 1");
     }
 
     @Test
     void aPlacementHoldsEveryPartThatItsGroupAsksFor() {
-        scene = withTask(
-                TASK.toBuilder().needs(new TaskNeeds(1, 0, 0, List.of())).build());
+        scene = withTask(TASK.withNeeds(new TaskNeeds(1, 0, 0, List.of())));
         scene.node(
                 StateSamples.node("n1", 1_000).toBuilder()
                         .equipment(Equipment.PLAIN.toBuilder()
@@ -147,11 +147,12 @@ final class PlacementCheckTest {
     }
 
     private static PlanScene withTask(Task task) {
-        return new PlanScene(PlanScene.webWith(group -> group.tasks(List.of(task))));
+        return new PlanScene(PlanScene.webWith(group -> group.withTasks(List.of(task))));
     }
 
     private static PlanScene withDynamicPort() {
         NetworkAsk network = new NetworkAsk("", List.of(new NetworkAsk.Port("http", 0, -1, "", false)));
-        return new PlanScene(PlanScene.webWith(group -> group.needs(new GroupNeeds(network, List.of(), false, false))));
+        return new PlanScene(
+                PlanScene.webWith(group -> group.withNeeds(new GroupNeeds(network, List.of(), false, false))));
     }
 }

@@ -6,7 +6,6 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Multiregion;
 import dev.steppe.model.job.OnFailure;
-import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
@@ -592,10 +591,9 @@ public final class PlanAlterations {
     }
 
     private static TaskGroup group(String name, int count) {
-        Task task = new Task("t", "exec", 1000, 1000, List.of(), new TreeMap<>(), new TreeMap<>(), Opaque.NONE);
+        Task task = Task.of("t", "exec", 1000, 1000);
         Constraint notN6 = new Constraint("${node.unique.id}", Constraint.Operator.NOT_EQUAL, "n6");
-        return new TaskGroup(
-                name, count, List.of(notN6), List.of(task), Update.DEFAULT, 300, new TreeMap<>(), Opaque.NONE);
+        return TaskGroup.of(name, count, task).withConstraints(List.of(notN6)).withUpdate(Update.DEFAULT);
     }
 
     private static JobVersion row(Job job, long version) {

@@ -144,8 +144,7 @@ final class PlanScene {
         assertTrue(refusal.contains(text), () -> "'" + refusal + "' lacks '" + text + "'");
     }
 
-    static Job webWith(UnaryOperator<TaskGroup.Builder> change) {
-        return WEB.withGroups(
-                List.of(change.apply(WEB.groups().get(0).toBuilder()).build()));
+    static Job webWith(UnaryOperator<TaskGroup> change) {
+        return WEB.withGroups(List.of(change.apply(WEB.groups().get(0))));
     }
 }

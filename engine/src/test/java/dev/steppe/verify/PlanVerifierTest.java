@@ -133,17 +133,7 @@ final class PlanVerifierTest {
         JobVersion row = store.view().job(web.job());
         store.tx()
                 .putJob(new JobVersion(
-                        new dev.steppe.model.job.Job(
-                                row.key(),
-                                row.spec().name(),
-                                50,
-                                true,
-                                row.spec().datacenters(),
-                                List.of(),
-                                row.spec().meta(),
-                                row.spec().groups(),
-                                null,
-                                row.spec().opaque()),
+                        row.spec().withAllAtOnce(true),
                         row.version(),
                         row.specVersion(),
                         row.specHash(),

@@ -21,12 +21,12 @@ final class ScoreRangeTest {
 
     @Test
     void anEvenSpreadWidensBothEnds() {
-        assertRange(PlanScene.webWith(group -> group.preferences(spreading(EVEN))), -6_250_001, 3_500_001);
+        assertRange(PlanScene.webWith(group -> group.withPreferences(spreading(EVEN))), -6_250_001, 3_500_001);
     }
 
     @Test
     void aSpreadWithSharesWidensTheLowerEndByItsSmallestShare() {
-        assertRange(PlanScene.WEB.toBuilder().preferences(spreading(BY_SHARES)).build(), -177_750_001, 1_000_000);
+        assertRange(PlanScene.WEB.withPreferences(spreading(BY_SHARES)), -177_750_001, 1_000_000);
     }
 
     private static Preferences spreading(Spread spread) {

@@ -75,7 +75,7 @@ final class StopCheckTest {
 
     @Test
     void anUpdateNeedsItsGroup() {
-        scene = new PlanScene(WEB, PlanScene.webWith(group -> group.name("h")));
+        scene = new PlanScene(WEB, PlanScene.webWith(group -> group.withName("h")));
         scene.refuses(updating(scene.running(0, "n1"), false), "web.g[0] is not wanted in version 1");
     }
 

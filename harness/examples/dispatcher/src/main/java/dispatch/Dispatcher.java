@@ -66,7 +66,7 @@ public final class Dispatcher {
 
     /** Whether the whole pipeline is accepted. If not, the user submits it again. */
     private boolean submit(String name) {
-        Task task = Task.of("run", "own", Resources.cores(1).memoryGib(1));
+        Task task = Task.of("run", Resources.cores(1).memoryGib(1));
         List<Job> steps = List.of(
                 Job.batch(name + "-publish", TaskGroup.of("all", 1, task)).afterSuccessOf(name + "-render"),
                 Job.batch(name + "-render", TaskGroup.of("frame", FRAMES, task.withLimit("licence", 1)))

@@ -40,7 +40,7 @@ public final class RenderFarm {
 
     public static void main(String[] arguments) throws Exception {
         int frames = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 1_000;
-        new RenderFarm(frames).run(EngineConfig.in(Path.of(arguments[0])));
+        new RenderFarm(frames).run(EngineConfig.builder().directory(Path.of(arguments[0])).build());
     }
 
     private void run(EngineConfig config) throws Exception {
@@ -80,12 +80,12 @@ public final class RenderFarm {
     private void submitFilm() {
         engine.putLimit("renderer", LICENCES).join().orElseThrow();
         engine.declareAmount("mbit").join().orElseThrow(); // No worker may have registered yet.
-        TaskGroup encode = TaskGroup.of("encode", 1, Task.of("ffmpeg", "exec", Resources.cores(2).memoryGib(4)));
+        TaskGroup encode = TaskGroup.of("encode", 1, Task.of("ffmpeg", Resources.cores(2).memoryGib(4)));
         Reschedule soon = new Reschedule(0, 0, 5_000, Reschedule.Growth.CONSTANT, 0, true);
         List<Job> jobs = new ArrayList<>();
         Job film = Job.batch(FILM.id(), encode);
         for (int shot = 0; shot < SHOTS; shot++) {
-            Task frame = Task.of("render", "exec", Resources.cores(4).memoryGib(8 + shot % 9))
+            Task frame = Task.of("render", Resources.cores(4).memoryGib(8 + shot % 9))
                     .withAmount("mbit", 100 + shot % 4 * 50)
                     .withLimit("renderer", 1);
             jobs.add(Job.batch("shot-" + shot, TaskGroup.of("frame", frames, frame).withReschedule(soon)));

@@ -63,7 +63,7 @@ public final class ShardPlacer {
     }
 
     private static Job job(int shard) {
-        Task replica = Task.of("store", "db", Resources.cores(0.5).memoryGib(4));
+        Task replica = Task.of("store", Resources.cores(0.5).memoryGib(4));
         return Job.of("shard-" + shard, TaskGroup.of("replica", REPLICAS, replica)
                 .withScoredDisk(sizeMb(shard))
                 .withConstraints(List.of(new Constraint("${meta.rack}", "distinct_property", "1"))));

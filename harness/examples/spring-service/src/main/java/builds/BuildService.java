@@ -18,7 +18,7 @@ public class BuildService {
 
     @Bean
     EngineConfig engineConfig(@Value("${builds.directory:data}") String directory) {
-        return EngineConfig.in(Path.of(directory));
+        return EngineConfig.builder().directory(Path.of(directory)).build();
     }
 
     @Bean

@@ -19,7 +19,7 @@ record Builds(Engine engine) {
 
     @PutMapping("/builds/{build}")
     CompletableFuture<ResponseEntity<String>> submit(@PathVariable String build) {
-        Task task = Task.of("make", "exec", Resources.cores(2).memoryGib(4)).withAmount("slots", 1);
+        Task task = Task.of("make", Resources.cores(2).memoryGib(4)).withAmount("slots", 1);
         return engine.submit(Job.batch(build, TaskGroup.of("build", 1, task))).thenApply(Builds::response);
     }
 

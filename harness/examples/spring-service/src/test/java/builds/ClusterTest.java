@@ -13,7 +13,7 @@ class ClusterTest {
     @Test
     void opensItsPortsWithTheLibrariesOfThisProject(@TempDir Path directory) throws Exception {
         Cluster cluster = Cluster.member(1, List.of(new Member(1, "localhost", Integer.getInteger("port", 4747))));
-        try (Engine engine = Engine.open(EngineConfig.in(directory).withCluster(cluster))) {
+        try (Engine engine = Engine.open(EngineConfig.builder().directory(directory).cluster(cluster).build())) {
             assertInstanceOf(EngineAnswer.Accepted.class, engine.putLimit("licences", 1).join());
         }
     }

@@ -84,12 +84,11 @@ final class ScriptJob {
         env.put("RELEASE", environment);
         Task task = Task.of("server", "exec", 100, 64).withEnv(env);
         TaskGroup group = TaskGroup.of(GROUP, count(settings, "count", 0), task).withUpdate(update(settings));
-        return Job.of(KEY.id(), group).toBuilder()
-                .name(release)
-                .multiregion(new Multiregion(strategy(settings), listed(settings)))
-                .type(choice(settings, "type", JobType.values(), JobType::text))
-                .lineage(lineage(settings))
-                .build();
+        return Job.of(KEY.id(), group)
+                .withName(release)
+                .withMultiregion(new Multiregion(strategy(settings), listed(settings)))
+                .withType(choice(settings, "type", JobType.values(), JobType::text))
+                .withLineage(lineage(settings));
     }
 
     private static Lineage lineage(SortedMap<String, String> settings) {

@@ -72,23 +72,16 @@ record RunMark(String prefix) {
         String id = name(job.key().id());
         boolean keepsPool = job.nodePool().equals(Job.ALL_POOL)
                 || (!hasNodes && job.nodePool().equals(Job.DEFAULT_POOL));
-        return job.toBuilder()
-                .key(new JobKey(namespace, id))
-                .name(id)
-                .datacenters(job.datacenters().stream().map(this::name).toList())
-                .nodePool(keepsPool ? job.nodePool() : pool(job.nodePool()))
-                .groups(job.groups().stream().map(RunMark::withDriver).toList())
-                .build();
+        return job.named(new JobKey(namespace, id), id)
+                .withDatacenters(job.datacenters().stream().map(this::name).toList())
+                .withNodePool(keepsPool ? job.nodePool() : pool(job.nodePool()))
+                .withGroups(job.groups().stream().map(RunMark::withDriver).toList());
     }
 
     private static TaskGroup withDriver(TaskGroup group) {
-        List<Task> tasks = group.tasks().stream()
-                .map(task -> task.toBuilder().driver(DRIVER).build())
-                .toList();
-        return group.toBuilder()
-                .tasks(tasks)
-                .diskMb(Math.max(DISK_MB, group.diskMb()))
-                .build();
+        List<Task> tasks =
+                group.tasks().stream().map(task -> task.withDriver(DRIVER)).toList();
+        return group.withTasks(tasks).withDiskMb(Math.max(DISK_MB, group.diskMb()));
     }
 
     /** Whether a row of the API's list of jobs has this mark. A name alone may be a coincidence. */

@@ -3,7 +3,6 @@ package dev.steppe.load;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
-import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.GroupNeeds;
@@ -87,19 +86,11 @@ final class ServicesScenario implements Scenario {
     }
 
     private Job service(JobKey key, int release) {
-        Task task = new Task(
-                "server",
-                "exec",
-                50,
-                64,
-                List.of(),
-                new TreeMap<>(Map.of("RELEASE", Integer.toString(release))),
-                new TreeMap<>(),
-                Opaque.NONE);
-        TaskGroup group = TaskGroup.of("web", options.count(), task).toBuilder()
-                .update(ROLLING)
-                .needs(new GroupNeeds(PORTS, List.of(), false, false))
-                .build();
+        Task task =
+                Task.of("server", "exec", 50, 64).withEnv(new TreeMap<>(Map.of("RELEASE", Integer.toString(release))));
+        TaskGroup group = TaskGroup.of("web", options.count(), task)
+                .withUpdate(ROLLING)
+                .withNeeds(new GroupNeeds(PORTS, List.of(), false, false));
         return Job.of(key.id(), group);
     }
 

@@ -184,10 +184,9 @@ public final class SwfReplay implements ManualRegion.Listener {
         String id = Integer.toString(number);
         TaskGroup group =
                 TaskGroup.of("group", job.nodeCount(), TASK).withMaxRunDuration(Duration.ofSeconds(job.limitS()));
-        Job gang = Job.batch(id, group).toBuilder()
-                .key(setup.weights() == null ? JobKey.of(id) : new JobKey(namespaceOf(job.user()), id))
-                .allAtOnce(true)
-                .build();
+        Job gang = Job.batch(id, group)
+                .withKey(setup.weights() == null ? JobKey.of(id) : new JobKey(namespaceOf(job.user()), id))
+                .withAllAtOnce(true);
         region.require(region.engine().submit(gang));
     }
 

@@ -1,17 +1,13 @@
 package dev.steppe.replay;
 
-import dev.steppe.model.condition.Preferences;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;
-import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
-import dev.steppe.model.job.need.GroupNeeds;
 import dev.steppe.model.job.policy.GroupPolicies;
 import dev.steppe.model.job.policy.Reschedule;
 import dev.steppe.model.job.policy.Update;
 import java.util.List;
-import java.util.TreeMap;
 
 /** Creates jobs for traces, which do not specify disks, updates or preferences. Stateless. */
 final class TraceJobs {
@@ -24,19 +20,10 @@ final class TraceJobs {
 
     /** A group of {@code count} allocations with one task. */
     static TaskGroup group(String name, int count, Task task) {
-        return new TaskGroup(
-                name,
-                count,
-                List.of(),
-                List.of(task),
-                Update.NONE,
-                DISK_MB,
-                new TreeMap<>(),
-                Opaque.NONE,
-                Opaque.NONE,
-                Preferences.NONE,
-                GroupPolicies.OF_SERVICE.withReschedule(Reschedule.OF_BATCH),
-                GroupNeeds.NONE);
+        return TaskGroup.of(name, count, task)
+                .withUpdate(Update.NONE)
+                .withDiskMb(DISK_MB)
+                .withPolicies(GroupPolicies.OF_SERVICE.withReschedule(Reschedule.OF_BATCH));
     }
 
     /** A batch job without constraints. */

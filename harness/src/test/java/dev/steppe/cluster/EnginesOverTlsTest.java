@@ -48,8 +48,10 @@ final class EnginesOverTlsTest {
                         authority);
                 Cluster cluster =
                         Cluster.member(member.id(), members).tls(TlsCredentials.open(files, SystemClocks.epoch()));
-                engines.add(Engine.open(EngineConfig.in(directory.resolve("server-" + member.id()))
-                        .withCluster(cluster)));
+                engines.add(Engine.open(EngineConfig.builder()
+                        .directory(directory.resolve("server-" + member.id()))
+                        .cluster(cluster)
+                        .build()));
             }
             for (Engine engine : engines) {
                 Node node = Node.of(

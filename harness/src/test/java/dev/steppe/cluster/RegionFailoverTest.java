@@ -10,7 +10,6 @@ import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
-import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
@@ -190,11 +189,9 @@ final class RegionFailoverTest {
     }
 
     private static Job job(JobKey key) {
-        Task task = new Task("server", "docker", 500, 256, List.of(), new TreeMap<>(), new TreeMap<>(), Opaque.NONE);
-        TaskGroup web =
-                new TaskGroup("web", 3, List.of(), List.of(task), Update.DEFAULT, 300, new TreeMap<>(), Opaque.NONE);
-        return new Job(
-                key, key.id(), 50, false, List.of("*"), List.of(), new TreeMap<>(), List.of(web), null, Opaque.NONE);
+        Task task = Task.of("server", "docker", 500, 256);
+        TaskGroup web = TaskGroup.of("web", 3, task).withUpdate(Update.DEFAULT);
+        return Job.of(key.id(), web).withKey(key);
     }
 
     private void await(BooleanSupplier condition, String what) {

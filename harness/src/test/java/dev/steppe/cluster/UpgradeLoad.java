@@ -124,10 +124,9 @@ final class UpgradeLoad implements Agent, AutoCloseable {
 
     /** Each update changes the task's memory, and so replaces the allocations. */
     private static Job service(int update) {
-        TaskGroup group = TaskGroup.of("web", SERVICE_COUNT, Task.of("t", "exec", 250, 64 + update)).toBuilder()
-                .update(new Update(2, 50, 300_000, 600_000, false))
-                .needs(new GroupNeeds(PORT, List.of(), false, false))
-                .build();
+        TaskGroup group = TaskGroup.of("web", SERVICE_COUNT, Task.of("t", "exec", 250, 64 + update))
+                .withUpdate(new Update(2, 50, 300_000, 600_000, false))
+                .withNeeds(new GroupNeeds(PORT, List.of(), false, false));
         return Job.of(SERVICES.get(update % SERVICES.size()), group).withPriority(55);
     }
 

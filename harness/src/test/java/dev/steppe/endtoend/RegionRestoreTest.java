@@ -176,7 +176,8 @@ final class RegionRestoreTest {
 
     @Test
     void opensTheDirectoryOfAnEmbeddedEngineAndKeepsItForOneRegion() throws Exception {
-        try (Engine engine = Engine.open(EngineConfig.in(directory.resolve("engine")))) {
+        try (Engine engine = Engine.open(
+                EngineConfig.builder().directory(directory.resolve("engine")).build())) {
             engine.register(List.of(Node.of("machine", "dc1", new Resources(1_000, 1_000, 1_000))))
                     .join();
         }

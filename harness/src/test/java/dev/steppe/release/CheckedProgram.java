@@ -26,10 +26,15 @@ public final class CheckedProgram implements FeasibilityCheck {
 
     /** See the class. */
     public static void main(String[] arguments) throws Exception {
-        EngineConfig config = EngineConfig.in(Path.of(arguments[0]));
+        EngineConfig config =
+                EngineConfig.builder().directory(Path.of(arguments[0])).build();
         Job job = Job.of("shot", TaskGroup.of("frames", 3, Task.of("render", "docker", 1_000, 256)));
-        try (Engine engine =
-                Engine.open(arguments.length > 1 ? config.withMaxLevel(Integer.parseInt(arguments[1])) : config)) {
+        try (Engine engine = Engine.open(
+                arguments.length > 1
+                        ? config.toBuilder()
+                                .maxLevel(Integer.parseInt(arguments[1]))
+                                .build()
+                        : config)) {
             Resources capacity = new Resources(1_000, 1_024, 10_000);
             for (String id : List.of("a1", "a2", "b1")) {
                 engine.register(Node.of(id, id.substring(0, 1), capacity)).join();

@@ -142,11 +142,10 @@ final class FullFleet implements ManualRegion.Listener, AutoCloseable {
         };
         boolean isGang = number % 10 == 0;
         TaskGroup group = TaskGroup.of("group", isGang ? 2 + random.nextInt(15) : 1, task);
-        Job job = Job.batch(id, group.withMaxRunDuration(limit)).toBuilder()
-                .key(new JobKey("t" + number / CHAIN_LENGTH % tenantCount, id))
-                .priority(30 + 20 * random.nextInt(3))
-                .allAtOnce(isGang)
-                .build();
+        Job job = Job.batch(id, group.withMaxRunDuration(limit))
+                .withKey(new JobKey("t" + number / CHAIN_LENGTH % tenantCount, id))
+                .withPriority(30 + 20 * random.nextInt(3))
+                .withAllAtOnce(isGang);
         return hasChains && number % CHAIN_LENGTH > 0 ? job.afterSuccessOf("j" + (number - 1)) : job;
     }
 

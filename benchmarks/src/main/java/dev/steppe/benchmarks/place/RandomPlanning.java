@@ -180,7 +180,7 @@ final class RandomPlanning {
         Job job = Job.of("job-" + jobs.size(), groups)
                 .withType(random.nextBoolean() ? JobType.BATCH : JobType.SERVICE)
                 .withPriority(random.nextInt(4) == 0 ? 80 : 40);
-        jobs.add(random.nextInt(10) == 0 ? job.toBuilder().allAtOnce(true).build() : job);
+        jobs.add(random.nextInt(10) == 0 ? job.withAllAtOnce(true) : job);
         return jobs.get(jobs.size() - 1);
     }
 
@@ -217,7 +217,7 @@ final class RandomPlanning {
             case 3 -> group.withConstraints(List.of(new Constraint("", Constraint.Operator.DISTINCT_HOSTS, "true")));
             case 4 ->
                 group.withConstraints(List.of(new Constraint(PLATFORM, Constraint.Operator.DISTINCT_PROPERTY, "15")));
-            case 5 -> group.toBuilder().needs(PORT).build();
+            case 5 -> group.withNeeds(PORT);
             default -> group;
         };
     }

@@ -160,11 +160,7 @@ public final class RegionScenes {
         region.submit(List.of(tooLarge())); // An empty queue does not follow the fleet.
         Supplier<Job> shaped = shape.jobs(fleet, 1);
         return submissions(
-                () -> tooLarge().toBuilder()
-                        .constraints(shaped.get().groups().get(0).constraints())
-                        .build(),
-                1,
-                this::requireWaiting);
+                () -> tooLarge().withConstraints(shaped.get().groups().get(0).constraints()), 1, this::requireWaiting);
     }
 
     Job tooLarge() {
@@ -204,9 +200,9 @@ public final class RegionScenes {
 
     /** Needs the whole node twice, and so waits for it. */
     private Job holderOf(Node node) {
-        return job(2, node.capacity().cpuMhz(), 256).withType(JobType.BATCH).toBuilder()
-                .constraints(List.of(new Constraint("${node.unique.id}", "=", node.id())))
-                .build();
+        return job(2, node.capacity().cpuMhz(), 256)
+                .withType(JobType.BATCH)
+                .withConstraints(List.of(new Constraint("${node.unique.id}", "=", node.id())));
     }
 
     private Scene evictors(Predicate<Job> hasEvicted) {
@@ -284,15 +280,15 @@ public final class RegionScenes {
     Scene update(Change change) {
         boolean isRolling = change == Change.IN_TEN_STEPS || change == Change.IN_TEN_STEPS_WITH_PORTS;
         Job plain = job(SERVICE_SIZE, 250, 256);
-        TaskGroup group = plain.groups().get(0).toBuilder()
-                .update(
+        TaskGroup group = plain.groups()
+                .get(0)
+                .withUpdate(
                         isRolling
                                 ? Update.DEFAULT.toBuilder()
                                         .maxParallel(SERVICE_SIZE / 10)
                                         .build()
                                 : Update.NONE)
-                .needs(change == Change.IN_TEN_STEPS_WITH_PORTS ? JobShape.PORTS : GroupNeeds.NONE)
-                .build();
+                .withNeeds(change == Change.IN_TEN_STEPS_WITH_PORTS ? JobShape.PORTS : GroupNeeds.NONE);
         Job first = plain.withGroups(List.of(group));
         Job second = switch (change) {
             case NOTHING -> first;

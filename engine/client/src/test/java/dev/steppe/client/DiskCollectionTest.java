@@ -91,8 +91,7 @@ final class DiskCollectionTest {
             AllocationId old = ended(fixture, LARGE);
             ended(fixture, "test -e " + fixture.directory(old));
             Job job = job("batch", script("main", "test ! -e " + fixture.directory(old), ""));
-            Job vast = job.withGroups(List.of(
-                    job.groups().get(0).toBuilder().diskMb(Integer.MAX_VALUE).build()));
+            Job vast = job.withGroups(List.of(job.groups().get(0).withDiskMb(Integer.MAX_VALUE)));
             fixture.await(fixture.run(vast, "web", Held.NONE), ClientStatus.COMPLETE);
         }
     }

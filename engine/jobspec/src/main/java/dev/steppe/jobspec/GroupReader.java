@@ -95,7 +95,9 @@ final class GroupReader {
                 unknownFields.inPlaceFields(),
                 preferences,
                 policies,
-                needs);
+                needs,
+                false,
+                0);
     }
 
     /** Reads a task. Ports in the older form, inside the task's own resources, are added to {@code ports}. */
@@ -145,7 +147,9 @@ final class GroupReader {
                 unknownFields.inPlaceFields(),
                 affinities,
                 needs,
-                life);
+                life,
+                null,
+                null);
     }
 
     private static TaskLife life(ObjectReader task) {

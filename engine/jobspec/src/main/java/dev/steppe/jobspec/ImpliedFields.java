@@ -69,13 +69,11 @@ public final class ImpliedFields {
             List<Task> tasks = new ArrayList<>();
             for (Task task : group.tasks()) {
                 Opaque filled = ofTasks.filledIn(task.opaque(), task.loose());
-                tasks.add(task.toBuilder().opaque(Opaque.NONE).loose(filled).build());
+                tasks.add(task.withOpaque(Opaque.NONE).withLoose(filled));
             }
-            groups.add(group.toBuilder()
-                    .opaque(Opaque.NONE)
-                    .loose(ofGroups.filledIn(group.opaque(), group.loose()))
-                    .tasks(tasks)
-                    .build());
+            groups.add(group.withOpaque(Opaque.NONE)
+                    .withLoose(ofGroups.filledIn(group.opaque(), group.loose()))
+                    .withTasks(tasks));
         }
         return job.withGroups(groups);
     }

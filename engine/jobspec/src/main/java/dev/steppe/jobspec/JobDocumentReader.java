@@ -180,7 +180,8 @@ public final class JobDocumentReader {
                 type,
                 pool.isEmpty() ? Job.DEFAULT_POOL : pool,
                 preferences,
-                lineage);
+                lineage,
+                null);
     }
 
     /**

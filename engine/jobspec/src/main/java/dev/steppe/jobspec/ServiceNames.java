@@ -54,20 +54,16 @@ public record ServiceNames(String job, String group, String task) {
 
     /** {@code job} with the names under which its services and checks are registered. */
     public static Job filledIn(Job job) {
-        return job.toBuilder()
-                .groups(job.groups().stream().map(group -> filledIn(job, group)).toList())
-                .build();
+        return job.withGroups(
+                job.groups().stream().map(group -> filledIn(job, group)).toList());
     }
 
     private static TaskGroup filledIn(Job job, TaskGroup group) {
-        return group.toBuilder()
-                .loose(of(job, group.name(), "").filledIn(group.loose()))
-                .tasks(group.tasks().stream()
-                        .map(task -> task.toBuilder()
-                                .loose(of(job, group.name(), task.name()).filledIn(task.loose()))
-                                .build())
-                        .toList())
-                .build();
+        return group.withLoose(of(job, group.name(), "").filledIn(group.loose()))
+                .withTasks(group.tasks().stream()
+                        .map(task -> task.withLoose(
+                                of(job, group.name(), task.name()).filledIn(task.loose())))
+                        .toList());
     }
 
     /** The same for the fields of the group or task that are updated in place. */

@@ -92,15 +92,13 @@ public final class StoredSpelling {
         boolean isRespelled = isRespelled(job.meta(), stored.meta())
                 && job.coordination().equals(stored.coordination())
                 && job.labels().equals(stored.labels());
-        return job.toBuilder()
-                .meta(isRespelled ? stored.meta() : job.meta())
-                .opaque(kept.destructive())
-                .groups(job.groups().stream()
+        return job.withMeta(isRespelled ? stored.meta() : job.meta())
+                .withOpaque(kept.destructive())
+                .withGroups(job.groups().stream()
                         .map(group -> stored.group(group.name())
                                 .map(before -> of(job, group, before))
                                 .orElse(group))
-                        .toList())
-                .build();
+                        .toList());
     }
 
     /**
@@ -144,13 +142,11 @@ public final class StoredSpelling {
                         Context.of(ImpliedFields.ofGroups(job)),
                         ServiceNames.of(job, group.name(), ""));
         Context ofTasks = Context.of(ImpliedFields.ofTasks(job, group));
-        return group.toBuilder()
-                .opaque(kept.destructive())
-                .loose(kept.inPlace())
-                .tasks(group.tasks().stream()
+        return group.withOpaque(kept.destructive())
+                .withLoose(kept.inPlace())
+                .withTasks(group.tasks().stream()
                         .map(task -> of(job, task, stored, ofTasks))
-                        .toList())
-                .build();
+                        .toList());
     }
 
     private static Task of(Job job, Task task, TaskGroup storedGroup, Context context) {
@@ -165,11 +161,9 @@ public final class StoredSpelling {
                         && task.amounts().equals(stored.amounts())
                         && task.limits().equals(stored.limits())
                         && task.labels().equals(stored.labels());
-                return task.toBuilder()
-                        .meta(isRespelled ? stored.meta() : task.meta())
-                        .opaque(kept.destructive())
-                        .loose(kept.inPlace())
-                        .build();
+                return task.withMeta(isRespelled ? stored.meta() : task.meta())
+                        .withOpaque(kept.destructive())
+                        .withLoose(kept.inPlace());
             }
         }
         return task;

@@ -104,7 +104,7 @@ final class TaskPorts {
                     env.putIfAbsent("NOMAD_" + kind + "_" + suffix, "${NOMAD_HOST_" + kind + "_" + label + "}");
                 }
             }
-            tasks.set(k, task.toBuilder().env(env).build());
+            tasks.set(k, task.withEnv(env));
         }
     }
 }

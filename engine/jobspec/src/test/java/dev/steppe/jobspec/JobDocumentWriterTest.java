@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.base.OperatingFault;
 import dev.steppe.model.job.Job;
-import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
@@ -18,7 +17,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.TreeMap;
 import net.jqwik.api.EdgeCasesMode;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -88,20 +86,9 @@ final class JobDocumentWriterTest {
     }
 
     private static Job withOpaque(String opaque) {
-        Task task = new Task("t", "", 1, 10, List.of(), new TreeMap<>(), new TreeMap<>(), Opaque.NONE);
-        TaskGroup group =
-                new TaskGroup("g", 1, List.of(), List.of(task), Update.DEFAULT, 10, new TreeMap<>(), Opaque.NONE);
-        return new Job(
-                JobKey.of("j"),
-                "j",
-                50,
-                false,
-                List.of("*"),
-                List.of(),
-                new TreeMap<>(),
-                List.of(group),
-                null,
-                Opaque.of(opaque));
+        Task task = Task.of("t", "", 1, 10);
+        TaskGroup group = TaskGroup.of("g", 1, task).withUpdate(Update.DEFAULT).withDiskMb(10);
+        return Job.of("j", group).withOpaque(Opaque.of(opaque));
     }
 
     private static Job read(byte[] document) {

@@ -48,38 +48,35 @@ final class RandomJobs {
     Job job() {
         JobType type = pick(JobType.values());
         boolean spansRegions = type == JobType.SERVICE && random.nextBoolean();
-        return new Job(
-                new JobKey(random.nextBoolean() ? "default" : "team", "job/" + random.nextInt(9)),
-                "Job é",
-                1 + random.nextInt(100),
-                random.nextBoolean(),
-                some(1, i -> "dc" + i + "*"),
-                constraints(),
-                texts(),
-                some(1, i -> group(i, type)),
-                spansRegions ? multiregion() : null,
-                kept("Payload", "Region", "UI"),
-                type,
-                random.nextBoolean() ? Job.DEFAULT_POOL : "gpu",
-                preferences(type),
-                lineage(type));
+        return Job.of("Job é")
+                .withKey(new JobKey(random.nextBoolean() ? "default" : "team", "job/" + random.nextInt(9)))
+                .withPriority(1 + random.nextInt(100))
+                .withAllAtOnce(random.nextBoolean())
+                .withDatacenters(some(1, i -> "dc" + i + "*"))
+                .withConstraints(constraints())
+                .withMeta(texts())
+                .withGroups(some(1, i -> group(i, type)))
+                .withMultiregion(spansRegions ? multiregion() : null)
+                .withOpaque(kept("Payload", "Region", "UI"))
+                .withType(type)
+                .withNodePool(random.nextBoolean() ? Job.DEFAULT_POOL : "gpu")
+                .withPreferences(preferences(type))
+                .withLineage(lineage(type));
     }
 
     private TaskGroup group(int number, JobType type) {
         int count = random.nextInt(9);
         boolean hasUpdate = !type.runsToCompletion();
-        return new TaskGroup(
-                "group" + number,
-                count,
-                constraints(),
-                some(1, i -> task(i, type)),
-                hasUpdate ? update() : Update.NONE,
-                10 + random.nextInt(1_000),
-                texts(),
-                kept("Consul", "EphemeralDisk"),
-                hasUpdate ? kept("RestartPolicy", "ShutdownDelay", "Update") : kept("RestartPolicy"),
-                preferences(type),
-                new GroupPolicies(
+        return TaskGroup.of("group" + number, count)
+                .withConstraints(constraints())
+                .withTasks(some(1, i -> task(i, type)))
+                .withUpdate(hasUpdate ? update() : Update.NONE)
+                .withDiskMb(10 + random.nextInt(1_000))
+                .withMeta(texts())
+                .withOpaque(kept("Consul", "EphemeralDisk"))
+                .withLoose(hasUpdate ? kept("RestartPolicy", "ShutdownDelay", "Update") : kept("RestartPolicy"))
+                .withPreferences(preferences(type))
+                .withPolicies(new GroupPolicies(
                         reschedule(type),
                         type == JobType.SERVICE
                                 ? new Migrate(random.nextInt(3), pick(HealthSource.values()), 1, 2 + random.nextInt(9))
@@ -87,8 +84,8 @@ final class RandomJobs {
                         new Disconnect(
                                 random.nextInt(2) * 60_000L, 0, random.nextBoolean(), pick(Disconnect.Keep.values())),
                         type.runsToCompletion() ? random.nextInt(9) : 0,
-                        random.nextBoolean() ? null : new Scaling(count, count + 5, random.nextBoolean())),
-                needs());
+                        random.nextBoolean() ? null : new Scaling(count, count + 5, random.nextBoolean())))
+                .withNeeds(needs());
     }
 
     private Update update() {
@@ -149,23 +146,20 @@ final class RandomJobs {
         int memoryMb = 10 + random.nextInt(100);
         TaskLife.Phase phase = pick(TaskLife.Phase.values());
         boolean canBeSidecar = phase == TaskLife.Phase.PRESTART || phase == TaskLife.Phase.POSTSTART;
-        return new Task(
-                "task" + number,
-                "exec",
-                coreCount == 0 ? 1 + random.nextInt(1_000) : 0,
-                memoryMb,
-                constraints(),
-                texts(),
-                texts(),
-                kept("Config", "Resources", "Templates"),
-                kept("KillSignal", "Services"),
-                type.isOnEveryNode() ? List.of() : affinities(),
-                new TaskNeeds(
+        return Task.of("task" + number, "exec", coreCount == 0 ? 1 + random.nextInt(1_000) : 0, memoryMb)
+                .withConstraints(constraints())
+                .withEnv(texts())
+                .withMeta(texts())
+                .withOpaque(kept("Config", "Resources", "Templates"))
+                .withLoose(kept("KillSignal", "Services"))
+                .withAffinities(type.isOnEveryNode() ? List.of() : affinities())
+                .withNeeds(new TaskNeeds(
                         coreCount,
                         random.nextInt(3) == 0 ? -1 : random.nextBoolean() ? 0 : memoryMb,
                         random.nextInt(9),
-                        some(0, i -> device())),
-                new TaskLife(phase, canBeSidecar && random.nextBoolean(), number == 0, random.nextInt(9_000)));
+                        some(0, i -> device())))
+                .withLife(
+                        new TaskLife(phase, canBeSidecar && random.nextBoolean(), number == 0, random.nextInt(9_000)));
     }
 
     private DeviceAsk device() {

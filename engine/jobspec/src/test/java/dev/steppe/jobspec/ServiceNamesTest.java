@@ -54,7 +54,7 @@ final class ServiceNamesTest {
         assertEquals(stored, StoredSpelling.of(shown, stored));
         assertEquals(shown, StoredSpelling.of(stored, shown));
 
-        Job renamed = shown.toBuilder().name("Other").build();
+        Job renamed = shown.withName("Other");
         assertEquals(renamed, StoredSpelling.of(renamed, stored), "its services keep the names that it states");
     }
 }

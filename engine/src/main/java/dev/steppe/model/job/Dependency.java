@@ -54,6 +54,6 @@ public enum Dependency {
             all.add(id);
         }
         SortedMap<String, String> meta = OrderedCopy.with(job.meta(), metaKey, String.join(",", all));
-        return all.isEmpty() ? job : job.toBuilder().meta(meta).build();
+        return all.isEmpty() ? job : job.withMeta(meta);
     }
 }

@@ -6,6 +6,7 @@ import dev.steppe.base.Internal;
 import dev.steppe.base.Required;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.condition.Preferences;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -15,6 +16,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * A job specification as submitted, with defaults filled in. Versions and indexes belong to the stored row
  * ({@link JobVersion}). The constructor does not apply {@link JobRules}.
+ *
+ * <p>To build a job, begin with {@link #of} or {@link #batch}, and change it with the methods {@code with…} and
+ * {@code after…}, which return copies. Groups and tasks are built in the same way:
+ *
+ * <pre>{@code
+ * Task task = Task.of("render", Resources.cores(2).memoryGib(4)).withLimit("licences", 1);
+ * Job job = Job.batch("film", TaskGroup.of("frames", 100, task)).withPriority(70).afterSuccessOf("assets");
+ * }</pre>
  *
  * <p>Groups without update or reschedule policies get the defaults of the job type, however the job was built.
  *
@@ -30,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  * @param lineage whether it is a periodic or parameterized parent, or the child of one
  * @param coordination the jobs that it awaits, its reaction to a lost member, and its topology
  */
+@SuppressWarnings("InlineMeSuggester") // Its annotation would be a dependency of embedders.
 public record Job(
         JobKey key,
         String name,
@@ -53,7 +63,8 @@ public record Job(
     public static final String ALL_POOL = "all";
 
     /**
-     * Takes ordered copies. A setting that {@code meta} spells overrides that of {@code coordination}; null has none.
+     * For readers of stored jobs. Takes ordered copies. A setting that {@code meta} spells overrides that of
+     * {@code coordination}; null has none.
      */
     public Job(
             JobKey key,
@@ -90,7 +101,12 @@ public record Job(
         this.groups = TypeDefaults.of(type, Required.list("Job.groups", groups));
     }
 
-    /** A job with the coordination that {@code meta} spells. */
+    /**
+     * A job with the coordination that {@code meta} spells.
+     *
+     * @deprecated use {@link #of} or {@link #batch}, and the methods {@code with…}
+     */
+    @Deprecated(since = "1.1")
     public Job(
             JobKey key,
             String name,
@@ -124,7 +140,12 @@ public record Job(
                 null);
     }
 
-    /** A service in the default pool, without preferences. */
+    /**
+     * A service in the default pool, without preferences.
+     *
+     * @deprecated use {@link #of} or {@link #batch}, and the methods {@code with…}
+     */
+    @Deprecated(since = "1.1")
     public Job(
             JobKey key,
             String name,
@@ -231,6 +252,19 @@ public record Job(
                 inherited);
     }
 
+    /** The job without {@linkplain #hasTemplateOf its own fields}: equal for all jobs that could share a template. */
+    @Internal
+    public Job template(JobKey anyKey) {
+        return toBuilder()
+                .key(anyKey)
+                .name("")
+                .meta(Collections.emptySortedMap())
+                .coordination(Coordination.NONE)
+                .opaque(Opaque.NONE)
+                .lineage(Lineage.NONE)
+                .build();
+    }
+
     /** Whether the jobs have one template, and are known to differ at most in key and name. */
     @SuppressWarnings("ReferenceEquality") // Comparing the values would cost what this saves.
     public boolean isLike(Job other) {
@@ -270,7 +304,7 @@ public record Job(
         return toBuilder().multiregion(newMultiregion).build();
     }
 
-    /** The same job in other datacenters and with other {@linkplain Builder#meta labels}. */
+    /** The same job in other datacenters and with other {@linkplain #withMeta labels}. */
     public Job withPlace(List<String> newDatacenters, SortedMap<String, String> newMeta) {
         return toBuilder().datacenters(newDatacenters).meta(newMeta).build();
     }
@@ -309,6 +343,12 @@ public record Job(
         return allAtOnce && !type.isOnEveryNode();
     }
 
+    /** Both in one copy, for each job that is launched or loaded. */
+    @Internal
+    public Job withOpaqueAndLineage(Opaque newOpaque, Lineage newLineage) {
+        return toBuilder().opaque(newOpaque).lineage(newLineage).build();
+    }
+
     /** The same job with other parents or children. */
     public Job withLineage(Lineage newLineage) {
         return toBuilder().lineage(newLineage).build();
@@ -337,12 +377,67 @@ public record Job(
         return Coordination.labelsIn(meta);
     }
 
-    /** A builder that starts with the components of this record. */
+    /** The same job in another namespace or with another id. Its name stays. */
+    public Job withKey(JobKey newKey) {
+        return toBuilder().key(newKey).build();
+    }
+
+    /** The same job with another display name. */
+    public Job withName(String newName) {
+        return toBuilder().name(newName).build();
+    }
+
+    /** The same job, which is or is not a {@linkplain #isGang gang}. */
+    public Job withAllAtOnce(boolean isAllAtOnce) {
+        return toBuilder().allAtOnce(isAllAtOnce).build();
+    }
+
+    /** The same gang with another reaction to a lost member, whatever its meta spells so far. */
+    public Job withMemberLoss(MemberLoss reaction) {
+        return toBuilder().onMemberLoss(reaction).build();
+    }
+
+    /** The same gang with another topology, whatever its meta spells so far. */
+    public Job withTopology(Topology newTopology) {
+        return toBuilder().topology(newTopology).build();
+    }
+
+    /** The same job in other datacenters. */
+    public Job withDatacenters(List<String> newDatacenters) {
+        return toBuilder().datacenters(newDatacenters).build();
+    }
+
+    /** The same job with other labels. The coordination stays, except for what {@code newMeta} spells anew. */
+    public Job withMeta(SortedMap<String, String> newMeta) {
+        return toBuilder().meta(newMeta).build();
+    }
+
+    /** The same job with other affinities and spreads. */
+    public Job withPreferences(Preferences newPreferences) {
+        return toBuilder().preferences(newPreferences).build();
+    }
+
+    /** The same job with other fields that Steppe does not read. */
+    public Job withOpaque(Opaque newOpaque) {
+        return toBuilder().opaque(newOpaque).build();
+    }
+
+    /**
+     * A builder that starts with the components of this record.
+     *
+     * @deprecated each component has a {@code with…} method of {@link Job}
+     */
+    @Deprecated(since = "1.1")
     public Builder toBuilder() {
         return new Builder(this);
     }
 
-    /** Builds a job. Used by one thread. */
+    /**
+     * Builds a job. Used by one thread.
+     *
+     * @deprecated each component has a {@code with…} method of {@link Job}
+     */
+    @Deprecated(since = "1.1")
     public static final class Builder {
         private JobKey key;
         private String name;

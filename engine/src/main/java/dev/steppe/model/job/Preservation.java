@@ -62,11 +62,9 @@ public record Preservation(boolean counts, boolean resources) {
     private static Task withResources(TaskGroup oldGroup, Task task) {
         for (Task old : oldGroup.tasks()) {
             if (old.name().equals(task.name())) {
-                return task.toBuilder()
-                        .cpuMhz(old.cpuMhz())
-                        .memoryMb(old.memoryMb())
-                        .needs(old.needs())
-                        .build();
+                return task.withCpuMhz(old.cpuMhz())
+                        .withMemoryMb(old.memoryMb())
+                        .withNeeds(old.needs());
             }
         }
         return task;

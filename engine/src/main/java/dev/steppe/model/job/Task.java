@@ -12,10 +12,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One process of a group; all tasks of a group run on the same node.
+ * One process of a group; all tasks of a group run on the same node. Begin with {@link #of(String, Resources)}, as
+ * {@link Job} shows.
  *
  * @param name unique in its group
- * @param driver task driver; the node must have it
+ * @param driver task driver, which a node that reports drivers must have; empty for a task that a program of yours runs
  * @param cpuMhz 1 and up; 0 if it reserves whole cores
  * @param memoryMb 10 and up
  * @param env environment of the process; a change is a destructive update
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param amounts the {@linkplain NamedAmounts named amounts} that it needs of its node
  * @param limits what it holds of the limits of the region
  */
+@SuppressWarnings("InlineMeSuggester") // Its annotation would be a dependency of embedders.
 public record Task(
         String name,
         String driver,
@@ -40,7 +42,10 @@ public record Task(
         TaskLife life,
         @JsonIgnore NamedAmounts amounts,
         @JsonIgnore NamedAmounts limits) {
-    /** Takes ordered copies. An amount or limit that {@code meta} spells overrides the one given; null gives none. */
+    /**
+     * For readers of stored jobs. Takes ordered copies. An amount or limit that {@code meta} spells overrides the one
+     * given; null gives none.
+     */
     public Task(
             String name,
             String driver,
@@ -73,7 +78,12 @@ public record Task(
         this.affinities = Required.list("Task.affinities", affinities);
     }
 
-    /** A task with the amounts and limits that {@code meta} spells. */
+    /**
+     * A task with the amounts and limits that {@code meta} spells.
+     *
+     * @deprecated use {@link #of(String, String, Resources)} and the methods {@code with…}
+     */
+    @Deprecated(since = "1.1")
     public Task(
             String name,
             String driver,
@@ -104,7 +114,12 @@ public record Task(
                 null);
     }
 
-    /** A main task without special requirements. */
+    /**
+     * A main task without special requirements.
+     *
+     * @deprecated use {@link #of(String, String, Resources)} and the methods {@code with…}
+     */
+    @Deprecated(since = "1.1")
     public Task(
             String name,
             String driver,
@@ -129,7 +144,17 @@ public record Task(
                 TaskLife.MAIN);
     }
 
-    /** A task without conditions, environment or meta. */
+    /**
+     * A task that a worker of yours runs, and that needs no driver. It fits only nodes that report no drivers, so it is
+     * never placed on Steppe's own clients.
+     *
+     * @param amounts such as {@code Resources.cores(0.5).memoryMib(256)}; without disk, which belongs to the group
+     */
+    public static Task of(String name, Resources amounts) {
+        return of(name, "", amounts);
+    }
+
+    /** A task for a driver, without conditions, environment or meta. */
     public static Task of(String name, String driver, int cpuMhz, int memoryMb) {
         return new Task(name, driver, cpuMhz, memoryMb, List.of(), new TreeMap<>(), new TreeMap<>(), Opaque.NONE);
     }
@@ -140,8 +165,8 @@ public record Task(
      */
     public static Task of(String name, String driver, Resources amounts) {
         if (Required.value("amounts", amounts).diskMb() != 0) {
-            throw new IllegalArgumentException("task " + name
-                    + " requests disk, which only its group can: use toBuilder().diskMb(…) of the group");
+            throw new IllegalArgumentException(
+                    "task " + name + " requests disk, which only its group can: use withDiskMb(…) of the group");
         }
         return of(name, driver, amounts.cpuMhz(), amounts.memoryMb());
     }
@@ -180,12 +205,82 @@ public record Task(
                 .build();
     }
 
-    /** A builder that starts with the components of this record. */
+    /** The same task with exactly these amounts, whatever its meta spells so far. */
+    public Task withAmounts(NamedAmounts newAmounts) {
+        return toBuilder().amounts(newAmounts).build();
+    }
+
+    /** The same task with exactly these limits, whatever its meta spells so far. */
+    public Task withLimits(NamedAmounts newLimits) {
+        return toBuilder().limits(newLimits).build();
+    }
+
+    /** The same task with another name. */
+    public Task withName(String newName) {
+        return toBuilder().name(newName).build();
+    }
+
+    /** The same task for another driver. */
+    public Task withDriver(String newDriver) {
+        return toBuilder().driver(newDriver).build();
+    }
+
+    /** The same task with so much CPU, in MHz. */
+    public Task withCpuMhz(int newCpuMhz) {
+        return toBuilder().cpuMhz(newCpuMhz).build();
+    }
+
+    /** The same task with so much memory, in MiB. */
+    public Task withMemoryMb(int newMemoryMb) {
+        return toBuilder().memoryMb(newMemoryMb).build();
+    }
+
+    /** The same task with other labels. Amounts and limits stay, except those that {@code newMeta} spells anew. */
+    public Task withMeta(SortedMap<String, String> newMeta) {
+        return toBuilder().meta(newMeta).build();
+    }
+
+    /** The same task with other affinities. */
+    public Task withAffinities(List<Affinity> newAffinities) {
+        return toBuilder().affinities(newAffinities).build();
+    }
+
+    /** The same task with other requirements, such as cores and devices. */
+    public Task withNeeds(TaskNeeds newNeeds) {
+        return toBuilder().needs(newNeeds).build();
+    }
+
+    /** The same task with another lifecycle. */
+    public Task withLife(TaskLife newLife) {
+        return toBuilder().life(newLife).build();
+    }
+
+    /** The same task with other uninterpreted fields whose change replaces it, such as {@code Config}. */
+    public Task withOpaque(Opaque newOpaque) {
+        return toBuilder().opaque(newOpaque).build();
+    }
+
+    /** The same task with other uninterpreted fields that can change in place. */
+    public Task withLoose(Opaque newLoose) {
+        return toBuilder().loose(newLoose).build();
+    }
+
+    /**
+     * A builder that starts with the components of this record.
+     *
+     * @deprecated each component has a {@code with…} method of {@link Task}
+     */
+    @Deprecated(since = "1.1")
     public Builder toBuilder() {
         return new Builder(this);
     }
 
-    /** Builds a task. Used by one thread. */
+    /**
+     * Builds a task. Used by one thread.
+     *
+     * @deprecated each component has a {@code with…} method of {@link Task}
+     */
+    @Deprecated(since = "1.1")
     public static final class Builder {
         private String name;
         private String driver;

@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * Tasks that are placed together, {@code count} times.
+ * Tasks that are placed together, {@code count} times. Begin with {@link #of}, as {@link Job} shows.
  *
  * @param name unique in its job
  * @param count how many allocations; in a multi-region job 0 means "the region's count"
@@ -32,6 +32,7 @@ import java.util.function.Function;
  * @param maxLosses after so many losses of started work, a name is not placed again; 0 = unbounded
  *     ({@code engine/docs/jobs/rescheduling.md#bounding-losses})
  */
+@SuppressWarnings("InlineMeSuggester") // Its annotation would be a dependency of embedders.
 public record TaskGroup(
         String name,
         int count,
@@ -49,7 +50,10 @@ public record TaskGroup(
         @JsonIgnore int maxLosses) {
     private static final Span[] SPANS = Span.values();
 
-    /** Takes ordered copies. What {@code meta} spells overrides {@code scoresDisk} and {@code maxLosses}. */
+    /**
+     * For readers of stored jobs. Takes ordered copies. What {@code meta} spells overrides {@code scoresDisk} and
+     * {@code maxLosses}.
+     */
     public TaskGroup(
             String name,
             int count,
@@ -83,7 +87,12 @@ public record TaskGroup(
         this.scoresDisk = spelled == null ? scoresDisk : spelled.equals("true");
     }
 
-    /** A group whose disk is scored, and whose losses are bounded, only if {@code meta} spells that. */
+    /**
+     * A group whose disk is scored, and whose losses are bounded, only if {@code meta} spells that.
+     *
+     * @deprecated use {@link #of} and the methods {@code with…}
+     */
+    @Deprecated(since = "1.1")
     public TaskGroup(
             String name,
             int count,
@@ -114,7 +123,12 @@ public record TaskGroup(
                 0);
     }
 
-    /** A group with the default policies of its job's type, no preferences, and no requirements besides resources. */
+    /**
+     * A group with the default policies of its job's type, no preferences, and no requirements besides resources.
+     *
+     * @deprecated use {@link #of} and the methods {@code with…}
+     */
+    @Deprecated(since = "1.1")
     public TaskGroup(
             String name,
             int count,
@@ -175,7 +189,6 @@ public record TaskGroup(
      * @deprecated use {@link #resources}
      */
     @Deprecated
-    @SuppressWarnings("InlineMeSuggester") // Its annotation would be a dependency of embedders.
     public Resources ask() {
         return resources();
     }
@@ -320,12 +333,70 @@ public record TaskGroup(
         return toBuilder().maxLosses(newMaxLosses).build();
     }
 
-    /** A builder that starts with the components of this record. */
+    /** The same group with another name. */
+    public TaskGroup withName(String newName) {
+        return toBuilder().name(newName).build();
+    }
+
+    /** The same group with so much disk for each allocation, in MiB. */
+    public TaskGroup withDiskMb(int newDiskMb) {
+        return toBuilder().diskMb(newDiskMb).build();
+    }
+
+    /** The same group, whose disk does or does not count in the score, whatever its meta spells so far. */
+    public TaskGroup withScoresDisk(boolean isScored) {
+        return toBuilder().scoresDisk(isScored).build();
+    }
+
+    /**
+     * The same group with other labels. A scored disk and a bound on losses stay, unless {@code newMeta} spells them
+     * anew.
+     */
+    public TaskGroup withMeta(SortedMap<String, String> newMeta) {
+        return toBuilder().meta(newMeta).build();
+    }
+
+    /** The same group with exactly these affinities and spreads. */
+    public TaskGroup withPreferences(Preferences newPreferences) {
+        return toBuilder().preferences(newPreferences).build();
+    }
+
+    /** The same group with other policies for failures, drains, disconnects, its time limit and scaling. */
+    public TaskGroup withPolicies(GroupPolicies newPolicies) {
+        return toBuilder().policies(newPolicies).build();
+    }
+
+    /** The same group with other networks and volumes. */
+    public TaskGroup withNeeds(GroupNeeds newNeeds) {
+        return toBuilder().needs(newNeeds).build();
+    }
+
+    /** The same group with other uninterpreted fields whose change replaces its allocations. */
+    public TaskGroup withOpaque(Opaque newOpaque) {
+        return toBuilder().opaque(newOpaque).build();
+    }
+
+    /** The same group with other uninterpreted fields that can change in place. */
+    public TaskGroup withLoose(Opaque newLoose) {
+        return toBuilder().loose(newLoose).build();
+    }
+
+    /**
+     * A builder that starts with the components of this record.
+     *
+     * @deprecated each component has a {@code with…} method of {@link TaskGroup}
+     */
+    @Deprecated(since = "1.1")
     public Builder toBuilder() {
         return new Builder(this);
     }
 
-    /** Builds a group. Used by one thread. */
+    /**
+     * Builds a group. Used by one thread.
+     *
+     * @deprecated each component has a {@code with…} method of {@link TaskGroup}
+     */
+    @Deprecated(since = "1.1")
     public static final class Builder {
         private String name;
         private int count;

@@ -285,7 +285,7 @@ public enum RefusalCode {
     REFUSED_BY_LOG(Category.WRONG_STATE, "{reason}"),
     ENGINE_IS_ALONE(
             Category.WRONG_STATE,
-            "this engine is alone and has no address for others: open it with EngineConfig.withCluster"),
+            "this engine is alone and has no address for others: open it with EngineConfig.builder().cluster(…)"),
     NO_LANES(
             Category.WRONG_STATE,
             "this server does not lead and has no address for requests of other servers: set the lanes of"

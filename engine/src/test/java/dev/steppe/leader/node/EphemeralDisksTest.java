@@ -102,8 +102,7 @@ final class EphemeralDisksTest {
     private Job job(int count, boolean isSticky, boolean migrates) {
         Job plain = StateSamples.job("web", count, 10);
         GroupNeeds needs = new GroupNeeds(NetworkAsk.NONE, List.of(), isSticky, migrates);
-        return rows.job(plain.withGroups(
-                List.of(plain.groups().get(0).toBuilder().needs(needs).build())));
+        return rows.job(plain.withGroups(List.of(plain.groups().get(0).withNeeds(needs))));
     }
 
     private StateView chain(Job job, Allocation.Status... statuses) {

@@ -82,10 +82,9 @@ final class CollectionCasesTest {
                     ? new Reschedule(attempts, line.ms("within", 0), 5_000, Reschedule.Growth.CONSTANT, 0, false)
                     : type == JobType.BATCH ? Reschedule.OF_BATCH : Reschedule.OF_SERVICE;
             Job plain = StateSamples.job(line.word(1), line.number("count", 1), line.number("cpu", 10));
-            Job job = plain.toBuilder()
-                    .type(type)
-                    .groups(List.of(plain.groups().get(0).withReschedule(policy).withUpdate(Update.NONE)))
-                    .build();
+            Job job = plain.withType(type)
+                    .withGroups(
+                            List.of(plain.groups().get(0).withReschedule(policy).withUpdate(Update.NONE)));
             Lineage.Periodic yearly = new Lineage.Periodic(true, List.of("@yearly"), false, "UTC");
             return line.has("periodic") ? job.withLineage(new Lineage(yearly, null, "", false)) : job;
         }

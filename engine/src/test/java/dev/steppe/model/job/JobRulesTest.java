@@ -23,15 +23,11 @@ final class JobRulesTest {
 
     @Test
     void namesEveryFieldOfABadGroupInDocumentOrder() {
-        TaskGroup bad = new TaskGroup(
-                "a\tb",
-                -1,
-                List.of(new Constraint("", Constraint.Operator.EQUAL, "x")),
-                List.of(task("one", 0, 9), task("one", 1, 10)),
-                new Update(-1, 10, 10, 10, false),
-                9,
-                NO_TEXTS,
-                Opaque.NONE);
+        TaskGroup bad = TaskGroup.of("a\tb", -1, task("one", 0, 9), task("one", 1, 10))
+                .withConstraints(List.of(new Constraint("", Constraint.Operator.EQUAL, "x")))
+                .withUpdate(new Update(-1, 10, 10, 10, false))
+                .withDiskMb(9)
+                .withMeta(NO_TEXTS);
         assertEquals(
                 List.of(
                         "TaskGroups[0].Name",
@@ -52,17 +48,12 @@ final class JobRulesTest {
         assertEquals(10_000, JobRules.ALL_AT_ONCE_MAX);
         Job large =
                 Job.of("large", TaskGroup.of("web", JobRules.ALL_AT_ONCE_MAX + 1, Task.of("server", "exec", 1, 10)));
-        Job allAtOnce = new Job(
-                large.key(),
-                large.name(),
-                50,
-                true,
-                large.datacenters(),
-                List.of(),
-                NO_TEXTS,
-                large.groups(),
-                null,
-                Opaque.NONE);
+        Job allAtOnce = Job.of(large.name())
+                .withKey(large.key())
+                .withAllAtOnce(true)
+                .withDatacenters(large.datacenters())
+                .withMeta(NO_TEXTS)
+                .withGroups(large.groups());
         assertEquals(List.of(), fields(large));
         assertEquals(List.of("TaskGroups"), fields(allAtOnce));
     }
@@ -76,33 +67,17 @@ final class JobRulesTest {
 
     @Test
     void refusesAnEmptyJob() {
-        Job empty = new Job(
-                new JobKey("team one", "x".repeat(129)),
-                "",
-                101,
-                false,
-                List.of(),
-                List.of(),
-                NO_TEXTS,
-                List.of(),
-                null,
-                Opaque.NONE);
+        Job empty = Job.of("j")
+                .named(new JobKey("team one", "x".repeat(129)), "")
+                .withPriority(101)
+                .withDatacenters(List.of())
+                .withMeta(NO_TEXTS);
         assertEquals(List.of("ID", "Namespace", "Name", "Priority", "Datacenters", "TaskGroups"), fields(empty));
     }
 
     @Test
     void refusesSlashesInTheNamesOfTasks() {
-        Job slashed = new Job(
-                JobKey.of("a/b"),
-                "a/b",
-                50,
-                false,
-                List.of("*"),
-                List.of(),
-                NO_TEXTS,
-                List.of(group("a/b", 1, task("c/d", 1, 10))),
-                null,
-                Opaque.NONE);
+        Job slashed = Job.of("a/b", group("a/b", 1, task("c/d", 1, 10))).withMeta(NO_TEXTS);
         assertEquals(List.of("TaskGroups[0].Tasks[0].Name"), fields(slashed));
     }
 
@@ -166,17 +141,10 @@ final class JobRulesTest {
         meta.put("", "x");
         meta.put("half", "\ud800");
         meta.put("long", "é".repeat(32_769));
-        Job job = new Job(
-                JobKey.of("j"),
-                "j",
-                50,
-                false,
-                List.of("*"),
-                constraints,
-                meta,
-                List.of(group("web", 1, task("t", 1, 10))),
-                null,
-                Opaque.of(new byte[1 << 20]));
+        Job job = Job.of("j", group("web", 1, task("t", 1, 10)))
+                .withConstraints(constraints)
+                .withMeta(meta)
+                .withOpaque(Opaque.of(new byte[1 << 20]));
         assertEquals(List.of("Constraints", "Meta", "Meta", "Meta", "Job"), fields(job));
     }
 
@@ -219,24 +187,14 @@ final class JobRulesTest {
     }
 
     private static Job job(TaskGroup... groups) {
-        return new Job(
-                JobKey.of("shop"),
-                "shop",
-                50,
-                false,
-                List.of("*"),
-                List.of(),
-                NO_TEXTS,
-                List.of(groups),
-                null,
-                Opaque.NONE);
+        return Job.of("shop", groups).withMeta(NO_TEXTS);
     }
 
     private static TaskGroup group(String name, int count, Task... tasks) {
-        return new TaskGroup(name, count, List.of(), List.of(tasks), Update.DEFAULT, 300, NO_TEXTS, Opaque.NONE);
+        return TaskGroup.of(name, count, tasks).withUpdate(Update.DEFAULT).withMeta(NO_TEXTS);
     }
 
     private static Task task(String name, int cpuMhz, int memoryMb) {
-        return new Task(name, "exec", cpuMhz, memoryMb, List.of(), NO_TEXTS, NO_TEXTS, Opaque.NONE);
+        return Task.of(name, "exec", cpuMhz, memoryMb).withEnv(NO_TEXTS).withMeta(NO_TEXTS);
     }
 }

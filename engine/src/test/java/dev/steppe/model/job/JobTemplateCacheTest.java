@@ -10,9 +10,7 @@ final class JobTemplateCacheTest {
     private final JobTemplateCache<String> cache = new JobTemplateCache<>();
 
     private long keptOf(int jobCount, int scriptBytes) {
-        Task task = Task.of("t", "exec", 1, 1).toBuilder()
-                .opaque(Opaque.of(new byte[scriptBytes]))
-                .build();
+        Task task = Task.of("t", "exec", 1, 1).withOpaque(Opaque.of(new byte[scriptBytes]));
         List<Job> jobs = IntStream.range(0, jobCount)
                 .mapToObj(number -> Job.of("job-" + number, TaskGroup.of("g", 1, task)))
                 .toList();

@@ -10,7 +10,6 @@ import dev.steppe.model.job.policy.Migrate;
 import dev.steppe.model.job.policy.Reschedule;
 import dev.steppe.model.job.policy.Update;
 import java.util.List;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -27,21 +26,7 @@ final class TypeDefaultsTest {
     }
 
     private static Job of(JobType type, TaskGroup group) {
-        return new Job(
-                JobKey.of("a"),
-                "a",
-                50,
-                false,
-                List.of("*"),
-                List.of(),
-                new TreeMap<>(),
-                List.of(group),
-                null,
-                Opaque.NONE,
-                type,
-                Job.DEFAULT_POOL,
-                Preferences.NONE,
-                Lineage.NONE);
+        return Job.of("a", group).withType(type);
     }
 
     @ParameterizedTest

@@ -22,10 +22,11 @@ final class TypedSettingsTest {
     private static final Task TASK = PLAIN.withAmount("mbit", 5).withLimit("licence", 1);
     private static final TaskGroup GROUP = TaskGroup.of("g", 1, TASK).withScoredDisk(10);
     private static final Node NODE = Node.of("n", "dc1", Resources.cores(1)).withAmount("mbit", 9);
-    private static final Job JOB = Job.batch("j", GROUP).afterSuccessOf("a").afterEndOf("b").toBuilder()
-            .allAtOnce(true)
-            .onMemberLoss(MemberLoss.RESTART)
-            .build();
+    private static final Job JOB = Job.batch("j", GROUP)
+            .afterSuccessOf("a")
+            .afterEndOf("b")
+            .withAllAtOnce(true)
+            .withMemberLoss(MemberLoss.RESTART);
 
     private static SortedMap<String, String> meta(String key, String value) {
         return new TreeMap<>(Map.of(key, value));
@@ -33,20 +34,20 @@ final class TypedSettingsTest {
 
     @Test
     void labellingKeepsEverySetting() {
-        Task task = TASK.toBuilder().meta(LABELS).build().with(TaskNeeds.NONE, TaskLife.MAIN);
+        Task task = TASK.withMeta(LABELS).with(TaskNeeds.NONE, TaskLife.MAIN);
         assertEquals(
                 List.of(NamedAmounts.of("mbit", 5), NamedAmounts.of("licence", 1)),
                 List.of(task.amounts(), task.limits()));
         assertEquals(Map.of("steppe_amount_mbit", "5", "steppe_limit_licence", "1", "team", "film"), task.meta());
         assertEquals(LABELS, task.labels());
-        TaskGroup group = GROUP.toBuilder().meta(LABELS).build();
+        TaskGroup group = GROUP.withMeta(LABELS);
         assertTrue(group.scoresDisk());
         assertEquals(Map.of("steppe_score_disk", "true", "team", "film"), group.meta());
         assertEquals(LABELS, group.labels());
         assertEquals(
                 NODE.withMeta("team", "film"), NODE.toBuilder().meta(LABELS).build());
         for (Job job : List.of(
-                JOB.toBuilder().meta(LABELS).build(),
+                JOB.withMeta(LABELS),
                 JOB.withPlace(List.of("dc1"), LABELS),
                 JOB.instance(JobKey.of("k"), "k", LABELS))) {
             assertEquals(Coordination.of(List.of("a"), List.of("b"), MemberLoss.RESTART), job.coordination());
@@ -57,13 +58,8 @@ final class TypedSettingsTest {
 
     @Test
     void aBuilderRemovesASettingWithItsSpelling() {
-        assertEquals(
-                PLAIN,
-                TASK.toBuilder()
-                        .amounts(NamedAmounts.NONE)
-                        .limits(NamedAmounts.NONE)
-                        .build());
-        assertEquals(Map.of(), GROUP.toBuilder().scoresDisk(false).build().meta());
+        assertEquals(PLAIN, TASK.withAmounts(NamedAmounts.NONE).withLimits(NamedAmounts.NONE));
+        assertEquals(Map.of(), GROUP.withScoresDisk(false).meta());
         assertEquals(
                 Map.of(), NODE.toBuilder().amounts(NamedAmounts.NONE).build().meta());
         assertEquals(Map.of(), JOB.withCoordination(Coordination.NONE).meta());
@@ -75,16 +71,13 @@ final class TypedSettingsTest {
     /** The meta is what is stored, so the fields must be those that a decoder would get. */
     @Test
     void aSpellingOverridesItsFieldAndStaysAsItWasWritten() {
-        Task task = TASK.toBuilder().meta(meta("steppe_amount_mbit", " 07")).build();
+        Task task = TASK.withMeta(meta("steppe_amount_mbit", " 07"));
         assertEquals(NamedAmounts.of("mbit", 7), task.amounts());
         assertEquals(" 07", task.meta().get("steppe_amount_mbit"));
-        Task wrong = TASK.toBuilder().meta(meta("steppe_amount_mbit", "many")).build();
+        Task wrong = TASK.withMeta(meta("steppe_amount_mbit", "many"));
         assertEquals(NamedAmounts.NONE, wrong.amounts());
         assertEquals(meta("steppe_amount_mbit", "many"), wrong.labels());
-        assertFalse(GROUP.toBuilder()
-                .meta(meta("steppe_score_disk", "false"))
-                .build()
-                .scoresDisk());
+        assertFalse(GROUP.withMeta(meta("steppe_score_disk", "false")).scoresDisk());
         Job job = JOB.withPlace(List.of("*"), meta("steppe_after_success", "left, right,left"));
         assertEquals(List.of("left", "right", "b"), Dependency.allOf(job));
         assertEquals("left, right,left", job.meta().get("steppe_after_success"));
@@ -121,11 +114,9 @@ final class TypedSettingsTest {
 
     @Test
     void anUnknownKeyIsNamedWithTheNearestSetting() {
-        assertEquals(List.of(), UnknownSettings.of(JOB.toBuilder().meta(LABELS).build()));
-        Task task = TASK.toBuilder().meta(meta("steppe_limits_encoder", "1")).build();
-        TaskGroup group = GROUP.withTasks(List.of(task)).toBuilder()
-                .meta(meta("steppe_strategy_bake", "1h"))
-                .build();
+        assertEquals(List.of(), UnknownSettings.of(JOB.withMeta(LABELS)));
+        Task task = TASK.withMeta(meta("steppe_limits_encoder", "1"));
+        TaskGroup group = GROUP.withTasks(List.of(task)).withMeta(meta("steppe_strategy_bake", "1h"));
         assertEquals(
                 List.of(
                         "meta has steppe_after_sucess, which is no setting and only a label; did you mean"

@@ -4,7 +4,6 @@ import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.condition.Preferences;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
-import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
@@ -116,15 +115,9 @@ final class Neighbourhood implements Neighbours {
         Task task = Task.of("t", "exec", amounts.cpuMhz(), amounts.memoryMb())
                 .with(new TaskNeeds(coreCount, 0, 0, devices), TaskLife.MAIN);
         GroupNeeds needs = new GroupNeeds(new NetworkAsk("", ports), List.of(), false, false);
-        return new TaskGroup(
-                        "g",
-                        1,
-                        List.of(),
-                        List.of(task),
-                        Update.DEFAULT,
-                        amounts.diskMb(),
-                        new TreeMap<>(),
-                        Opaque.NONE)
+        return TaskGroup.of("g", 1, task)
+                .withUpdate(Update.DEFAULT)
+                .withDiskMb(amounts.diskMb())
                 .with(Preferences.NONE, GroupPolicies.OF_SERVICE, needs);
     }
 

@@ -10,7 +10,6 @@ import dev.steppe.model.config.SchedulerConfig.Algorithm;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.DeviceAsk;
@@ -190,17 +189,7 @@ final class PreemptionPropertyTest {
         }
 
         private static JobVersion version(JobKey key, int priority, TaskGroup group) {
-            Job job = new Job(
-                    key,
-                    key.id(),
-                    priority,
-                    false,
-                    List.of("*"),
-                    List.of(),
-                    new TreeMap<>(),
-                    List.of(group),
-                    null,
-                    Opaque.NONE);
+            Job job = Job.of(key.id(), group).withKey(key).withPriority(priority);
             return new JobVersion(job, 0, 0, 1, false, false, 0, new JobVersion.Indexes(1, 1, 1, 0));
         }
 

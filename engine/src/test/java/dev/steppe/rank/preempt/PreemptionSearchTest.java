@@ -10,7 +10,6 @@ import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
@@ -36,7 +35,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -49,25 +47,16 @@ final class PreemptionSearchTest {
     private long sequence;
 
     private static JobVersion job(String id, int priority, Task task, NetworkAsk network) {
-        TaskGroup group = new TaskGroup(
-                        "web", 1, List.of(), List.of(task), Update.DEFAULT, 10, new TreeMap<>(), Opaque.NONE)
+        TaskGroup group = TaskGroup.of("web", 1, task)
+                .withUpdate(Update.DEFAULT)
+                .withDiskMb(10)
                 .with(Preferences.NONE, GroupPolicies.OF_SERVICE, new GroupNeeds(network, List.of(), false, false));
-        Job spec = new Job(
-                JobKey.of(id),
-                id,
-                priority,
-                false,
-                List.of("*"),
-                List.of(),
-                new TreeMap<>(),
-                List.of(group),
-                null,
-                Opaque.NONE);
+        Job spec = Job.of(id, group).withPriority(priority);
         return new JobVersion(spec, 0, 0, 1, false, false, 0, new JobVersion.Indexes(1, 1, 1, 0));
     }
 
     private static Task task(int cpuMhz) {
-        return new Task("t", "exec", cpuMhz, 64, List.of(), new TreeMap<>(), new TreeMap<>(), Opaque.NONE);
+        return Task.of("t", "exec", cpuMhz, 64);
     }
 
     private void node(String id) {

@@ -55,10 +55,9 @@ public final class BatchWork implements Supplier<Job> {
     private TaskGroup nextGroup(int number) {
         int halfCores = HALF_CORES[random.nextInt(HALF_CORES.length)];
         Task task = Task.of("run", "exec", halfCores * 500, halfCores * (1 + random.nextInt(GIB_A_CORE_MAX)) * 512);
-        return TaskGroup.of("work-" + number, groupSize, task).toBuilder()
-                .update(Update.NONE)
-                .diskMb(DISK_MB)
-                .policies(GroupPolicies.OF_SERVICE.withReschedule(Reschedule.OF_BATCH))
-                .build();
+        return TaskGroup.of("work-" + number, groupSize, task)
+                .withUpdate(Update.NONE)
+                .withDiskMb(DISK_MB)
+                .withPolicies(GroupPolicies.OF_SERVICE.withReschedule(Reschedule.OF_BATCH));
     }
 }

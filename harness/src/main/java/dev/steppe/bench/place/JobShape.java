@@ -70,7 +70,7 @@ public enum JobShape {
         AtomicInteger madeCount = new AtomicInteger();
         return () -> switch (this) {
             case BATCH -> batch.get();
-            case ALL_AT_ONCE -> batch.get().toBuilder().allAtOnce(true).build();
+            case ALL_AT_ONCE -> batch.get().withAllAtOnce(true);
             case LOAD -> load.next(jobSize);
             case MIXED -> mixed.job(madeCount.getAndIncrement());
             default -> {
@@ -86,9 +86,7 @@ public enum JobShape {
 
     private Job job(int number, TaskGroup plain, Fleet fleet, Node someNode) {
         if (this == SERVICE) {
-            return Job.of(
-                    "job-" + number,
-                    plain.toBuilder().update(Update.DEFAULT).needs(PORTS).build());
+            return Job.of("job-" + number, plain.withUpdate(Update.DEFAULT).withNeeds(PORTS));
         }
         TaskGroup group = plain.withConstraints(
                 switch (this) {

@@ -36,8 +36,7 @@ final class PlaceWorldTest {
     void placesWholeGroupsOrNothing() {
         try (CommandWriter writer = CommandWriter.open(SteppedRegion.builder(), Fleet.named("same10"))) {
             TaskGroup group = TaskGroup.of("large", 11, Task.of("run", "exec", 30_000, 1_024));
-            writer.region()
-                    .submit(Job.of("whole", group).toBuilder().allAtOnce(true).build());
+            writer.region().submit(Job.of("whole", group).withAllAtOnce(true));
             assertEquals(0, writer.region().settle().content().allocationCount());
             writer.region().submit(Job.of("in-parts", group));
             assertEquals(10, writer.region().settle().content().allocationCount());

@@ -60,8 +60,12 @@ public final class BatchJobGenerator {
         Task task = Task.of(
                 "run", "exec", CPU_MHZ[requestClass % CPU_MHZ.length], MEMORY_MB[requestClass / CPU_MHZ.length]);
         TaskGroup plain = TaskGroup.of("work", count, task);
-        TaskGroup sized = new TaskGroup(
-                plain.name(), count, List.of(), plain.tasks(), Update.NONE, DISK_MB, plain.meta(), plain.opaque());
+        TaskGroup sized = TaskGroup.of(plain.name(), count)
+                .withTasks(plain.tasks())
+                .withUpdate(Update.NONE)
+                .withDiskMb(DISK_MB)
+                .withMeta(plain.meta())
+                .withOpaque(plain.opaque());
         GroupPolicies policies = new GroupPolicies(
                 Reschedule.OF_BATCH,
                 sized.policies().migrate(),

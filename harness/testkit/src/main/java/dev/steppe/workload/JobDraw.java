@@ -77,28 +77,29 @@ final class JobDraw {
         String namespace = features.contains(Feature.NAMESPACES)
                 ? random.of(RegionSettings.NAMESPACE_BY_TENTH)
                 : Namespace.DEFAULT;
-        Job.Builder job = Job.of(id, groups.toArray(TaskGroup[]::new)).toBuilder()
-                .key(new JobKey(namespace, id))
-                .type(type)
-                .nodePool(pool)
-                .allAtOnce(kind == Kind.ALL_AT_ONCE);
+        Job job = Job.of(id, groups.toArray(TaskGroup[]::new))
+                .withKey(new JobKey(namespace, id))
+                .withType(type)
+                .withNodePool(pool)
+                .withAllAtOnce(kind == Kind.ALL_AT_ONCE);
         if (features.contains(Feature.PRIORITIES)) {
-            job.priority(
+            job = job.withPriority(
                     type.isOnEveryNode()
                             ? SYSTEM_PRIORITY
                             : random.of(type == JobType.SERVICE ? SERVICE_PRIORITIES : BATCH_PRIORITIES));
         }
         if (draws(Feature.CONSTRAINTS, 300)) {
-            job.constraints(List.of(random.of(CONSTRAINTS)));
+            job = job.withConstraints(List.of(random.of(CONSTRAINTS)));
         }
         if (pool.equals(Job.DEFAULT_POOL) && draws(Feature.CONSTRAINTS, 100)) {
-            job.datacenters(List.of("dc" + random.between(1, 2)));
+            job = job.withDatacenters(List.of("dc" + random.between(1, 2)));
         }
         if (kind == Kind.PERIODIC) {
             List<String> hourly = List.of(random.below(60) + " * * * *");
-            job.lineage(new Lineage(new Lineage.Periodic(true, hourly, random.hits(500), "UTC"), null, "", false));
+            job = job.withLineage(
+                    new Lineage(new Lineage.Periodic(true, hourly, random.hits(500), "UTC"), null, "", false));
         }
-        return job.build();
+        return job;
     }
 
     /** See {@link Workload#update}. */
@@ -117,10 +118,7 @@ final class JobDraw {
                 groups.add(group);
             }
         }
-        return job.toBuilder()
-                .groups(groups)
-                .meta(with(job.meta(), "revision", revision))
-                .build();
+        return job.withGroups(groups).withMeta(with(job.meta(), "revision", revision));
     }
 
     private static SortedMap<String, String> with(SortedMap<String, String> map, String key, int value) {
@@ -151,10 +149,9 @@ final class JobDraw {
             TaskLife sidecar = new TaskLife(TaskLife.Phase.PRESTART, true, false, TaskLife.MAIN.killTimeoutMs());
             tasks.add(smallTask("proxy").with(TaskNeeds.NONE, sidecar));
         }
-        TaskGroup group = TaskGroup.of(name, count, tasks.toArray(Task[]::new)).toBuilder()
-                .diskMb((int) random.between(100, 2_000))
-                .needs(new GroupNeeds(network(count), volumes(), false, false))
-                .build();
+        TaskGroup group = TaskGroup.of(name, count, tasks.toArray(Task[]::new))
+                .withDiskMb((int) random.between(100, 2_000))
+                .withNeeds(new GroupNeeds(network(count), volumes(), false, false));
         return type == JobType.SERVICE ? asService(group) : group;
     }
 
@@ -231,10 +228,7 @@ final class JobDraw {
         }
         String config = "{\"Config\":{\"args\":[\"--name\",\"" + id + "\",\"--input\",\""
                 + Long.toHexString(random.nextLong()) + "\"],\"command\":\"/opt/app/" + name + "\"}}";
-        return Task.of(name, DRIVER, cpuMhz, memoryMb).toBuilder()
-                .env(env)
-                .opaque(Opaque.of(config))
-                .build();
+        return Task.of(name, DRIVER, cpuMhz, memoryMb).withEnv(env).withOpaque(Opaque.of(config));
     }
 
     private NetworkAsk network(int count) {

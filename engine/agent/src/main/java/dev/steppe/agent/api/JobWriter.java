@@ -94,21 +94,15 @@ public final class JobWriter {
                     JobDocumentWriter.write(withImplied ? ImpliedFields.filledIn(named) : named));
         } catch (OperatingFault unreadable) {
             // Stored by an embedder whose uninterpreted fields are no JSON: shown without them.
-            return specification(job.toBuilder()
-                    .opaque(Opaque.NONE)
-                    .groups(job.groups().stream()
-                            .map(group -> group.toBuilder()
-                                    .opaque(Opaque.NONE)
-                                    .loose(Opaque.NONE)
-                                    .tasks(group.tasks().stream()
-                                            .map(task -> task.toBuilder()
-                                                    .opaque(Opaque.NONE)
-                                                    .loose(Opaque.NONE)
-                                                    .build())
-                                            .toList())
-                                    .build())
-                            .toList())
-                    .build());
+            return specification(job.withOpaque(Opaque.NONE)
+                    .withGroups(job.groups().stream()
+                            .map(group -> group.withOpaque(Opaque.NONE)
+                                    .withLoose(Opaque.NONE)
+                                    .withTasks(group.tasks().stream()
+                                            .map(task ->
+                                                    task.withOpaque(Opaque.NONE).withLoose(Opaque.NONE))
+                                            .toList()))
+                            .toList()));
         } catch (IOException fault) {
             throw new IllegalStateException("a document that was written cannot be read", fault);
         }

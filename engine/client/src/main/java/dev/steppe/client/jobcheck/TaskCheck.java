@@ -114,14 +114,8 @@ final class TaskCheck {
         if (variables != null) {
             return variables;
         }
-        Task bare = group.tasks().get(0).toBuilder()
-                .env(new TreeMap<>())
-                .meta(new TreeMap<>())
-                .build();
-        Job withoutMeta = job.toBuilder()
-                .meta(new TreeMap<>())
-                .groups(List.of(group.toBuilder().meta(new TreeMap<>()).build()))
-                .build();
+        Task bare = group.tasks().get(0).withEnv(new TreeMap<>()).withMeta(new TreeMap<>());
+        Job withoutMeta = job.withMeta(new TreeMap<>()).withGroups(List.of(group.withMeta(new TreeMap<>())));
         TaskEnvironment.Assignment allocation = new TaskEnvironment.Assignment(
                 new AllocationId(1, 1), new Allocation.Slot(job.key(), group.name(), 0), withoutMeta, Held.NONE);
         NetworkStatus own = network.isHost() ? NetworkStatus.NONE : new NetworkStatus("eth0", "127.0.0.1", "");

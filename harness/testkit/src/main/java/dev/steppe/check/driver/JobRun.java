@@ -62,7 +62,9 @@ public final class JobRun implements AutoCloseable {
      */
     public static JobRun start(ClientConfig config, Job job) throws OperatingFault {
         JobRun run = new JobRun(config, job);
-        try (Engine engine = Engine.open(EngineConfig.in(config.directory().resolve("server")))) {
+        try (Engine engine = Engine.open(EngineConfig.builder()
+                .directory(config.directory().resolve("server"))
+                .build())) {
             for (Allocation placed : run.place(engine, job)) {
                 run.allocations.add(placed.id());
                 run.client.run(new AssignedAllocation(placed.id(), placed.slot(), job, placed.held()));

@@ -102,10 +102,10 @@ final class MixedWork {
     Job job(long ordinal, Workload.Kind kind, SeededRandom random) {
         Job job = workload.job(ordinal, kind);
         if (job.isGang() && random.hits(400)) {
-            job = job.toBuilder().onMemberLoss(MemberLoss.RESTART).build();
+            job = job.withMemberLoss(MemberLoss.RESTART);
         }
         if (job.isGang() && random.hits(500)) {
-            job = job.toBuilder().topology(topology(random)).build();
+            job = job.withTopology(topology(random));
         }
         long runMs = job.type().runsToCompletion() ? 200 + Math.min(RUN_MAX_MS, Workload.runMs(job) / TIME_DIVISOR) : 0;
         boolean promotesItself = random.hits(500);
@@ -139,12 +139,11 @@ final class MixedWork {
         Task task = Task.of("main", "exec", cpuMhz, 100).with(new TaskNeeds(0, 0, 0, gpus), TaskLife.MAIN);
         TaskGroup group =
                 quickened(TaskGroup.of("work", count, task), JobType.BATCH, random.between(500, 2_000), random);
-        return Job.batch(key.id(), group).toBuilder()
-                .key(key)
-                .priority(random.hits(500) ? 50 : random.hits(500) ? 45 : 55)
-                .nodePool(node.nodePool())
-                .constraints(List.of(only(node)))
-                .build();
+        return Job.batch(key.id(), group)
+                .withKey(key)
+                .withPriority(random.hits(500) ? 50 : random.hits(500) ? 45 : 55)
+                .withNodePool(node.nodePool())
+                .withConstraints(List.of(only(node)));
     }
 
     static Constraint only(Node node) {
@@ -172,10 +171,11 @@ final class MixedWork {
         if (type == JobType.SYSTEM && !update.isNone() && random.hits(400)) {
             update = update.withCanary((int) random.between(10, 100), false); // in percent
         }
-        TaskGroup.Builder quick = withEnv(group, RandomJobs.RUN_MS, Long.toString(runMs)).toBuilder()
-                .count(Math.min(group.count(), COUNT_MAX))
-                .update(update)
-                .policies(new GroupPolicies(drawn.reschedule(), drawn.migrate(), drawn.disconnect(), runMaxMs, null));
+        TaskGroup quick = withEnv(group, RandomJobs.RUN_MS, Long.toString(runMs))
+                .withCount(Math.min(group.count(), COUNT_MAX))
+                .withUpdate(update)
+                .withPolicies(
+                        new GroupPolicies(drawn.reschedule(), drawn.migrate(), drawn.disconnect(), runMaxMs, null));
         if (!type.isOnEveryNode() && random.hits(120)) {
             VolumeAsk exclusive = new VolumeAsk(
                     "data",
@@ -186,9 +186,10 @@ final class MixedWork {
                     SINGLE_WRITER.attachment(),
                     false,
                     false);
-            quick.count(1).needs(new GroupNeeds(group.needs().network(), List.of(exclusive), false, false));
+            return quick.withCount(1)
+                    .withNeeds(new GroupNeeds(group.needs().network(), List.of(exclusive), false, false));
         }
-        return quick.build();
+        return quick;
     }
 
     static TaskGroup withEnv(TaskGroup group, String name, String value) {

@@ -82,27 +82,25 @@ final class MoveGenerator {
         if (random.hits(300)) {
             groups.add(group("api"));
         }
-        return Job.of(key.id(), groups.toArray(TaskGroup[]::new)).toBuilder()
-                .key(key)
-                .nodePool(Job.ALL_POOL)
-                .priority(random.hits(700) ? 50 : 70)
-                .build();
+        return Job.of(key.id(), groups.toArray(TaskGroup[]::new))
+                .withKey(key)
+                .withNodePool(Job.ALL_POOL)
+                .withPriority(random.hits(700) ? 50 : 70);
     }
 
     private TaskGroup group(String name) {
         RandomJobs jobs = new RandomJobs(random);
-        TaskGroup.Builder group = TaskGroup.of(
+        TaskGroup group = TaskGroup.of(
                         name, random.hits(300) ? 1 : (int) random.between(2, 4), Task.of("main", "exec", 50, 50))
-                .toBuilder()
-                .diskMb(10)
-                .update(jobs.update(JobType.SERVICE))
-                .policies(jobs.policies(JobType.SERVICE));
-        switch (random.below(10)) {
-            case 0, 1 -> group.meta(new TreeMap<>(Map.of(SchedulingMeta.STOPS_FIRST, "true")));
-            case 2 -> group.constraints(List.of(RandomJobs.DISTINCT_HOSTS));
-            default -> {}
-        }
-        return RandomJobs.promotingItself(group.build());
+                .withDiskMb(10)
+                .withUpdate(jobs.update(JobType.SERVICE))
+                .withPolicies(jobs.policies(JobType.SERVICE));
+        return RandomJobs.promotingItself(
+                switch (random.below(10)) {
+                    case 0, 1 -> group.withMeta(new TreeMap<>(Map.of(SchedulingMeta.STOPS_FIRST, "true")));
+                    case 2 -> group.withConstraints(List.of(RandomJobs.DISTINCT_HOSTS));
+                    default -> group;
+                });
     }
 
     private void act() {
@@ -235,9 +233,7 @@ final class MoveGenerator {
         Disconnect disconnect = new RandomJobs(random).disconnect(job.type());
         script.act(new Action.Submit(job.withGroups(job.groups().stream()
                 .map(group -> isInPlace
-                        ? group.toBuilder()
-                                .policies(group.policies().withDisconnect(disconnect))
-                                .build()
+                        ? group.withPolicies(group.policies().withDisconnect(disconnect))
                         : MixedWork.withEnv(group, "RELEASE", release))
                 .toList())));
     }

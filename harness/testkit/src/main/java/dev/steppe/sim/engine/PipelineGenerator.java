@@ -129,9 +129,7 @@ final class PipelineGenerator {
     private TaskGroup withTimeLimit(TaskGroup group) {
         GroupPolicies own = group.policies();
         long limitMs = 1_000 * random.between(1, 5);
-        return group.toBuilder()
-                .policies(new GroupPolicies(own.reschedule(), own.migrate(), own.disconnect(), limitMs, null))
-                .build();
+        return group.withPolicies(new GroupPolicies(own.reschedule(), own.migrate(), own.disconnect(), limitMs, null));
     }
 
     private void submit(List<Job> jobs) {
@@ -184,12 +182,7 @@ final class PipelineGenerator {
         return switch (random.below(5)) {
             case 0 -> job.withPriority((int) random.between(45, 55));
             case 1 -> withCount(job, (int) random.between(1, 5));
-            case 2 ->
-                withTask(
-                        job,
-                        task.toBuilder()
-                                .memoryMb((int) random.between(100, 120))
-                                .build());
+            case 2 -> withTask(job, task.withMemoryMb((int) random.between(100, 120)));
             case 3 -> withTask(job, task.withLimit(Workload.LICENCES, random.between(1, 2)));
             default -> job.withGroups(List.of(withTimeLimit(group)));
         };

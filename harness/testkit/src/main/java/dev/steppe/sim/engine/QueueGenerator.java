@@ -127,9 +127,7 @@ final class QueueGenerator {
         submit(0, first);
         submit(0, contender(contest, "second-" + number, random.hits(500) ? 1 : 2, 1, areTimed));
         Job large = random.hits(300)
-                ? contender(contest, "gang-" + number, QUARTERS, 1, areTimed).toBuilder()
-                        .allAtOnce(true)
-                        .build()
+                ? contender(contest, "gang-" + number, QUARTERS, 1, areTimed).withAllAtOnce(true)
                 : contender(contest, "whole-" + number, 1 + random.below(2), QUARTERS, areTimed);
         boolean isDependent = large.key().namespace().equals(first.key().namespace()) && random.hits(400);
         submit(ARRIVAL_MS, isDependent ? large.afterEndOf(first.key().id()) : large);
@@ -153,10 +151,9 @@ final class QueueGenerator {
         boolean areTimed = random.hits(600);
         submit(0, contender(contest, "wide-" + number, (int) random.between(nodeCount, 2L * nodeCount), 1, areTimed));
         int count = (int) random.between(2, QUARTERS);
-        Job gang = contender(contest, "near-" + number, count, 1, areTimed).toBuilder()
-                .allAtOnce(true)
-                .topology(MixedWork.topology(random))
-                .build();
+        Job gang = contender(contest, "near-" + number, count, 1, areTimed)
+                .withAllAtOnce(true)
+                .withTopology(MixedWork.topology(random));
         if (random.hits(600)) {
             submit(ARRIVAL_MS, gang);
         } else { // As a service, it still runs when it grows.
@@ -175,13 +172,11 @@ final class QueueGenerator {
         Job plain = new RandomJobs(random).plain(key, JobType.BATCH, count, 60, runMs);
         int amount = quarterCount * Math.max(1, contest.quarter());
         TaskGroup group = contest.scarcity().requestedBy(plain.groups().get(0), amount);
-        return plain.toBuilder()
-                .key(key)
-                .groups(List.of(isTimed ? group.withMaxRunDuration(Duration.ofMillis(runMs + 500)) : group))
-                .priority(random.of(PRIORITIES))
-                .nodePool(Job.ALL_POOL)
-                .constraints(contest.constraints())
-                .build();
+        return plain.withKey(key)
+                .withGroups(List.of(isTimed ? group.withMaxRunDuration(Duration.ofMillis(runMs + 500)) : group))
+                .withPriority(random.of(PRIORITIES))
+                .withNodePool(Job.ALL_POOL)
+                .withConstraints(contest.constraints());
     }
 
     private void submit(long delayMs, Job job) {

@@ -67,10 +67,9 @@ final class RandomJobs {
         if (random.hits(500)) {
             groups.replaceAll(RandomJobs::promotingItself);
         }
-        return job(key, type, groups).toBuilder()
-                .allAtOnce(type != JobType.SYSTEM && random.hits(60))
-                .datacenters(random.hits(150) ? DATACENTERS.subList(0, 1) : DATACENTERS)
-                .build();
+        return job(key, type, groups)
+                .withAllAtOnce(type != JobType.SYSTEM && random.hits(60))
+                .withDatacenters(random.hits(150) ? DATACENTERS.subList(0, 1) : DATACENTERS);
     }
 
     static TaskGroup promotingItself(TaskGroup group) {
@@ -80,10 +79,9 @@ final class RandomJobs {
 
     /** A job without constraints, ports, cores, devices and deployments. */
     Job plain(JobKey key, JobType type, int count, int cpuMhz, long runMs) {
-        TaskGroup group = TaskGroup.of("web", count, task(cpuMhz, TaskNeeds.NONE, runMs)).toBuilder()
-                .update(Update.NONE)
-                .diskMb(10)
-                .build();
+        TaskGroup group = TaskGroup.of("web", count, task(cpuMhz, TaskNeeds.NONE, runMs))
+                .withUpdate(Update.NONE)
+                .withDiskMb(10);
         return job(key, type, List.of(group.withReschedule(ALWAYS)));
     }
 
@@ -99,11 +97,10 @@ final class RandomJobs {
     }
 
     private static Job job(JobKey key, JobType type, List<TaskGroup> groups) {
-        return Job.of(key.id(), groups.toArray(TaskGroup[]::new)).toBuilder()
-                .type(type)
-                .priority(priorityOf(key))
-                .datacenters(DATACENTERS)
-                .build();
+        return Job.of(key.id(), groups.toArray(TaskGroup[]::new))
+                .withType(type)
+                .withPriority(priorityOf(key))
+                .withDatacenters(DATACENTERS);
     }
 
     /** Another version: a new release replaces the allocations, and other changes keep most of them. */
@@ -126,13 +123,12 @@ final class RandomJobs {
     private TaskGroup group(String name, JobType type, int countMax) {
         int count = type == JobType.SYSTEM ? 1 : 1 + (int) random.skewed(countMax);
         Task task = task(100 * (1 + (int) random.skewed(12)), needs(), 200 + random.skewed(15_000));
-        TaskGroup group = TaskGroup.of(name, count, task).toBuilder()
-                .constraints(constraints(type))
-                .update(update(type))
-                .diskMb(10 + (int) random.skewed(600))
-                .policies(policies(type))
-                .needs(new GroupNeeds(new NetworkAsk("", ports()), List.of(), false, false))
-                .build();
+        TaskGroup group = TaskGroup.of(name, count, task)
+                .withConstraints(constraints(type))
+                .withUpdate(update(type))
+                .withDiskMb(10 + (int) random.skewed(600))
+                .withPolicies(policies(type))
+                .withNeeds(new GroupNeeds(new NetworkAsk("", ports()), List.of(), false, false));
         return type != JobType.SYSTEM && random.hits(150) ? group.withSpread(RACK) : group;
     }
 

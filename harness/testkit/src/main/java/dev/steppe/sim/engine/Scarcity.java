@@ -29,21 +29,15 @@ enum Scarcity {
     TaskGroup requestedBy(TaskGroup group, int amount) {
         Task task = group.tasks().get(0);
         Task needy = switch (this) {
-            case CPU -> task.toBuilder().cpuMhz(amount).build();
-            case MEMORY -> task.toBuilder().memoryMb(amount).build();
+            case CPU -> task.withCpuMhz(amount);
+            case MEMORY -> task.withMemoryMb(amount);
             case DISK -> task;
-            case CORES ->
-                task.toBuilder()
-                        .cpuMhz(0)
-                        .needs(new TaskNeeds(amount, 0, 0, List.of()))
-                        .build();
+            case CORES -> task.withCpuMhz(0).withNeeds(new TaskNeeds(amount, 0, 0, List.of()));
             case GPUS -> task.with(new TaskNeeds(0, 0, 0, List.of(gpus(amount))), TaskLife.MAIN);
             case BANDWIDTH -> task.withAmount(Workload.BANDWIDTH, amount);
             case SEATS -> task.withLimit(LIMIT, amount);
         };
-        return group.withTasks(List.of(needy)).toBuilder()
-                .diskMb(this == DISK ? amount : group.diskMb())
-                .build();
+        return group.withTasks(List.of(needy)).withDiskMb(this == DISK ? amount : group.diskMb());
     }
 
     private static DeviceAsk gpus(int thousandths) {

@@ -42,9 +42,7 @@ record WorkGenerator(EngineRun run, Script script, SeededRandom random, MixedWor
 
     private Job behind(String namespace, List<Job> all) {
         Job drawn = work.job(0, random.hits(200) ? Workload.Kind.ALL_AT_ONCE : Workload.Kind.BATCH, random);
-        Job job = drawn.toBuilder()
-                .key(new JobKey(namespace, "behind-" + random.below(1_000_000)))
-                .build();
+        Job job = drawn.withKey(new JobKey(namespace, "behind-" + random.below(1_000_000)));
         for (Job other : all) {
             if (other.type() == JobType.BATCH && other.key().namespace().equals(namespace) && random.hits(400)) {
                 job = random.hits(600)

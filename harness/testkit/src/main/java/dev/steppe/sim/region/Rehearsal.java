@@ -127,7 +127,7 @@ public final class Rehearsal {
      */
     public Rehearsal(Job job, SortedMap<String, List<Node>> nodes, List<Planned> faults, long seed) {
         this.faults = new ArrayList<>(faults);
-        this.job = job.toBuilder().key(SimJobs.APP).build();
+        this.job = job.withKey(SimJobs.APP);
         if (job.multiregion() == null) {
             throw new IllegalArgumentException("job " + job.key() + " names no regions");
         }

@@ -36,7 +36,7 @@ final class SimJobs {
     static Job app(String release, Setting setting, List<String> regions) {
         SortedMap<String, String> env = new TreeMap<>();
         env.put(RELEASE, release);
-        Task task = new Task("server", DRIVER, 100, 64, List.of(), env, new TreeMap<>(), CHECKED);
+        Task task = Task.of("server", DRIVER, 100, 64).withEnv(env).withOpaque(CHECKED);
         Update update = new Update(
                 2,
                 2_000,
@@ -47,7 +47,7 @@ final class SimJobs {
                 setting.canaryCount() > 0,
                 HealthSource.CHECKS,
                 30_000);
-        TaskGroup web = new TaskGroup("web", 0, List.of(), List.of(task), update, 100, new TreeMap<>(), Opaque.NONE);
+        TaskGroup web = TaskGroup.of("web", 0, task).withUpdate(update).withDiskMb(100);
         List<RegionSpec> specs = new ArrayList<>();
         for (String region : regions) {
             int count = setting.counts().get(setting.regions().indexOf(region));
@@ -63,16 +63,14 @@ final class SimJobs {
     static Job rehearsed(Job job, String release) {
         List<TaskGroup> groups = new ArrayList<>();
         for (TaskGroup group : job.groups()) {
-            groups.add(group.toBuilder()
-                    .tasks(group.tasks().stream()
+            groups.add(group.withTasks(group.tasks().stream()
                             .map(task -> rehearsed(task, release))
                             .toList())
-                    .update(group.update().toBuilder()
+                    .withUpdate(group.update().toBuilder()
                             .health(HealthSource.TASK_STATES)
                             .build())
-                    .opaque(Opaque.NONE)
-                    .loose(Opaque.NONE)
-                    .build());
+                    .withOpaque(Opaque.NONE)
+                    .withLoose(Opaque.NONE));
         }
         return job.withGroups(groups);
     }
@@ -83,7 +81,7 @@ final class SimJobs {
         if (task.life().phase() != TaskLife.Phase.MAIN && !task.life().sidecar()) {
             env.put(SimTask.RUNS_MS, "0");
         }
-        return task.toBuilder().env(env).opaque(UNCHECKED).loose(Opaque.NONE).build();
+        return task.withEnv(env).withOpaque(UNCHECKED).withLoose(Opaque.NONE);
     }
 
     static String release(Job job) {

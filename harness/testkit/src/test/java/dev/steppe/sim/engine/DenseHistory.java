@@ -137,16 +137,11 @@ final class DenseHistory implements ServerWatch, AutoCloseable {
             update = update.withCanary((int) random.between(10, 100), false);
         }
         GroupPolicies policies = jobs.policies(type);
-        TaskGroup group =
-                TaskGroup.of("g", type.isOnEveryNode() ? countPerNode : 1 + random.below(3), task(random)).toBuilder()
-                        .update(update)
-                        .policies(random.hits(600) ? policies.withDisconnect(jobs.disconnect(type)) : policies)
-                        .build();
-        Job job =
-                Job.of(KEY.id(), group).toBuilder().type(type).allAtOnce(isGang).build();
-        return isGang && random.hits(500)
-                ? job.toBuilder().onMemberLoss(MemberLoss.RESTART).build()
-                : job;
+        TaskGroup group = TaskGroup.of("g", type.isOnEveryNode() ? countPerNode : 1 + random.below(3), task(random))
+                .withUpdate(update)
+                .withPolicies(random.hits(600) ? policies.withDisconnect(jobs.disconnect(type)) : policies);
+        Job job = Job.of(KEY.id(), group).withType(type).withAllAtOnce(isGang);
+        return isGang && random.hits(500) ? job.withMemberLoss(MemberLoss.RESTART) : job;
     }
 
     private static Task task(SeededRandom random) {

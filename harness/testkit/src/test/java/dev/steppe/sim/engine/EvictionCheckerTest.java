@@ -56,7 +56,7 @@ class EvictionCheckerTest {
         }
         Job single = service(1, 1);
         run.jobs().submit(single);
-        run.jobs().submit(service(4, 2).toBuilder().allAtOnce(true).build());
+        run.jobs().submit(service(4, 2).withAllAtOnce(true));
         world.run(3_000);
         if (scene.equals("shutdown")) {
             String nodeId = world.view().allocationsOfJob(single.key()).get(0).nodeId();
@@ -96,8 +96,6 @@ class EvictionCheckerTest {
         Job job = new RandomJobs(new SeededRandom(1))
                 .plain(RandomJobs.key(JobType.SERVICE, number), JobType.SERVICE, count, 100, 0);
         NetworkAsk port = new NetworkAsk("", List.of(new NetworkAsk.Port("static", 8_080, 0, "", false)));
-        return job.withGroups(List.of(job.groups().get(0).toBuilder()
-                .needs(new GroupNeeds(port, List.of(), false, false))
-                .build()));
+        return job.withGroups(List.of(job.groups().get(0).withNeeds(new GroupNeeds(port, List.of(), false, false))));
     }
 }

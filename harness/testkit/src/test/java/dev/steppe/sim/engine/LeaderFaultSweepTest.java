@@ -153,9 +153,9 @@ class LeaderFaultSweepTest {
         Job job = new RandomJobs(new SeededRandom(1))
                 .plain(RandomJobs.key(JobType.SERVICE, 0), JobType.SERVICE, 3, 100 + version, 0);
         NetworkAsk network = new NetworkAsk("", List.of(new NetworkAsk.Port("http", 0, 0, "", false)));
-        return job.withGroups(List.of(job.groups().get(0).toBuilder()
-                .update(new Update(2, 500, 5_000, 60_000, false).withCanary(1, true))
-                .needs(new GroupNeeds(network, List.of(), false, false))
-                .build()));
+        return job.withGroups(List.of(job.groups()
+                .get(0)
+                .withUpdate(new Update(2, 500, 5_000, 60_000, false).withCanary(1, true))
+                .withNeeds(new GroupNeeds(network, List.of(), false, false))));
     }
 }

@@ -95,16 +95,13 @@ class MoveMutantTest {
         private static TaskGroup group(String name, int count) {
             GroupPolicies usual = GroupPolicies.OF_SERVICE;
             Migrate migrate = new Migrate(1, HealthSource.CHECKS, 500, 60_000);
-            return TaskGroup.of(name, count, Task.of("main", "exec", 100, 100)).toBuilder()
-                    .update(new Update(1, 500, 60_000, 120_000, false))
-                    .policies(new GroupPolicies(usual.reschedule(), migrate, usual.disconnect(), 0, null))
-                    .build();
+            return TaskGroup.of(name, count, Task.of("main", "exec", 100, 100))
+                    .withUpdate(new Update(1, 500, 60_000, 120_000, false))
+                    .withPolicies(new GroupPolicies(usual.reschedule(), migrate, usual.disconnect(), 0, null));
         }
 
         private static TaskGroup stoppingFirst(int count) {
-            return group("web", count).toBuilder()
-                    .meta(new TreeMap<>(Map.of(SchedulingMeta.STOPS_FIRST, "true")))
-                    .build();
+            return group("web", count).withMeta(new TreeMap<>(Map.of(SchedulingMeta.STOPS_FIRST, "true")));
         }
 
         /** Runs the jobs until they are healthy, lets the target join, and returns their allocations. */

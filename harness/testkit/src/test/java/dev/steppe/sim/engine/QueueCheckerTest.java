@@ -162,10 +162,7 @@ class QueueCheckerTest {
     }
 
     private static Job gang(Topology topology) {
-        return batch("gang", 2, Scarcity.CPU, 1_000).toBuilder()
-                .allAtOnce(true)
-                .topology(topology)
-                .build();
+        return batch("gang", 2, Scarcity.CPU, 1_000).withAllAtOnce(true).withTopology(topology);
     }
 
     private void node(String id, String rack) {

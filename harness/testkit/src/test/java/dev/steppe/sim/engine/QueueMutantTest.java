@@ -127,10 +127,9 @@ class QueueMutantTest {
                     run.fleet().client("a").moveTo("r0");
                     run.fleet().client("b").moveTo("r1");
                     world.run(1_000);
-                    submit(service("web", 2, NODE_MHZ).toBuilder()
-                            .allAtOnce(true)
-                            .topology(Topology.require(RandomJobs.RACK))
-                            .build());
+                    submit(service("web", 2, NODE_MHZ)
+                            .withAllAtOnce(true)
+                            .withTopology(Topology.require(RandomJobs.RACK)));
                 }
                 case "preference" -> raiseBeforeAGangOnTwoRacks();
                 case "past-use" -> {
@@ -163,10 +162,7 @@ class QueueMutantTest {
                     submit(service("web", 1, 1_000));
                     aheadMhz = 2 * NODE_MHZ;
                 }
-                case "all-at-once" ->
-                    submit(service("web", 3, NODE_MHZ).toBuilder()
-                            .allAtOnce(true)
-                            .build());
+                case "all-at-once" -> submit(service("web", 3, NODE_MHZ).withAllAtOnce(true));
                 case "deployment" -> submit(changed(service("web", 3, NODE_MHZ), group -> group.withUpdate(ROLLING)));
                 case "paused" -> {
                     Update slow = new Update(1, 50_000, 55_000, 60_000, false);
@@ -264,10 +260,10 @@ class QueueMutantTest {
             node("c", NODE_MHZ + 100);
             List.of("a", "b", "c").forEach(id -> run.fleet().client(id).moveTo(id.equals("c") ? "r1" : "r0"));
             world.run(1_000);
-            submit(job("gang", JobType.BATCH, 2, NODE_MHZ, 500).withPriority(70).toBuilder()
-                    .allAtOnce(true)
-                    .topology(Topology.prefer(RandomJobs.RACK))
-                    .build());
+            submit(job("gang", JobType.BATCH, 2, NODE_MHZ, 500)
+                    .withPriority(70)
+                    .withAllAtOnce(true)
+                    .withTopology(Topology.prefer(RandomJobs.RACK)));
             submit(service("web", 1, 100));
             submit(timed(first, 2 * LONG_MS));
         }
@@ -358,18 +354,14 @@ class QueueMutantTest {
                     "data", VolumeAsk.Kind.CSI, "data", false, mode.access(), mode.attachment(), false, false);
             GroupNeeds needs = new GroupNeeds(NetworkAsk.NONE, List.of(request), false, false);
             for (String id : List.of("first", "second")) {
-                submit(changed(
-                        service(id, 1, 100),
-                        group -> group.toBuilder().needs(needs).build()));
+                submit(changed(service(id, 1, 100), group -> group.withNeeds(needs)));
             }
         }
 
         /** One group fits nowhere, so the job always has a blocked evaluation. */
         private static Job partlyBlocked(Disconnect disconnect) {
             TaskGroup web = service("web", 1, 100).groups().get(0);
-            TaskGroup huge = service("web", 1, 100 * NODE_MHZ).groups().get(0).toBuilder()
-                    .name("huge")
-                    .build();
+            TaskGroup huge = service("web", 1, 100 * NODE_MHZ).groups().get(0).withName("huge");
             return service("web", 1, 100)
                     .withGroups(List.of(
                             web.with(web.preferences(), web.policies().withDisconnect(disconnect), web.needs()), huge));
