@@ -132,6 +132,18 @@ public final class GarbageCollectionRules {
     }
 
     /**
+     * Whether it delays its replacement until an open follow-up, for example because its client may still run it. Apply
+     * does not ask this, so the leader must not name such a row.
+     */
+    public boolean awaitsFollowUp(Allocation row) {
+        History history = row.history();
+        Evaluation followUp = history.next() != null || history.followUpEvalId() == 0
+                ? null
+                : state.evaluation(history.followUpEvalId());
+        return followUp != null && !followUp.status().isTerminal();
+    }
+
+    /**
      * Whether it still has to be replaced: no node was found for its replacement, or an operator or drain requested
      * one.
      */

@@ -5,6 +5,7 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.StopCause;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateReads;
@@ -94,7 +95,9 @@ final class JobSummary {
             Youngest found = new Youngest(new HashMap<>(), new HashMap<>());
             for (AllocationCursor row = state.cursorOfJob(key); row.next(); ) {
                 AllocationId id = row.id();
-                found.byName().put(nameOf(row.group(), row.ordinal(), row.nodeId(), row.origin()), id);
+                if (row.status().cause() != StopCause.MOVE_GIVEN_UP) { // Its predecessor has kept the name.
+                    found.byName().put(nameOf(row.group(), row.ordinal(), row.nodeId(), row.origin()), id);
+                }
                 if (current != null && !row.isServerTerminal() && row.origin().isOf(current)) {
                     found.ofVersion().put(row.group(), id);
                 }

@@ -12,6 +12,8 @@ import dev.steppe.api.EngineConfig;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.policy.Disconnect;
 import dev.steppe.model.job.policy.Reschedule;
 import dev.steppe.model.node.DrainSpec;
 import dev.steppe.model.placement.Allocation;
@@ -174,6 +176,24 @@ final class MoveSuccessorTest extends MoveScene {
         assertEquals("skipped", states());
         assertEquals(StopCause.MOVE_GIVEN_UP, causeOf(successor));
         assertEquals(2, manual.live("web").size());
+    }
+
+    @Test
+    void aCollectionAfterAFailedMoveDoesNotEndTheWaitForALostClient() {
+        Allocation predecessor = pair();
+        failOn("d");
+        assertEquals("failed", states());
+        TaskGroup group = service("web", 2, task()).groups().get(0);
+        Disconnect fenced = new Disconnect(0, 600_000, true, Disconnect.Keep.BEST_SCORE);
+        manual.submit(Job.of("web", group.withPolicies(group.policies().withDisconnect(fenced))));
+        manual.must(engine().down("a"));
+
+        assertTrue(engine().collect());
+        idle(Duration.ofMinutes(5));
+
+        assertEquals(List.of("b"), manual.nodesOf("web"));
+        idle(Duration.ofMinutes(10));
+        assertEquals(predecessor.id(), live("web", 0).previous());
     }
 
     @Test

@@ -387,6 +387,7 @@ public final class GarbageCollector {
                 if ((rules.isCollectable(row)
                                 && !isKeptForResuming(row, current)
                                 && !rules.isCountedFailure(row)
+                                && !rules.awaitsFollowUp(row)
                                 && !EphemeralDisks.isAwaited(row, current))
                         || rules.hasEndedInSilence(row)) {
                     batch.allocations.add(row.id());
