@@ -5,6 +5,7 @@ import dev.steppe.access.Principal;
 import dev.steppe.access.RightsTransfer;
 import dev.steppe.access.TemplateRightsCache;
 import dev.steppe.base.Entropy;
+import dev.steppe.base.Invariant;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.gateway.CatalogReader;
 import dev.steppe.gateway.GatewayMessage;
@@ -386,8 +387,19 @@ public final class LeaderAgent implements WakeableAgent {
             variables.handle(read, "", onResponse, published.get());
         } else if (request.message() instanceof GatewayMessage.ReadTaskVariable read) {
             variables.handle(read.ofGroup(), read.task(), onResponse, published.get());
-        } else if (!(request.message() instanceof GatewayMessage.OfServer message)) {
+        } else if (request.message() instanceof GatewayMessage.OfServer message) {
+            serveServer(message, request);
+        } else {
             handle(request);
+        }
+    }
+
+    /** Java 17 cannot check that the cases are exhaustive, so {@code LeaderAgentTest} does. */
+    private void serveServer(GatewayMessage.OfServer message, LeaderMessage.Request request) {
+        Consumer<Answer> onResponse = request.onResponse();
+        long requestId = message.requestId();
+        if (message instanceof GatewayMessage.Read) {
+            group.readUnderLease(requestId, onResponse);
         } else if (message instanceof GatewayMessage.Relayed relayed) {
             onRequest(ClientRelay.unwrap(relayed, onResponse));
         } else if (message instanceof GatewayMessage.WithEffect write) {
@@ -407,7 +419,8 @@ public final class LeaderAgent implements WakeableAgent {
             leaderTasks.collect();
             onResponse.accept(new GatewayMessage.Accepted(requestId, 0, -1));
         } else {
-            group.readUnderLease(requestId, onResponse);
+            throw Invariant.broken(
+                    "the leader has no handler for " + message.getClass().getSimpleName(), requestId);
         }
     }
 

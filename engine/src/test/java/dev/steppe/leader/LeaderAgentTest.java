@@ -3,6 +3,7 @@ package dev.steppe.leader;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -22,11 +23,13 @@ import dev.steppe.gateway.GatewayMessage.Busy;
 import dev.steppe.gateway.GatewayMessage.ChangeMembers;
 import dev.steppe.gateway.GatewayMessage.ChangedServices;
 import dev.steppe.gateway.GatewayMessage.Collect;
+import dev.steppe.gateway.GatewayMessage.DeleteEvaluations;
 import dev.steppe.gateway.GatewayMessage.DescribeMembers;
 import dev.steppe.gateway.GatewayMessage.MemberChange;
 import dev.steppe.gateway.GatewayMessage.MemberState;
 import dev.steppe.gateway.GatewayMessage.Members;
 import dev.steppe.gateway.GatewayMessage.NotLeader;
+import dev.steppe.gateway.GatewayMessage.OfServer;
 import dev.steppe.gateway.GatewayMessage.Propose;
 import dev.steppe.gateway.GatewayMessage.Read;
 import dev.steppe.gateway.GatewayMessage.ReadRights;
@@ -182,6 +185,27 @@ final class LeaderAgentTest {
         assertInstanceOf(Applied.class, server.ask(new WithEffect(new Propose(7, CLOSE))));
         assertNull(server.ask(new ChangeMembers(7, MemberChange.ADD_NON_VOTING, 2, "new", 1)));
         assertEquals(List.of(2), Tables.NON_VOTERS.keys(log.view()));
+    }
+
+    /** A new kind of request fails here until it has a sample, and then until the leader has a handler. */
+    @Test
+    void hasAHandlerForEachKindOfRequestOfServers() {
+        server.lead();
+        List<Ask> samples = List.of(
+                new Read(7),
+                new Collect(7),
+                new DeleteEvaluations(7, List.of(404L)),
+                new DescribeMembers(7),
+                new ChangeMembers(7, MemberChange.LEAD, 1),
+                new Relayed(9, 0, true, new Beat(7, List.of("n1"))),
+                new WithEffect(new Propose(7, CLOSE)));
+
+        assertEquals(
+                Set.of(OfServer.class.getPermittedSubclasses()),
+                samples.stream().map(Ask::getClass).collect(Collectors.toSet()));
+        for (Ask sample : samples) {
+            assertNotNull(server.ask(sample), sample::toString);
+        }
     }
 
     @Test
