@@ -226,7 +226,9 @@ public final class Planning {
             return this;
         }
 
-        /** Of the search, unless the goal has one; 0 by default. */
+        /**
+         * The random seed of the search, unless the goal has one; 0 by default. Another seed may find another result.
+         */
         public Builder seed(long value) {
             seed = value;
             return this;

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * A check that also sees what else runs on the node. It is asked only for the allocation that arrives, so a rule that
  * keeps two jobs apart must refuse each beside the other.
  *
- * <p>Apply cannot repeat it. An engine that has one therefore makes one plan at a time, on one planner.
+ * <p>Servers do not run plugins when they commit a plan, so two parallel plans could each miss the other's allocation.
+ * An engine that has such a check therefore makes one plan at a time, on one planner.
  */
 @FunctionalInterface
 @Api

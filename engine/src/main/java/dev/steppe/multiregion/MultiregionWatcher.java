@@ -17,8 +17,53 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * The multi-region watcher: a {@link Submission} for each job submitted here, and a {@link RolloutEvaluator} for each
- * rollout that includes this region. Owned by the watcher agent.
+ * Moves one version of a job through several regions ({@code engine/docs/jobs/rollouts.md}). The leader of every region
+ * runs one. Owned by the watcher agent.
+ *
+ * <p><b>Goal.</b> Regions start in the order of the job's list, at most {@code max_parallel} at a time, and become
+ * successful when all are healthy. The regions share no log, and any of them may lose its leader or be cut off, so no
+ * region may be needed to drive the others.
+ *
+ * <p><b>Method.</b> The state of a rollout is nothing but the status of one deployment in each region. A
+ * {@link Submission} in the region that took the job stages the version everywhere as {@code pending}, and starts the
+ * first regions. From then on each region has a {@link RolloutEvaluator}, which repeats a <em>pass</em>: read all
+ * regions, let {@link RolloutRules} derive one step, and request that step.
+ *
+ * <p>This needs no coordinator, for three reasons. A step is a conditional write in the log of its region, such as "run
+ * if pending", so a repeated request changes nothing. A region is started only as the first pending one, so two regions
+ * that decide at once start the same one; {@link RolloutRules} has the proof. And a step follows from what was read,
+ * not from an event, so a new leader only has to read, and a lost message only delays.
+ *
+ * <p><b>Example.</b> Three regions, with {@code max_parallel} 1. A region is {@code blocked} when its allocations are
+ * healthy and it waits for the others.
+ *
+ * <pre>
+ * tokyo       bangalore   amsterdam    by
+ * pending     pending     pending      the submission
+ * running     pending     pending      the submission
+ * blocked     pending     pending      tokyo's deployment
+ * blocked     running     pending      tokyo, which reads that no region runs
+ * blocked     blocked     pending      bangalore's deployment
+ * blocked     blocked     running      tokyo or bangalore, whichever is first
+ * blocked     blocked     blocked      amsterdam's deployment
+ * blocked     blocked     unblocking   amsterdam, the last of the list
+ * successful  successful  unblocking   amsterdam, which releases the others
+ * successful  successful  successful   amsterdam
+ * </pre>
+ *
+ * <p>If tokyo loses its leader in the third line, the next leader reads the same line, and the table stays as it is.
+ *
+ * <p><b>Constants.</b> Safety depends on none of the {@link WatcherSettings}, since regions compare no clocks.
+ *
+ * <ul>
+ *   <li>A change starts a pass at once, so the tick of 5 s only bounds the delay after a lost message. A shorter one
+ *       costs more reads: each region reads all others, for each open rollout.
+ *   <li>For a grace of 2 s only the last region releases the others, so that normally one does. After that any region
+ *       may, since the last may have lost its leader.
+ *   <li>The stall time of 10 minutes applies only if no group has a progress deadline, and equals the default of that
+ *       deadline. {@link StallDetector} also waits for two ticks without progress, in which every region has had a
+ *       pass.
+ * </ul>
  */
 final class MultiregionWatcher implements RolloutWatcher {
     private final WatcherSettings settings;

@@ -73,6 +73,6 @@ final class OtherRegions implements IntentOutbox.ResponseHandler {
 
     @Override
     public void answered(Answered response, long nowMs) {
-        // Nothing is ever asked of them but to be read.
+        // These regions are only read, and never get a request to change.
     }
 }

@@ -37,7 +37,7 @@ record RegionStatus(String region, boolean isRead, @Nullable Deployment deployme
         return deployment != null && deployment.isHeld();
     }
 
-    /** Whether it was complete and waits for the others, and now lacks healthy allocations. */
+    /** Whether the region was complete and waits for the others, but now lacks healthy allocations. */
     boolean hasLostHealth() {
         return deployment != null && deployment.status().isAwaitingOthers() && !deployment.isHealthy();
     }

@@ -18,7 +18,10 @@ import java.util.function.Consumer;
  * unexpected response. Owned by the watcher.
  */
 final class RolloutEvaluator implements IntentOutbox.ResponseHandler {
-    /** Passes in a row that answers may trigger before the next one waits for the tick. */
+    /**
+     * After this many passes in a row that responses have started, the next waits for the tick. A region that keeps
+     * refusing a step thus causes no busy loop.
+     */
     private static final int IMMEDIATE_PASSES_MAX = 16;
 
     private final WatcherSettings settings;

@@ -54,7 +54,7 @@ final class RolloutRules {
         if (status.self().is(DeploymentStatus.UNBLOCKING)) {
             return status.isStrict() ? commit(status) : release(status);
         }
-        // An operator has released a region before its time. It sees to the others no longer, so they do it themselves.
+        // An operator has released a region early. That region starts no others, so the pending ones start themselves.
         if (status.self().is(DeploymentStatus.PENDING) && status.any(DeploymentStatus.SUCCESSFUL)) {
             return handOff(status, memory);
         }

@@ -70,7 +70,7 @@ final class RolloutWaits {
         return incomplete.isEmpty() ? "its release, which is under way" : incomplete + " to complete";
     }
 
-    /** What keeps all regions that wait. */
+    /** The cause for which all waiting regions wait. */
     private String obstacle(RegionStatus region) {
         String failed = names(other -> other.is(DeploymentStatus.FAILED));
         boolean isEnded = FailurePolicy.freezes(rollout.onFailure()) || region.deployment() == null;

@@ -147,12 +147,15 @@ public record BatchPlanner(List<Scorer> scorers, PluginChecks checks, OwnTerms o
         StateView view = region.view();
         List<Assignment> assignments = new ArrayList<>();
         for (Job job : jobs) {
-            view.cursorOfJob(job.key()).records(row -> row.createIndex() > before.index()).stream()
-                    .sorted(Comparator.comparing((Allocation row) -> row.slot().group())
-                            .thenComparingInt(row -> row.slot().ordinal()))
-                    .forEach(row -> assignments.add(
-                            Assignment.of(job, row.slot().group(), row.slot().ordinal(), row.nodeId())
-                                    .withHeld(row.held())));
+            List<Allocation> placed =
+                    new ArrayList<>(view.cursorOfJob(job.key()).records(row -> row.createIndex() > before.index()));
+            placed.sort(Comparator.comparing((Allocation row) -> row.slot().group())
+                    .thenComparingInt(row -> row.slot().ordinal()));
+            for (Allocation row : placed) {
+                assignments.add(
+                        Assignment.of(job, row.slot().group(), row.slot().ordinal(), row.nodeId())
+                                .withHeld(row.held()));
+            }
         }
         return new PlannedWork(assignments, failures, (int) IntStream.range(0, view.nodeCount())
                 .filter(node -> isUsed(node, view))

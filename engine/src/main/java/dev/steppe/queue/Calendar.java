@@ -20,14 +20,39 @@ import org.agrona.collections.Int2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is used over time: when each live allocation ends, by node and by account. {@link ClaimTable} and
- * {@link Account} add what is promised. Owned by one thread.
+ * What is used over time: when each live allocation ends, by node and by account (a quota or a limit). Owned by one
+ * thread.
  *
- * <p>It reads a node or an account when that is first asked for, and from then on follows the changes of allocations.
- * Time alone changes nothing, since all times are log times.
+ * <p><b>Goal.</b> Reservations and backfill, as in EASY backfilling, ask one question: when is this much free here at
+ * the latest? The calendar answers it at a cost that follows the changes of the state, not the size of the fleet.
+ *
+ * <p><b>Method.</b> Each live allocation is an {@link Ending}. Batch work ends at its time limit, or at
+ * {@link Ending#SOME_TIME} if it has none; a service ends {@link Ending#NEVER}. A node has its free capacity and its
+ * endings sorted by time, and a {@link NodeOutlook} adds these up until they cover a need. An {@link AccountOutlook}
+ * has the same order for an account. The calendar reads a node or an account when that is first asked for. From then
+ * on, a changed allocation replaces one ending, and discards the sums of its node. The passing of time changes nothing,
+ * since all times are absolute log times.
+ *
+ * <p>The calendar has facts only, and the room that moves keep free. {@link ClaimTable} and {@link Account} add what is
+ * promised to waiting jobs, and a {@link Horizon} combines both for one of them.
+ *
+ * <p><b>Example.</b> At 9:00, a node of 8 cores runs batch work of 4 cores until 10:00, batch work of 2 cores until
+ * 12:00, and a service of 1 core.
+ *
+ * <pre>
+ * from         9:00   10:00   12:00
+ * free cores   1      5       7
+ * </pre>
+ *
+ * <p>A job of 5 cores can start at 10:00, one of 7 at 12:00, and one of 8 never. If the job of 7 reserves the node, a
+ * later job of 1 core is backfilled at once if its time limit is two hours, and waits if it is four.
+ *
+ * <p><b>Constants.</b> {@link #ENDINGS_MAX} trades the leader's heap against reading nodes again. Beyond it the next
+ * view drops all cached nodes, which needs no record of their use, and changes no answer. The value is a round bound,
+ * not a measured optimum.
  */
 final class Calendar {
-    /** With more allocations in memory, it forgets the nodes and reads them again as they are needed. */
+    /** The most endings that are cached for nodes; see the comment on the class. */
     private static final int ENDINGS_MAX = 200_000;
 
     private final EvictionIndex evictions;
@@ -56,7 +81,7 @@ final class Calendar {
         return view;
     }
 
-    /** Report the changes of {@code after} next. Its nodes have the ordinals that they had before. */
+    /** Switches to the next view, whose nodes have the same ordinals. The caller then reports each change in it. */
     void onView(StateView after) {
         view = after;
         if (endingCount > ENDINGS_MAX) {
@@ -128,7 +153,7 @@ final class Calendar {
         nodesOfJobs.remove(job);
     }
 
-    /** Moves hold this of the nodes from now on, by ordinal. Report the nodes that have changed next. */
+    /** Sets the room that moves keep free, by ordinal. The caller then reports each node for which that has changed. */
     void hold(@Nullable MoveHold[] newHolds) {
         holds = newHolds;
     }
@@ -146,7 +171,7 @@ final class Calendar {
         return ordinal < holds.length && holds[ordinal] != null;
     }
 
-    /** {@link #free(int)}, and what moves do not {@linkplain #held hold} against this job. */
+    /** What is free for this job: like {@link #free(int)}, plus the room of moves that the job may take. */
     NodeAmounts free(int ordinal, @Nullable JobKey job, int priority) {
         NodeAmounts held = held(ordinal, job, priority);
         return held.equals(held(ordinal, null, 0))
@@ -192,7 +217,7 @@ final class Calendar {
                 && view.nodeAt(ordinal).isReady();
     }
 
-    /** The node over time if only batch work ends. Valid for this view. */
+    /** What comes free on the node and when, if only batch work ends. Valid for this view. */
     NodeOutlook outlook(int ordinal) {
         NodeEntry entry = entryOf(ordinal);
         if (entry.outlook != null) {

@@ -14,14 +14,14 @@ final class Candidate {
     /** Log time from which it holds against later jobs; Long.MAX_VALUE = never. */
     final long dueMs;
 
-    /** Of its plan. */
+    /** The allocations on whose ends its plan counts. */
     Horizon.Reach reach = Horizon.Reach.BATCH;
 
     /** Whether its plan counts only on the allocations of other namespaces. */
     boolean gainsShare;
 
     boolean isDue;
-    /** Whether it is among the holders of its competitors. Its hold may be empty. */
+    /** Whether it is among the holders of its competitors. Its reservation may be empty. */
     boolean isHolder;
 
     boolean needsPlan = true;
@@ -52,7 +52,7 @@ final class Candidate {
         return isDue || waiter.position.priority() > lowestPriority;
     }
 
-    /** Whether its hold has nodes or accounts. */
+    /** Whether its reservation has nodes or accounts. */
     boolean holdsAnything() {
         return reservation.count() > 0;
     }

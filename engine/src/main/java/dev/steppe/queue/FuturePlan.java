@@ -98,7 +98,7 @@ final class FuturePlan {
         return isBehindOthers;
     }
 
-    /** Of the {@link #slots}. */
+    /** What has to change before another search can find better {@link #slots}. */
     SlotSearch.Margin margin() {
         return margin;
     }

@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class HolderChoice {
     static final int HOLDERS = 4;
-    /** Once they have waited for {@code After}. With fewer, small jobs pass the large ones behind them too often. */
+    /**
+     * How many competitors reserve once they have waited for {@code After}. With fewer, small jobs pass the large ones
+     * behind them too often.
+     */
     static final int HOLDERS_WHEN_DUE = 16;
     /** For the namespace with the smallest share, as long as it would still have that with all that it holds. */
     static final int HOLDERS_FOR_SHARE = 64;

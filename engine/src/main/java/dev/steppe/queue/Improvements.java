@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the holders that may plan better than they have: on a node that is free sooner, on a busy node in place of an
- * idle one, or away from a node whose last ports another job has taken. Their reservations hold meanwhile. Owned by
- * {@link ReservationTracker}.
+ * idle one, or away from a node whose last ports another job has taken. Their reservations stay in force meanwhile.
+ * Owned by {@link ReservationTracker}.
  */
 final class Improvements {
     private final ReservationPlanner planner;

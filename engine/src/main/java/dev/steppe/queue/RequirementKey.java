@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A set of requirements as the key of a map. The index looks it up often, so its hash is computed once. */
 final class RequirementKey {
-    /** Of the demands that any node may help. */
+    /** The key of the demands whose requirements are not known, so that any node may help. */
     static final RequirementKey UNKNOWN = new RequirementKey(null);
 
     private final FeasibilityMemo.@Nullable Requirements requirements;

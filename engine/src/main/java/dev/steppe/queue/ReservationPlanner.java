@@ -45,7 +45,10 @@ final class ReservationPlanner {
         serviceStopMs = parts.view().logTimeMs();
     }
 
-    /** Replaces the candidate's hold. Returns false if nothing can come free for it, whatever the jobs ahead hold. */
+    /**
+     * Replaces the candidate's reservation. Returns false if nothing can come free for it, whatever the jobs ahead
+     * hold.
+     */
     boolean plan(Candidate candidate, int lowestPriority) {
         Waiter waiter = candidate.waiter;
         JobReservation reservation = candidate.reservation;

@@ -71,8 +71,8 @@ final class ReservationTracker implements JobReservation.Listener {
     /** The holders of nodes among all competitors. */
     private final TreeSet<Candidate> holders = new TreeSet<>(Candidate.ORDER);
     /**
-     * The holders of accounts alone, and those that the holders ahead have left nothing. The start and end of batch
-     * work on a node cost nothing for these holders.
+     * The holders that reserve no node: they reserve accounts alone, or the reservations ahead leave them no node. The
+     * start and end of batch work on a node cost nothing for these holders.
      */
     private final TreeSet<Candidate> nodeless = new TreeSet<>(Candidate.ORDER);
     /** Holders whose plans are no longer valid. */

@@ -127,7 +127,7 @@ final class SlotSearch {
         return ordinals;
     }
 
-    /** Of the {@link #slots}. */
+    /** What has to change before another search can find better {@link #slots}. */
     Margin margin() {
         return margin;
     }

@@ -52,7 +52,7 @@ final class GroupTerms implements NodeSearch.Judge {
     private static final String SPREAD = "allocation-spread";
     private static final String DEVICES = "devices";
     private static final String PREEMPTION = "preemption";
-    /** The boxes of an index rule out little in more dimensions. */
+    /** A group with more named amounts is scanned: in so many dimensions, the boxes of an index rule out few nodes. */
     private static final int INDEXED_AMOUNTS_MAX = 8;
 
     private static final List<String> BUILT_IN =

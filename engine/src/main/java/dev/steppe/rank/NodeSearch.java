@@ -31,7 +31,7 @@ final class NodeSearch {
     /** Below every score: the node is not available. */
     static final int NO_OPTION = Integer.MIN_VALUE;
 
-    /** Smaller fleets are scanned without an index. */
+    /** Smaller fleets are scanned without an index; see {@link PlacementSearch}. */
     private static final int INDEXED_FROM = 256;
 
     private static final int SPARE_HEAPS_MAX = 64;

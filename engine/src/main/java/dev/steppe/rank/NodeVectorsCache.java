@@ -15,7 +15,10 @@ final class NodeVectorsCache {
     private static final int LAYOUTS_MIN = 4;
     private static final int LAYOUTS_MAX = 32;
 
-    /** Building a tree costs about so many scans. More layouts than are kept must not cost that for each search. */
+    /**
+     * Building a tree costs about this many scans. If more layouts are in use than are kept, searches scan instead of
+     * rebuilding a tree each time.
+     */
     private static final int SCANS_PER_BUILD = 32;
 
     private final NodeSearch nodes;

@@ -25,24 +25,60 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds nodes for the allocations of one plan after another; see {@code engine/docs/reference/scoring.md}. Owned by one
+ * Finds nodes for the allocations of one plan after another ({@code engine/docs/reference/scoring.md}). Owned by one
  * planner.
  *
- * <p>In a small fleet, and where every node must be scored individually, the search visits all ready, feasible nodes
- * that fit, so its result is optimal: amounts and scores come from columns, and the detailed {@link NodeOffer} is
- * computed only for a node that would be the best so far. For devices, cores, named amounts and a scored disk, an
- * {@link ExactSearch} finds the same node through an index. Otherwise an {@link EquivalenceSearch} visits few nodes and
- * finds one that is as good to within the width of a cell of the {@link NodeIndex}. A request without preferences stays
- * in the planner's own shard if the best node there has no negative terms. Ties go to the lowest ordinal of the shard,
- * then of the fleet; through the index, to the first class.
+ * <p><b>Goal.</b> Each allocation gets the feasible node with the highest score, at a cost that hardly grows with the
+ * fleet. Nothing is sampled: if any node fits, one is found, and equal inputs give the same node.
  *
- * <p>Preemption is considered only if no node fits without it. Then the least loss decides, and the score only among
- * nodes with equal loss; the resources of the victims still count as used in that score. A node where the request fits
- * once allocations have finished shutting down is better than any loss.
+ * <p><b>Method.</b> The search is greedy. {@link #choose} names the best node for one allocation, and {@link #place}
+ * takes its resources from a private copy of the fleet's free capacity, so the next choice sees them. A request may
+ * name its only node, or a preferred one, which wins if it fits. How the best node is found depends on the fleet and
+ * the group:
  *
- * <p>Shards let parallel planners rarely collide, at the price of a slightly emptier node. If a constraint with
- * {@code =} or a host volume leaves at most 64 nodes, such as one name or rack, these are looked up and no others are
- * examined.
+ * <ul>
+ *   <li>A <em>scan</em> of all nodes serves small fleets, and groups whose scores no index can bound, such as those
+ *       with a {@link Scorer} of the embedder. It reads columns of numbers, and computes the detailed {@link NodeOffer}
+ *       only for a node that would be the best so far.
+ *   <li>An {@link ExactSearch} finds the same node by branch and bound, for groups with devices, cores, named amounts
+ *       or a scored disk.
+ *   <li>An {@link EquivalenceSearch} serves all others. It takes the fullest nodes that fit from the cells of a
+ *       {@link NodeIndex}, so its node is the best to within the width of a cell.
+ * </ul>
+ *
+ * <p>Parallel planners would all choose the same node. So a request without preferences stays in the planner's own
+ * {@link Shard} if the best node there has no negative term, at the price of a slightly emptier node. Ties go to the
+ * lowest ordinal of the shard, then of the fleet; through the index, to the first class.
+ *
+ * <p>Preemption is considered only if no node fits without it. Then the least {@link PreemptionLoss} decides, and the
+ * score only among nodes with equal loss; the resources of the victims still count as used in that score. A node where
+ * the request fits once allocations have finished shutting down is better than any loss.
+ *
+ * <p><b>Example.</b> Nodes A, B and C have 4,000 MHz and MiB each, of which other jobs use 1,000, 2,000 and 3,500. A
+ * group wants four allocations of 1,000, so C never fits. Bin packing scores a node 0.76 if it is half full afterwards,
+ * 0.91 at three quarters, and 1 if it is full. One allocation of the same group on the node adds a term of −2/4, and
+ * the score is the mean of the terms:
+ *
+ * <pre>
+ * allocation   score of A               score of B            choice
+ *     0        0.76                     0.91                  B
+ *     1        0.76                     (1 − 0.5) / 2 = 0.25  A
+ *     2        (0.91 − 0.5) / 2 = 0.21  0.25                  B
+ *     3        0.21                     no room               A
+ * </pre>
+ *
+ * <p><b>Constants.</b> They trade time against precision, and none decides whether a node is found.
+ *
+ * <ul>
+ *   <li>Fleets of 256 nodes and more get an index ({@link NodeSearch}). It has to follow every placement and every
+ *       view, which a short scan does not repay; the number is a round one, not a measured break-even.
+ *   <li>The index has 64 steps each for free CPU and memory ({@link CapacityScale}), so that one {@code long} tells
+ *       which cells of a row have nodes. Their widths grow from 1/4,096 of the capacity on full nodes, where small
+ *       differences matter most, to 1/32 on empty ones.
+ *   <li>If a constraint with {@code =} or a host volume leaves at most 64 nodes, such as one name or rack, these are
+ *       scored and no others are examined ({@link NodeFilter#onlyNodes}). The index would pass many nodes to find so
+ *       few.
+ * </ul>
  */
 public final class PlacementSearch {
     /** The request fits without preemption. */
@@ -111,7 +147,9 @@ public final class PlacementSearch {
         nodes.show(newest.nodes());
         rows.clear();
         PlacementSearch next = new PlacementSearch(nodes, partitions, rows, newReader, newVictims, scorers);
-        spareMarks.stream().limit(1).forEach(next.spareMarks::add); // Most jobs have one group.
+        if (!spareMarks.isEmpty()) {
+            next.spareMarks.add(spareMarks.get(0)); // Most jobs have one group.
+        }
         return next;
     }
 

@@ -15,7 +15,7 @@ public final class PreemptionLoss {
     private static final long AMOUNT_MAX = (1L << AMOUNT_BITS) - 1;
     private static final int COUNT_MAX = (1 << COUNT_BITS) - 1;
 
-    /** Outweighs the CPU and memory that usually come with a device. */
+    /** The size of a thousandth of a device. A device thus outweighs the CPU and memory that usually come with it. */
     private static final long DEVICE_THOUSANDTH = 256;
 
     private PreemptionLoss() {}

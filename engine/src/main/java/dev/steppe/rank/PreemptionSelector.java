@@ -157,7 +157,11 @@ final class PreemptionSelector {
     /** Searches victims where the bound is below {@code known}, the lowest bound first, which excludes most others. */
     private long leastLoss(long known, Wish request, BitSet options) {
         PriorityQueue<Integer> open = new PriorityQueue<>(Comparator.comparingLong(losses::loss));
-        options.stream().filter(ordinal -> losses.loss(ordinal) < known).forEach(open::add);
+        for (int ordinal = options.nextSetBit(0); ordinal >= 0; ordinal = options.nextSetBit(ordinal + 1)) {
+            if (losses.loss(ordinal) < known) {
+                open.add(ordinal);
+            }
+        }
         long least = known;
         while (!open.isEmpty() && losses.loss(open.element()) < least) {
             least = Math.min(least, lossOn(open.remove(), request));

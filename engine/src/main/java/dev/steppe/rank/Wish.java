@@ -7,7 +7,8 @@ import dev.steppe.model.job.TaskGroup;
 import java.util.Set;
 
 /**
- * A request to place one allocation.
+ * A placement request: what the planner seeks a node for, one allocation at a time. A {@link Scorer} gets it with each
+ * node.
  *
  * @param version the job version to run
  * @param group of that version

@@ -297,7 +297,10 @@ public final class MoveRunner {
 
         private void resume(Party party) {
             if (party instanceof OpenMoves.OfJob job) {
-                job.underWay.stream().filter(Item::isToArrive).toList().forEach(this::examine);
+                for (Item arriving :
+                        job.underWay.stream().filter(Item::isToArrive).toList()) {
+                    examine(arriving);
+                }
                 JobVersion version = job.forTurn.isEmpty() ? null : view.job(job.key);
                 // The first of the line may wait for the very allocation that a later move replaces.
                 for (AllocationId id : version == null

@@ -16,6 +16,7 @@ import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,14 +93,14 @@ public record Rebalancer(
 
     /** Gains below the threshold are left by nearly every plan, and explain only an empty one. */
     private static List<String> summarized(List<MoveObstacle> obstacles, boolean isEmptyPlan) {
-        List<String> texts = new ArrayList<>();
-        obstacles.stream()
+        Stream<String> ofAllocations = obstacles.stream()
                 .filter(obstacle -> obstacle.count() > 0)
                 .filter(obstacle -> isEmptyPlan || obstacle.kind() != MoveObstacle.Kind.THRESHOLD)
                 .limit(SUMMARIZED_MAX)
-                .forEach(obstacle -> texts.add("held back: " + obstacle));
-        obstacles.stream().filter(obstacle -> obstacle.count() == 0).forEach(obstacle -> texts.add(obstacle.reason()));
-        return texts;
+                .map(obstacle -> "held back: " + obstacle);
+        Stream<String> general =
+                obstacles.stream().filter(obstacle -> obstacle.count() == 0).map(MoveObstacle::reason);
+        return Stream.concat(ofAllocations, general).toList();
     }
 
     /** The same for moves that are made all at once, so that only the final arrangement is valid. */

@@ -38,7 +38,7 @@ final class UntrackedMoveRunner {
     private final TreeMap<Long, AllocationId> open = new TreeMap<>(); // by position
     private final Set<JobKey> jobs = new HashSet<>(); // of the last round; look-up only
     private final Set<AllocationId> proposed = new HashSet<>(); // look-up only
-    /** The jobs that could spare nothing, and have not changed since. */
+    /** The jobs whose disruption budget allowed no move, and that have not changed since. */
     private final Set<JobKey> jobsWithoutBudget = new HashSet<>(); // look-up only
 
     private @Nullable PlacementTrial trial;

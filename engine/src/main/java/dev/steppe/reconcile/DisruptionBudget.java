@@ -140,7 +140,7 @@ public final class DisruptionBudget {
                 && DisconnectTimeouts.hasToReconnect(row.record());
     }
 
-    /** The live allocations that do not serve. A move of one of them takes nothing more from its group. */
+    /** The live allocations that do not serve, so that moving them takes nothing more from their groups. */
     public List<AllocationId> notServing() {
         return notServing;
     }

@@ -470,7 +470,12 @@ final class GroupAllocations extends GroupStep {
         }
         int knownCount = AllocationColumns.where(untainted, this::isWorking).cardinality();
         int roomCount = openCount() - migrating.size() - knownCount;
-        awaited().stream().sorted(BY_ORDINAL).skip(Math.max(0, roomCount)).forEach(row -> leaving.add(row.id()));
+        for (Allocation surplus : awaited().stream()
+                .sorted(BY_ORDINAL)
+                .skip(Math.max(0, roomCount))
+                .toList()) {
+            leaving.add(surplus.id());
+        }
     }
 
     /**
@@ -478,7 +483,10 @@ final class GroupAllocations extends GroupStep {
      * were the only reason for canaries.
      */
     private void keepUntilPromotion(List<Allocation> holders, int count) {
-        holders.stream().sorted(BY_ORDINAL.reversed()).limit(count).forEach(allocation -> leaving.add(allocation.id()));
+        for (Allocation surplus :
+                holders.stream().sorted(BY_ORDINAL.reversed()).limit(count).toList()) {
+            leaving.add(surplus.id());
+        }
         if (count > 0 && !triesCanaries()) {
             leaving.clear();
             stopHighest(holders, allocation -> true, count);

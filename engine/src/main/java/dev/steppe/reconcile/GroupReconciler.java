@@ -124,7 +124,10 @@ final class GroupReconciler extends GroupStep {
         return missingCanaries == 0 && places.isEmpty() && isQuiet() && update.isHealthy();
     }
 
-    /** A unique name is not worth the work of a batch allocation, or an update whose health nobody watches. */
+    /**
+     * Whether an allocation may be replaced only because another has the same name. Not if that would discard the work
+     * of a batch allocation, or if nobody would watch the health of the replacement.
+     */
     private boolean mayRename() {
         boolean isWatched = context.active() != null
                 || (job.spec().multiregion() == null && group.update().health() != HealthSource.MANUAL);
@@ -220,11 +223,13 @@ final class GroupReconciler extends GroupStep {
         if (!update.wantsCanaries(!destructive.isEmpty())) {
             return 0;
         }
-        Set<AllocationId> there = new HashSet<>(members.canaries.keySet());
-        members.rescheduledNow.values().stream()
-                .filter(allocation -> allocation.origin().canary())
-                .forEach(allocation -> there.add(allocation.id()));
-        if (there.size() >= wanted) {
+        Set<AllocationId> existing = new HashSet<>(members.canaries.keySet());
+        for (Allocation allocation : members.rescheduledNow.values()) {
+            if (allocation.origin().canary()) {
+                existing.add(allocation.id());
+            }
+        }
+        if (existing.size() >= wanted) {
             return 0;
         }
         update.awaitCanaries(wanted);
@@ -232,7 +237,7 @@ final class GroupReconciler extends GroupStep {
             // A deployment for a staged version was created when it was unknown whether canaries would be needed.
             update.adjust(update.state.desiredTotal());
         }
-        return wanted - there.size();
+        return wanted - existing.size();
     }
 
     /** The allocations that a drain under way takes, as far as {@link #limit} does not count them. */
@@ -352,7 +357,8 @@ final class GroupReconciler extends GroupStep {
 
     /**
      * Adds the replacements that earlier plans left open, and returns how many. Their part of the count must go neither
-     * to lower free names, which a held version does not fill, nor to lost allocations that are still awaited.
+     * to lower free names, which a paused or failed version does not fill, nor to lost allocations that are still
+     * awaited.
      */
     private int addRepairs(Map<Integer, Allocation> predecessors, int countMax) {
         List<Allocation> lost = predecessors.values().stream()
@@ -431,7 +437,9 @@ final class GroupReconciler extends GroupStep {
             return new int[0];
         }
         BitSet replaced = new BitSet();
-        destructive.stream().map(allocations::ordinal).forEach(replaced::set);
+        for (int position = destructive.nextSetBit(0); position >= 0; position = destructive.nextSetBit(position + 1)) {
+            replaced.set(allocations.ordinal(position));
+        }
         BitSet lost = new BitSet(); // lost ones are replaced beside the canaries, and updated later
         members.lost.values().forEach(allocation -> lost.set(allocation.slot().ordinal()));
         int[] ordinals = new int[missingCount];

@@ -33,7 +33,7 @@ abstract class GroupStep {
         return job.spec().type().runsToCompletion();
     }
 
-    /** Whether the name of the live allocation would not be placed again after its loss. */
+    /** Whether a loss of the live allocation would reach {@code max_losses}, so that it gets no replacement. */
     final boolean isGivenUpIfLost(Allocation live) {
         return group.maxLosses() > 0
                 && input.rules().test(ApplyRule.LOSSES_ARE_BOUNDED)

@@ -64,13 +64,15 @@ public final class GroupUpdate extends GroupStep {
         return context.allowsCanaries(group) && (isDestructive || (isCanarying && isCounted));
     }
 
-    /** Holds the update back until {@code count} canaries are promoted. */
+    /** Delays the update until {@code count} canaries are promoted. */
     void awaitCanaries(int count) {
         desiredCanaries = count;
         isCanarying = true;
     }
 
-    /** Notes an allocation that holds a name. One of the deployment takes a turn until it is healthy. */
+    /**
+     * Notes an allocation that has a name. If it is of the deployment, it counts against the limit until it is healthy.
+     */
     void note(Allocation.Origin origin, Health health) {
         Deployment current = context.current();
         if (current != null && origin.deploymentId() == current.id()) {

@@ -14,15 +14,46 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the desired state of a service or batch job with its allocations;
- * {@code engine/docs/internals/reconciliation.md} has the overview. A job without allocations or deployments skips the
- * steps of {@link GroupReconciler}: all its allocations are missing.
+ * Compares the desired state of a service or batch job with its allocations
+ * ({@code engine/docs/internals/reconciliation.md}). A pure function of a {@link ReconcileInput}.
+ *
+ * <p><b>Goal.</b> Each group runs its count of the current version, and gets there without replacing more allocations
+ * at once than its {@code update} block allows. The reconciler is level-triggered: it derives the changes from the
+ * state, whichever event caused the evaluation. A repeated evaluation, a refused plan and a new leader therefore need
+ * no special case. It names allocations; the planner finds their nodes.
+ *
+ * <p><b>Method.</b> A stopped job, a removed group and a group of count 0 lose all allocations. Every other group gets
+ * a {@link GroupReconciler}, which thinks in <em>names</em>, {@code web[0]} to {@code web[count - 1]}:
+ *
+ * <ol>
+ *   <li>{@link GroupAllocations} classifies the allocations by their nodes and their status, and stops the lost ones
+ *       and the surplus.
+ *   <li>{@link SpecDifference} sorts the outdated allocations into updates in place and destructive updates.
+ *   <li>Each name without an allocation gets a placement: replacements of failed allocations first, then of lost ones,
+ *       then new allocations.
+ *   <li>Destructive updates get what these placements and the allocations that are not yet healthy leave of
+ *       {@code max_parallel} ({@link GroupUpdate}, {@link DisruptionBudget}). The stop of each is tied to its
+ *       placement, so nothing stops if no node is found.
+ *   <li>Migrations and canaries follow.
+ * </ol>
  *
  * <p>An evaluation ends at a fixed point: a further pass would want exactly what found no node or was delayed. Mostly
  * one pass reaches it. A step of an update changes the grounds of its own decisions, such as the policies of
  * allocations and the room for an update in place, and so does a stop among the replacements of a disconnected
  * allocation. The planner then repeats the pass until it changes nothing. {@code FixedPointTest} and
  * {@code DenseHistoryTest} check this on random histories.
+ *
+ * <p><b>Example.</b> A service has count 4 and {@code max_parallel} 2. Version 1 changes its environment, and the node
+ * of {@code web[3]} has just gone down. The pass stops {@code web[3]} as lost and places it again, in version 1. That
+ * takes one of the two turns, so of the three outdated allocations only {@code web[0]} is replaced. The new deployment
+ * wants four healthy allocations. Further passes change nothing until one of the two new allocations is healthy. Once
+ * both are, {@code web[1]} and {@code web[2]} are replaced together.
+ *
+ * <p><b>Constants.</b> Counts, delays and deadlines come from the job. The reconciler adds two tolerances, which trade
+ * punctuality for fewer evaluations. Follow-ups that are due within five seconds share one evaluation
+ * ({@link ReconcileDraft}), so a hundred allocations of a group that fail together cause one, and some are rescheduled
+ * up to five seconds early. A replacement that is due within one second is placed at once ({@link RescheduleSplit}).
+ * Apply verifies follow-ups by the same five seconds, so that number changes only with an apply level.
  */
 public final class Reconciler {
     private final ReconcileInput input;
@@ -40,9 +71,9 @@ public final class Reconciler {
     }
 
     /**
-     * The changes for a job that is not stopped and has neither allocations nor deployments: every allocation is
-     * missing. They are those of {@link #reconcile}, with one placement for each group, and without the numbers for
-     * operators.
+     * The changes for a job that is not stopped and has neither allocations nor deployments. Every allocation is
+     * missing, so the steps of {@link GroupReconciler} are skipped. The changes are those of {@link #reconcile}, with
+     * one placement for each group, and without the numbers for operators.
      */
     public static ReconcileResult ofNewJob(JobVersion job) {
         List<TaskGroup> groups = job.spec().groups();

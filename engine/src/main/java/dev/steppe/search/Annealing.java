@@ -19,11 +19,11 @@ import java.util.stream.IntStream;
 final class Annealing {
     private static final int STAGE_COUNT = 200;
     private static final int SAMPLES_MAX = 2_000;
-    /** The first temperature, as a part of the gain that a tenth of the sampled gains exceed. */
+    /** The first temperature, as a fraction of the 90th percentile of the sampled gains. */
     private static final double HOT = 0.1;
-    /** The last, as a part of the change that a twentieth of the sample stays below. */
+    /** The last temperature, as a fraction of the 5th percentile of the sampled changes. */
     private static final double COLD = 0.05;
-    /** The toll, in temperatures. */
+    /** The toll of a moved item, as a multiple of the temperature. */
     private static final double TOLL = 5;
     /** The part of the work that goes into chains. */
     private static final double CHAIN_PART = 0.3;
@@ -172,7 +172,7 @@ final class Annealing {
         return steps.swap(item, partnerOn(to, item), allowance);
     }
 
-    /** Of a few items of the node, the one that is closest in size. */
+    /** The item closest in size among a few random items of the node. */
     private int partnerOn(int node, int item) {
         double[] sizes = layout.sizes;
         int best = candidates.itemOn(node);

@@ -11,11 +11,13 @@ import java.util.stream.IntStream;
  * sources, and those on which it costs least as targets. Owned by one search.
  */
 final class Candidates {
-    /** The nodes are ranked again after so many steps for each, which keeps that below a tenth of the work. */
+    /**
+     * The nodes are ranked again after this many steps for each node, which keeps ranking below a tenth of the work.
+     */
     private static final int STEPS_PER_RANKED_NODE = 100;
-    /** A kind that so many successive nodes refuse gets a list of its nodes. */
+    /** After this many ineligible nodes in a row, the eligible nodes of the item's kind are listed and cached. */
     private static final int MISSES_MAX = 8;
-    /** All such lists together have at most so many entries. */
+    /** The most entries of all those lists together: 16 MiB. */
     private static final int LISTED_MAX = 1 << 22;
 
     private final Arrangement current;

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * being emptied, the obstacle of the shift that comes closest to being made. Changes nothing. Used once.
  */
 final class Diagnosis {
-    /** An item is tried on so many of the nodes on which more load costs least. */
+    /** An item is tried on this many nodes: those on which more load costs least. */
     private static final int TARGETS_MAX = 32;
 
     private static final long STEPS_MAX = 2_000_000;

@@ -6,30 +6,32 @@ import java.util.Arrays;
 import org.agrona.collections.IntArrayList;
 
 /**
- * A long chain: finds nodes for a pool of items by ejection. An item goes where it displaces the least weight, and the
- * displaced items join the pool. An item gains weight with each insertion, so the items that are hard to place end up
- * keeping their nodes. Owned by one search.
+ * Finds nodes for a pool of items by an ejection chain with a tabu list. An item goes where it displaces the least
+ * weight, and the displaced items join the pool. An inserted item is <em>tabu</em> for some rounds: ejecting it would
+ * undo the insertion. An item also gains weight with each insertion, so the items that are hard to place end up keeping
+ * their nodes. Owned by one search.
  *
- * <p>Example: two nodes of 10 hold {4, 4} and {3, 3, 3}, and the pool has a 3. It displaces a 4, which displaces a 3 on
- * the other node, which then fits on the first.
+ * <p>Example: two nodes of 10 hold {4, 4} and {3, 3, 3}, and the pool has a 3. At first a 3 is the lightest victim,
+ * which gains nothing. But the 3s become tabu and heavier, until one displaces a 4. The chain ends with {4, 3, 3} on
+ * both nodes.
  */
 final class EjectionPool {
     private static final int NONE = -1;
-    /** Of a large fleet, one insertion compares so many nodes. */
+    /** The most nodes that one insertion compares. */
     private static final int NODES_MAX = 512;
-    /** Once it has found a node, it compares others for so many steps at most. */
+    /** After this many steps, an insertion takes the best node that it has found. */
     private static final int COMPARISON_STEPS = 10_000;
-    /** Where two victims are not enough, each node that it compares is the emptiest of up to so many. */
+    /** If no node can do with two victims, each further node to compare is the emptiest of up to this many. */
     private static final int EMPTIEST_OF = 32;
-    /** Of the nodes that have room at once, it compares the costs of so many. */
+    /** An insertion ends once it has compared the costs of this many nodes that need no victim. */
     private static final int FITTING_MAX = 16;
-    /** Of a node with many items, so many are tried in pairs. */
+    /** A victim is tried in a pair with at most this many other items of its node. */
     private static final int PAIRED_MAX = 24;
     /** The part of its first weight by which an item's weight grows. */
     private static final double GROWTH = 0.02;
-    /** An inserted item stays for up to so many rounds for each item of the pool. */
+    /** An inserted item is tabu for a random number of rounds: up to this many for each item of the pool. */
     private static final int TABU_ROUNDS = 3;
-    /** An item that has a home weighs so many mean items more, since it takes a move to displace it. */
+    /** Displacing an item that has a home takes a move, so it weighs this many mean items more. */
     private static final double MOVE_WEIGHT = 2;
 
     /** The nodes that may be used. */
@@ -50,7 +52,7 @@ final class EjectionPool {
     private final double moveWeight;
     private final double[] weights;
     private final IndexSet reweighted;
-    /** The round until which an item that was inserted is not ejected, which would undo that. */
+    /** The tabu list: by item, the round from which it may be ejected again. */
     private final long[] tabuUntilRound;
     /** By item of the pool, the change of its own cost when it left its node. */
     private final double[] departureChanges;

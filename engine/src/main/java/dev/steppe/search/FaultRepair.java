@@ -13,10 +13,13 @@ import java.util.List;
  * others. Owned by one search.
  */
 final class FaultRepair {
-    /** A short attempt has so many insertions for each item that it begins with. */
+    /** The insertions of a short attempt, for each item that it begins with. */
     private static final int SHORT_ROUNDS = 40;
 
-    /** One that succeeds earns its steps back, up to so many, so that a long plan needs no more effort. */
+    /**
+     * The steps of a successful attempt are added to the budget, up to this many, so that a long plan needs no more
+     * effort.
+     */
     private static final int EARNED_STEPS = 500_000;
 
     private final Arrangement current;
@@ -90,7 +93,7 @@ final class FaultRepair {
                 .toList();
     }
 
-    /** There the largest item relieves most. */
+    /** On an overfull node the largest item is tried first, since it relieves most. */
     private boolean isOnOverfullNode(int item) {
         return layout.nodeOf[item] != NO_NODE && layout.lacksFor(item);
     }

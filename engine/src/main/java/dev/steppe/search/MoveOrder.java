@@ -15,13 +15,13 @@ import static dev.steppe.search.Problem.NO_NODE;
  * first finds the other still there, so the step is refused. With a third node, "b to C, then a to B" is found.
  */
 final class MoveOrder {
-    /** Turns are so far apart that others fit between them. */
+    /** The distance between successive turns, which leaves room for others between them. */
     private static final int SPACING = 1 << 16;
 
     private static final long LATE = 1L << 61;
-    /** A larger set of siblings on one node is read from the node. */
+    /** For a larger set of siblings, reading the items of the node is cheaper than scanning the members. */
     private static final int SCANNED_MEMBERS_MAX = 16;
-    /** A {@link Problem.NodeCheck} takes about so many steps for each item. */
+    /** The steps that a {@link Problem.NodeCheck} is charged for each item. */
     private static final int CHECK_STEPS = 30;
 
     final long[] turns;

@@ -15,15 +15,15 @@ import java.util.stream.IntStream;
  * ones that cost less. The result is kept if all items find a node and the cost falls. Owned by one search.
  */
 final class NodeClosing {
-    /** A short attempt has so many insertions for each item that it begins with. */
+    /** The insertions of a short attempt, for each item that it begins with. */
     private static final int SHORT_ROUNDS = 6;
-    /** One that succeeds earns its steps back, up to so many for each item. */
+    /** The steps of a successful attempt are added to the budget, up to this many for each item. */
     private static final int EARNED_STEPS = 50_000;
-    /** An exchange closes and opens up to so many nodes. */
+    /** The most nodes that a random exchange closes; it opens fewer than twice as many. */
     private static final int EXCHANGED_MAX = 4;
-    /** Each of them is the best of up to so many. */
+    /** Each node to open is the largest for its price among up to this many. */
     private static final int COMPARED_MAX = 8;
-    /** Random exchanges end after so many failures in a row for each node. */
+    /** Random exchanges end after this many failures in a row for each node. */
     private static final int FAILURES_PER_NODE = 300;
 
     private final Arrangement current;
@@ -89,7 +89,7 @@ final class NodeClosing {
         return false;
     }
 
-    /** Gives each node a short attempt, so that one that rules hold cannot use up the steps of the others. */
+    /** Gives each node a short attempt, so that a node which rules keep in use cannot take the steps of the others. */
     private void closeEasyNodes(long endStep) {
         long end = endStep;
         for (int node : closable) {
@@ -207,7 +207,9 @@ final class NodeClosing {
         List<Integer> replaceable = new ArrayList<>();
         for (int node : closable) {
             long[] load = new long[room.length];
-            itemsOn(node).forEach(item -> Layout.add(load, problem.needs[item], 1));
+            for (int i = 0; i < layout.counts[node]; i++) {
+                Layout.add(load, problem.needs[layout.contents[node][i]], 1);
+            }
             layout.stepCount += 1 + layout.counts[node];
             if (Layout.covers(room, load) && itemsOn(node).allMatch(item -> layout.allows(item, unusedNode))) {
                 Layout.add(room, load, -1);
@@ -302,7 +304,9 @@ final class NodeClosing {
         int[] items = closed.stream().flatMapToInt(this::itemsOn).toArray();
         closed.forEach(pool.open::remove);
         opened.forEach(pool.open::add);
-        Arrays.stream(items).forEach(pool::add);
+        for (int item : items) {
+            pool.add(item);
+        }
         boolean isBetter =
                 pool.empty(priceOf(closed) - priceOf(opened), (long) roundsPerItem * (items.length + 2), endStep)
                         && current.keepsRules()
@@ -311,7 +315,11 @@ final class NodeClosing {
             current.revert();
             pool.resetWeights();
             opened.forEach(pool.open::remove);
-            closed.stream().filter(node -> problem.isOpen[node]).forEach(pool.open::add);
+            for (int node : closed) {
+                if (problem.isOpen[node]) {
+                    pool.open.add(node);
+                }
+            }
         }
         return isBetter;
     }

@@ -6,42 +6,62 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Seeks the arrangement of a {@link Problem} with the fewest faults, and among those the lowest cost. Its result
- * depends only on the problem, the seed and the effort. Used by one thread.
+ * Seeks the best arrangement of the items of a {@link Problem} on its nodes. Used by one thread.
  *
- * <p>All parts work on one {@link Arrangement}, which is valid between any two steps and has an order of its moves.
- * {@link FaultRepair} places what is wanted or misplaced, and {@link NodeClosing} saves prices; both use long chains of
- * ejections. {@link Annealing} then lowers the cost by shifts, swaps and short chains. Last, each move that gains
- * nothing is taken back.
+ * <p><b>Goal.</b> The fewest <em>faults</em>, such as an item without a node or on a node that it must leave, and among
+ * those arrangements the lowest cost. If moves are ordered, each must fit at its turn. This contains vector bin
+ * packing, so the search is heuristic and proves no optimum. It counts steps instead of time, so its result depends
+ * only on the problem, the seed and the effort.
  *
- * <p>Example: a node is leaving, and its item fits nowhere. The repair puts it on a second node, from which a smaller
- * item goes to a third, one turn earlier. Annealing finds that an item with less data would do as well.
+ * <p><b>Method.</b> All phases change one {@link Arrangement}, which is valid between any two steps and has a
+ * {@link MoveOrder}. A plan therefore never has to be cut afterwards for lack of an order.
+ *
+ * <ol>
+ *   <li>{@link FaultRepair} places the items that are wanted or misplaced. Where none fits, an {@link EjectionPool}
+ *       displaces other items, and places these in turn.
+ *   <li>{@link NodeClosing} empties whole nodes in the same way, if nodes have prices. Single moves cannot foresee that
+ *       gain.
+ *   <li>{@link Annealing} lowers the cost by shifts, swaps and short chains.
+ *   <li>Each move that gains nothing is taken back, and all are if together they miss the threshold.
+ * </ol>
+ *
+ * <p><b>Example.</b> Nodes A, B and C hold 10 each. A is leaving, and has an item of 6. B has items of 4 and 3, and C
+ * has one of 7, so the 6 fits nowhere. The repair puts it on B, and ejects the 3, the lightest victim that makes room.
+ * The 3 fits on C. In that order B would hold 13 for a while, so the moves get the reverse order: first 3 from B to C,
+ * then 6 from A to B. Annealing finds nothing cheaper, and neither move can be taken back.
+ *
+ * <p><b>Constants.</b> A <em>step</em> takes about as long as a look at one item, and a unit of effort buys a million.
+ * If annealing follows, the first two phases get up to two thirds of them, plus what their successes earn back;
+ * annealing gets the rest. The other constants of this class fit that budget to the size of the problem, so that ten
+ * items do not take as long as ten thousand. None follows from theory, here or in the phases: each trades time against
+ * the quality of the result, never against its validity. Judge a change by the comparisons in
+ * {@code benchmarks/README.md}.
  */
 public final class Search {
     private static final long STEPS_PER_EFFORT = 1_000_000;
-    /** A small problem gets less: for each unit of effort, so many steps of long chains for each pair of items. */
+    /** Limits the ejection phases of a small problem: steps for each unit of effort and each pair of items. */
     private static final long EJECTION_STEPS_PER_PAIR = 100;
-    /** The same for annealing, and each pair of an item and a node. */
+    /** Limits the annealing of a small problem: steps for each unit of effort and each pair of an item and a node. */
     private static final long ANNEALING_STEPS_PER_PAIR = 40;
-    /** With fewer, the last descent and the probes of a tiny problem would miss a plain shift. */
+    /** With fewer steps, the last descent and the probes of a tiny problem would miss a plain shift. */
     private static final long ANNEALING_STEPS_MIN = 20_000;
-    /** The tiniest need no more than so many for each pair. */
+    /** Caps that minimum for the tiniest problems: steps for each pair of an item and a node. */
     private static final long ENOUGH_STEPS_PER_PAIR = 1_000;
-    /** Its steps reach all over the memory, and take so many times as long as those of the long chains. */
+    /** A step of annealing reads memory at random, and counts as this many steps of an ejection. */
     private static final int ANNEALING_STEP_COST = 3;
-    /** Annealing begins again as long as a round has so many steps for each such pair. */
+    /** Annealing runs up to 8 rounds, if each still gets this many steps for each pair of an item and a node. */
     private static final long ROUND_STEPS_PER_PAIR = 100;
-    /** Larger problems gain more from one slow round. */
+    /** A problem with more such pairs gains more from one slow round than from several. */
     private static final int REPEATED_PAIRS_MAX = 2_000;
-    /** If less than this part of the items may move, the choice is wide, and a shorter search finds as good a one. */
+    /** If fewer than one in 20 items may move, many choices are about as good, and annealing is cut short. */
     private static final int FEW_MOVES_DIVISOR = 20;
-    /** It has so many steps for each unit of effort, and for each move or ten nodes. */
+    /** The steps of that short annealing, for each unit of effort and each allowed move or ten nodes. */
     private static final long STEPS_PER_FEW_MOVE = 50;
-    /** Among more items, a random walk finds nothing. */
+    /** The most items for which {@link #wander} is tried. Among more, a random walk finds nothing. */
     private static final int WANDERING_ITEMS_MAX = 32;
 
     private static final long WALK_STEPS_PER_ITEM = 1_000;
-    /** The last descent, and each probe, has this part of the steps. */
+    /** The last descent, and each probe of {@link #shortage}, gets one in 20 steps. */
     private static final int DESCENT_DIVISOR = 20;
 
     private final Problem problem;
@@ -57,7 +77,7 @@ public final class Search {
     private long ejectionSteps;
     private long descentSteps;
 
-    /** What more of something would achieve. */
+    /** The limit that has kept the search from a better result. */
     public enum Shortage {
         NONE,
         MOVES,
@@ -104,8 +124,8 @@ public final class Search {
     }
 
     /**
-     * The long chains choose turns as they go, and may miss the only order in which a tight problem can be solved.
-     * Random walks from the start, whose every step is a valid plan, find it.
+     * Ejections choose turns as they go, and may miss the only order in which a tight problem can be solved. Random
+     * walks from the start, whose every step is a valid plan, find it.
      */
     private void wander(long endStep) {
         while (layout.stepCount < endStep && Arrays.stream(layout.variables).anyMatch(current::isAtFault)) {
@@ -247,7 +267,10 @@ public final class Search {
         }
     }
 
-    /** Finds out by a short search without the limit of moves. Changes nothing. */
+    /**
+     * Whether more moves or more effort would help, found by a short search without the limit of moves. Changes
+     * nothing.
+     */
     public Shortage shortage() {
         current.movesMax = Integer.MAX_VALUE;
         long end = layout.stepCount + ejectionSteps / DESCENT_DIVISOR;
@@ -257,7 +280,7 @@ public final class Search {
         Shortage shortage = lacksMoves ? Shortage.MOVES : pool.hasLackedSteps ? Shortage.EFFORT : Shortage.NONE;
         if (!lacksMoves && problem.seeksGains && descentSteps > 0) {
             annealing.probe(descentSteps);
-            // A search that has converged still finds crumbs.
+            // A search that has converged still finds tiny gains, which are no reason to advise more effort.
             double negligibleGain = Math.max(current.tolerance(), (startCost - current.cost()) / 1_000);
             if (layout.moved.size() > problem.movesMax && current.beatsSaved(current.tolerance())) {
                 shortage = Shortage.MOVES;

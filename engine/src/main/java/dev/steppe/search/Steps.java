@@ -12,13 +12,13 @@ import static dev.steppe.search.Problem.NO_NODE;
  */
 final class Steps {
     private static final int NONE = -1;
-    /** A chain moves at most so many items from its target. */
+    /** The most items that a chain moves away from its target. */
     private static final int EJECTIONS_MAX = 8;
-    /** It ends after so many items for which it finds no node, or no gain. */
+    /** A chain ends after this many victims for which it finds no node, or no gain. */
     private static final int MISSES_MAX = 3;
-    /** Each is the best of so many. */
+    /** Each victim is the best of this many random items. */
     private static final int VICTIMS_COMPARED = 3;
-    /** An ejected item compares so many nodes. */
+    /** The most nodes that are compared for a victim, besides its home and the node that the chain has vacated. */
     private static final int TARGETS_MAX = 32;
 
     /** Counts as a cost of each moved item in the decision about a step, but not in the result. */

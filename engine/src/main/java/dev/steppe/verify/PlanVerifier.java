@@ -16,26 +16,45 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies plans, one at a time. Owned by one thread. Deterministic: the same plan and the same rows give the same
- * verdict in every process, including the texts.
+ * Decides which parts of a plan are still valid ({@code engine/docs/reference/evaluations.md#lost-races}). Verifies one
+ * plan at a time. Owned by one thread.
  *
- * <p>First come the checks that refuse the whole plan: its basis (evaluation, job, deployment), its changes to
- * deployments, and the allocations that it names. Then single rows are verified in order: stops, which free resources;
- * updates; marks; places, each against the free capacity after the plan's stops, its earlier places and its evictions.
- * An all-at-once plan is refused with its first refused row.
+ * <p><b>Goal.</b> Planners work in parallel, without locks, on views that are slightly old. Still, no node, count or
+ * quota may be exceeded, and no allocation may be stopped on outdated grounds. This is optimistic concurrency, as in
+ * Omega: conflicts are found at the commit. Every server verifies the plan when it applies the entry, so the same plan
+ * and the same rows must give the same verdict in every process, including the texts. A plan that loses a race is in
+ * the log too.
+ *
+ * <p><b>Method.</b> First come the checks that refuse the whole plan:
+ *
+ * <ul>
+ *   <li>Its evaluation has concluded; or the job, its active deployment or its placement index has changed, so that two
+ *       planners with one evaluation never both place ({@link StalePlanCheck}).
+ *   <li>Its changes to deployments, its marks or its follow-ups do not match the job.
+ *   <li>It stops, replaces or evicts an allocation that it may not change, or a part of an all-at-once job; or it
+ *       splits a gang that requires a topology.
+ * </ul>
+ *
+ * <p>Then single rows are verified in order: stops, which free resources; updates; marks; and places, each against the
+ * free capacity after the plan's stops, its earlier places and its evictions. A place is refused if its node is not
+ * ready, has changed or lacks capacity; if a constraint, a volume or another allocation of the job excludes the node;
+ * or if its name is not wanted, or its group would exceed its count or quota ({@link PlacementCheck}). The other rows
+ * are committed, unless the plan is all-at-once, or would stop for a move without placing the successor.
  *
  * <p>The quality of a plan is not verified: the score of a place within its range, which of several allocations are
- * stopped, and how much is left for later plans. See {@code engine/docs/reference/evaluations.md}, Lost races.
- *
- * <p>A plan that loses a race is in the log too. Below apply level 2, a planner also verifies its own plan, only to see
+ * stopped, and how much is left for later plans. Below apply level 2, a planner also verifies its own plan, only to see
  * whether that throws: servers of earlier releases would stop at it.
  *
- * <p>The whole plan is refused if its evaluation has concluded; if the job, its active deployment or its placement
- * index has changed, so that two planners with one evaluation never both place; or if it stops, replaces or evicts an
- * allocation that it may not change, or a part of an all-at-once job; or if it splits a gang that requires a topology,
- * or stops for a move without placing the successor. A place is refused if its node is not ready, has changed or lacks
- * capacity; if a constraint, a volume or another allocation of the job excludes the node; or if its name is not wanted,
- * or its group would exceed its count or quota.
+ * <p><b>Example.</b> Nodes n1 and n2 have 1,000 MHz each. A planner sees both empty, and places {@code web[0]} on n1
+ * and {@code web[1]} on n2, with 600 MHz each. The plan of another job comes first in the log, and takes 500 MHz of n2.
+ * The verdict is {@link PlanVerdict.Partial}: {@code web[0]} is committed, and {@code web[1]} gets {@code n2 refused:
+ * cpu 500+600 > 1000}. The planner tries again for {@code web[1]} alone. If the job is all-at-once, the verdict is
+ * {@link PlanVerdict.Refused}, and n1 stays empty.
+ *
+ * <p><b>Constants.</b> There is nothing to tune. The few numbers repeat rules of the planner: the lead of 10 in
+ * priority that an eviction needs ({@link EvictionCheck}), the five seconds within which follow-ups are combined
+ * ({@link FollowUpCheck}), and the {@link ScoreRange}. They decide what a stored log replays to, so a change of one
+ * needs an apply level.
  */
 public final class PlanVerifier implements Verifier {
     private final NodeFreeCapacity capacity = new NodeFreeCapacity();

@@ -29,7 +29,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The guarantees of {@code engine/docs/jobs/rollouts.md}, each in one interleaving. */
 final class RolloutWorldTest {
@@ -49,6 +52,45 @@ final class RolloutWorldTest {
         assertEquals(TALK, startOrder(world, registered.rolloutId()));
         assertAll(world, registered.rolloutId(), DeploymentStatus.SUCCESSFUL, "v1");
         assertEquals(1, world.checks.runningMaxCount(registered.rolloutId()));
+    }
+
+    /** The example in the comment of {@link MultiregionWatcher}. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void passesTheSameStatusesWhetherOrNotABlockedRegionLosesItsLeader(boolean losesLeader) {
+        List<String> regions = TALK.subList(0, 3);
+        RolloutWorld world = new RolloutWorld(SEED, regions);
+        String rollout = started(world, WorldJobs.app("v1", regions, 1, OnFailure.DEFAULT, true));
+
+        List<String> lines = new ArrayList<>();
+        world.runUntil("all are successful", () -> {
+            String line = world.statuses(rollout, regions).stream()
+                    .map(DeploymentStatus::text)
+                    .collect(Collectors.joining(" "));
+            if (lines.isEmpty() || !line.equals(lines.get(lines.size() - 1))) {
+                lines.add(line);
+                if (losesLeader && line.equals("blocked pending pending")) {
+                    world.loseLeaderAndMessages(world.region("tokyo"));
+                }
+            }
+            return line.equals("successful successful successful");
+        });
+
+        // The two releases arrive in any order.
+        lines.removeAll(List.of("successful blocked unblocking", "blocked successful unblocking"));
+        assertEquals(
+                List.of(
+                        "pending pending pending",
+                        "running pending pending",
+                        "blocked pending pending",
+                        "blocked running pending",
+                        "blocked blocked pending",
+                        "blocked blocked running",
+                        "blocked blocked blocked",
+                        "blocked blocked unblocking",
+                        "successful successful unblocking",
+                        "successful successful successful"),
+                lines);
     }
 
     /** The operator is quicker than the region that took the submission. */

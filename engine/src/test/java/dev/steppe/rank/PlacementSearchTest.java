@@ -31,6 +31,8 @@ import java.util.TreeMap;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares the search with {@link ScoreOracle}, and with the sampling search. */
 final class PlacementSearchTest {
@@ -53,6 +55,26 @@ final class PlacementSearchTest {
     @ScaledTries
     void findsANearlyOptimalNodeIfSmallClassesAreScanned(@ForAll long seed) {
         search(seed, new RankWorld().indexedFrom(10, Shard.WHOLE), CELL_WIDTH);
+    }
+
+    /** The example in the comment of {@link PlacementSearch}. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void packsNodesButKeepsTheAllocationsOfAGroupApart(boolean isIndexed) {
+        RankWorld world = isIndexed ? new RankWorld().indexed(Shard.WHOLE) : new RankWorld();
+        world.node("A", 4_000).node("B", 4_000).node("C", 4_000);
+        world.live("other", "g", "A", 1_000, Held.NONE);
+        world.live("other", "g", "B", 2_000, Held.NONE);
+        world.live("other", "g", "C", 3_500, Held.NONE);
+        Wish request = world.request(RankWorld.versionOf(Job.of("web", RankWorld.group(4, 1_000))));
+
+        List<String> choices = new ArrayList<>();
+        for (int i = 0; i < 4; i++) {
+            PlacementChoice choice = world.search().choose(request, RankWorld.ALL);
+            choices.add(world.place(request, choice).nodeId() + " " + Math.round(choice.score() / 10_000.0));
+        }
+
+        assertEquals(List.of("B 91", "A 76", "B 25", "A 21"), choices);
     }
 
     private static void search(long seed, RankWorld world, double tolerance) {

@@ -10,14 +10,17 @@ import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.keyvalue.Quota;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.quota.QuotaLimit;
+import dev.steppe.state.StateSamples;
 import dev.steppe.state.StateStore;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class PlanVerifierTest {
     private static final long NOW_MS = 2_000;
@@ -59,6 +62,26 @@ final class PlanVerifierTest {
         assertFalse(partial.acceptsPlace(0));
         assertTrue(partial.acceptsStop(0));
         assertTrue(partial.acceptsUpdate(0));
+    }
+
+    /** The example in the comment of {@link PlanVerifier}. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void refusesThePlaceThatLostARaceOrTheWholeGang(boolean isAllAtOnce) {
+        PlanScene scene = new PlanScene(StateSamples.job("web", 2, 600).withAllAtOnce(isAllAtOnce));
+        Plan plan = scene.placing(scene.place(0, "n1"), scene.place(1, "n2"))
+                .allAtOnce(isAllAtOnce)
+                .build();
+        scene.state()
+                .putAllocation(StateSamples.allocation(
+                        AllocationId.of(1, 1, 0), StateSamples.job("other", 1, 500), 0, "n2", 3));
+
+        PlanVerdict verdict = verifier.verify(plan, scene.state(), NOW_MS);
+
+        assertEquals(isAllAtOnce ? PlanVerdict.Refused.class : PlanVerdict.Partial.class, verdict.getClass());
+        assertEquals(!isAllAtOnce, verdict.acceptsPlace(0));
+        assertFalse(verdict.acceptsPlace(1));
+        assertEquals("n2 refused: cpu 500+600 > 1000", verdict.refusals().get(0).reason());
     }
 
     /** The plan for the job {@code off}, with one new allocation of its current version. */

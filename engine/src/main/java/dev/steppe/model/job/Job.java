@@ -272,9 +272,10 @@ public record Job(
     }
 
     /**
-     * Whether the jobs are known to differ at most in their own fields: key, name, meta, coordination, lineage and
-     * {@code opaque}, which has the payload of a dispatch. Such jobs share the objects that hold the rest; jobs that
-     * were built one by one may be equal without sharing them. O(1).
+     * Whether the jobs have the same <em>job template</em>, which has nothing to do with the templates of tasks: they
+     * are known to differ at most in their own fields: key, name, meta, coordination, lineage and {@code opaque}, which
+     * has the payload of a dispatch. Such jobs share the objects that hold the rest; jobs that were built one by one
+     * may be equal without sharing them. O(1).
      */
     @SuppressWarnings("ReferenceEquality") // Comparing the values would cost what this saves.
     public boolean hasTemplateOf(Job other) {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param env environment of the process; a change is a destructive update
  * @param meta its {@link #labels}, and the spelling of its amounts and limits, by which JSON carries them
  * @param opaque fields that Steppe does not interpret, such as {@code Config}; a change is a destructive update
- * @param loose fields that Steppe does not interpret and that can change in place, such as {@code Services}
+ * @param loose the in-place fields: like {@code opaque}, but a change restarts nothing; for example {@code Services}
  * @param amounts the {@linkplain NamedAmounts named amounts} that it needs of its node
  * @param limits what it holds of the limits of the region
  */

@@ -27,7 +27,7 @@ import java.util.function.Function;
  * @param meta its {@link #labels}, and the spelling of {@code scoresDisk} and {@code maxLosses}, by which JSON carries
  *     them
  * @param opaque fields that Steppe does not interpret; a change is a destructive update
- * @param loose fields that Steppe does not interpret and that can change in place, such as {@code Services}
+ * @param loose the in-place fields: like {@code opaque}, but a change restarts nothing; for example {@code Services}
  * @param scoresDisk whether disk counts in the fullness of a node, like CPU and memory
  * @param maxLosses after so many losses of started work, a name is not placed again; 0 = unbounded
  *     ({@code engine/docs/jobs/rescheduling.md#bounding-losses})

@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Ports, cores and devices that an allocation reserves on its node until it has ended, also while it is shutting down.
+ * The assigned resources of an allocation, apart from CPU, memory and disk. It has its ports, cores and devices until
+ * it has ended, also while it is shutting down. The name has nothing to do with a job that is held.
  *
  * @param ports in the order of the group's network
  * @param cores ids, ascending

@@ -317,7 +317,7 @@ public final class RebalanceGoal {
             return this;
         }
 
-        /** Of the search; by default that of the {@code Planning}, or 0. */
+        /** The random seed of the search; by default that of the {@code Planning}, or 0. */
         public Builder seed(long value) {
             seed = value;
             return this;

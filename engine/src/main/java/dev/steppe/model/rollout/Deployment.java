@@ -214,7 +214,7 @@ public record Deployment(
         return version.jobCreateIndex() == row.indexes().createIndex() && version.jobVersion() == row.version();
     }
 
-    /** Whether an operator has paused it while it waited for its turn, or for other regions. */
+    /** Whether an operator has paused it while it waited for its turn, or for other regions. Not the hold of a job. */
     public boolean isHeld() {
         return membership != null && membership.isHeld();
     }

@@ -28,7 +28,7 @@ public final class GroupRequestCache {
         }
     };
 
-    /** Of all groups that need nothing but amounts, which most do. */
+    /** The request that all groups share which need nothing but amounts, as most do. */
     private @Nullable GroupRequest plain;
 
     /** Everything that a {@link GroupRequest} reads of a group. */

@@ -37,7 +37,7 @@ public record PreferenceTerms(
         /** There is no such node. */
         public static final int NO_NODE = Integer.MIN_VALUE;
 
-        /** Of a group without preferences. */
+        /** The result for a group without preferences. */
         public static final Best NONE = new Best(0, NO_NODE, 0);
     }
 

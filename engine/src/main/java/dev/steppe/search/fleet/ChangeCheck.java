@@ -17,14 +17,14 @@ import java.util.Set;
  * is checked against the state after those before it. Used once.
  */
 final class ChangeCheck {
-    /** A move that is refused may be valid later. The moves are tried again so often at most. */
+    /** The most passes over the refused moves, each of which may have become valid after later ones. */
     private static final int PASSES_MAX = 16;
 
     /** In the order in which they were accepted. */
     final List<Accepted> accepted = new ArrayList<>();
 
     final List<Entry> refused = new ArrayList<>();
-    /** Of all rules of the embedder. */
+    /** The violations of all rules of the embedder. */
     long violationsBefore;
 
     long violationsAfter;
@@ -51,9 +51,17 @@ final class ChangeCheck {
             moveInTurn(moves);
         } else {
             moves.forEach(entry -> trial.stop(entry.live()));
-            moves.stream().filter(entry -> !place(entry)).forEach(refused::add);
+            for (Entry move : moves) {
+                if (!place(move)) {
+                    refused.add(move);
+                }
+            }
         }
-        changes.stream().filter(Entry::isWanted).forEach(this::placeWanted);
+        for (Entry change : changes) {
+            if (change.isWanted()) {
+                placeWanted(change);
+            }
+        }
         refuseBrokenGangs();
         if (refused.isEmpty() && !accepted.isEmpty() && exceeds(atStart)) { // Dropping changes may have broken a rule.
             refused.add(accepted.remove(accepted.size() - 1).entry);
@@ -122,9 +130,11 @@ final class ChangeCheck {
 
     private void refuseBrokenGangs() {
         Set<JobKey> broken = new HashSet<>(); // look-up only
-        refused.stream()
-                .filter(entry -> entry.isWanted() && entry.cohort.job().allAtOnce())
-                .forEach(entry -> broken.add(entry.slot.job()));
+        for (Entry entry : refused) {
+            if (entry.isWanted() && entry.cohort.job().allAtOnce()) {
+                broken.add(entry.slot.job());
+            }
+        }
         accepted.removeIf(each -> each.entry.isWanted() && broken.contains(each.entry.slot.job()));
     }
 

@@ -66,9 +66,11 @@ final class FleetProblem {
         kinds = roster.entries.stream().mapToInt(eligibility::kindOf).toArray();
         problem = new Problem(measures.capacities, kinds.length, eligibility);
         siblings = new SiblingTerms(roster, scope, goal, problem);
-        roster.nodes()
-                .filter(node -> scope.isReady(node) && !request.isClaimed().test(node))
-                .forEach(problem::open);
+        for (int node = 0; node < request.view().nodeCount(); node++) {
+            if (scope.isReady(node) && !request.isClaimed().test(node)) {
+                problem.open(node);
+            }
+        }
         addItems();
         addTerms();
         own.addTo(problem, measures);
@@ -149,7 +151,9 @@ final class FleetProblem {
         BitSet paid = nodesInUse(roster.entries.stream()
                 .mapToInt(entry -> entry.isVariable() ? Problem.NO_NODE : entry.home)
                 .toArray());
-        roster.nodes().forEach(node -> problem.price(node, paid.get(node) ? 0 : goal.nodeCost() * prices[node]));
+        for (int node = 0; node < roster.view.nodeCount(); node++) {
+            problem.price(node, paid.get(node) ? 0 : goal.nodeCost() * prices[node]);
+        }
         figures.add(new Figure("nodes in use", nodeOf -> "" + nodesInUse(nodeOf).cardinality(), true));
         if (!goal.price().isEmpty()) {
             figures.add(new Figure(

@@ -24,7 +24,8 @@ import java.util.stream.Stream;
  */
 public final class FleetSearch {
     /**
-     * So often the search goes on after a refusal, with this part of its effort. Then refused changes are only dropped.
+     * After a refusal the search goes on up to 4 times, each with a quarter of its effort. Then refused changes are
+     * only dropped.
      */
     private static final int RETRIES_MAX = 4;
 

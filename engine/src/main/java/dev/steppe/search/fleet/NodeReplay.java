@@ -30,7 +30,9 @@ final class NodeReplay implements Problem.NodeCheck {
         this.roster = roster;
         this.eligibility = eligibility;
         this.checks = checks;
-        roster.nodes().forEach(node -> atStart.add(new ArrayList<>()));
+        for (int node = 0; node < roster.view.nodeCount(); node++) {
+            atStart.add(new ArrayList<>());
+        }
         for (Entry entry : roster.entries) {
             if (!entry.isWanted()) {
                 atStart.get(entry.home).add(new Present(entry, entry.live().held()));

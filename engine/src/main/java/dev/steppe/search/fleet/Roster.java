@@ -44,7 +44,7 @@ final class Roster {
             this.sample = sample;
         }
 
-        /** Of a cohort that has a variable member. */
+        /** What its members run. Only for a cohort that has a variable member. */
         Work work() {
             return Objects.requireNonNull(sample);
         }
@@ -83,7 +83,7 @@ final class Roster {
 
         boolean isOutage;
         boolean isMisplaced;
-        /** Of a wanted allocation. */
+        /** The live allocation that a wanted one replaces; null if none. */
         @Nullable
         Entry replaced;
 

@@ -39,7 +39,7 @@ final class SiblingTerms {
     private static final double CLOSER_REPLICAS = 0.5;
     /** Where only prices are saved, each replica beside a further one costs about this part of the lowest price. */
     private static final double CLOSER_IN_PRICES = 0.01;
-    /** So many groups of one allocation may be a quorum; two are more likely a service and its database. */
+    /** The fewest groups of one allocation that count as a quorum; two are more likely a service and its database. */
     private static final int QUORUM_MIN = 3;
     /** The number of the value of nodes that lack the attribute. */
     private static final int MISSING = 0;
@@ -132,25 +132,32 @@ final class SiblingTerms {
             List<Integer> numbers =
                     ports.isEmpty() ? List.of() : NodeAmounts.of(cohort.group()).staticPorts();
             for (int number : numbers.stream().distinct().toList()) {
-                cohort.members.stream()
-                        .filter(Entry::isVariable)
-                        .forEach(entry -> holders.computeIfAbsent(number, unused -> new ArrayList<>())
-                                .add(entry));
+                for (Entry entry : cohort.members) {
+                    if (entry.isVariable()) {
+                        holders.computeIfAbsent(number, unused -> new ArrayList<>())
+                                .add(entry);
+                    }
+                }
             }
         }
         for (Entry entry : holders.isEmpty() ? List.<Entry>of() : roster.entries) {
             if (!entry.isVariable()) {
-                entry.live().held().ports().stream()
+                for (int number : entry.live().held().ports().stream()
                         .map(Held.Port::number)
                         .distinct()
-                        .filter(holders::containsKey)
-                        .forEach(number ->
-                                holders.getOrDefault(number, new ArrayList<>()).add(entry));
+                        .toList()) {
+                    List<Entry> ofPort = holders.get(number);
+                    if (ofPort != null) {
+                        ofPort.add(entry);
+                    }
+                }
             }
         }
-        holders.values().stream()
-                .filter(members -> members.size() > 1)
-                .forEach(members -> problem.addSet(SiblingSet.limited(Roster.itemsOf(members), null, 1, false)));
+        for (List<Entry> members : holders.values()) {
+            if (members.size() > 1) {
+                problem.addSet(SiblingSet.limited(Roster.itemsOf(members), null, 1, false));
+            }
+        }
     }
 
     /**
