@@ -11,31 +11,30 @@ jobs:
     timeout-minutes: 45
     permissions: { contents: write }
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - name: The tag names the version
         run: grep -qxF "  <version>${GITHUB_REF_NAME#v}</version>" pom.xml
       - id: runtime
-        uses: actions/setup-java@v4
+        uses: actions/setup-java@v6
         with: { distribution: temurin, java-version: 25 }
-      - uses: actions/setup-java@v4
+      - uses: actions/setup-java@v6
         with: { distribution: temurin, java-version: 17 }
       - name: Build twice, and compare
         env:
           RUNTIME: ${{ steps.runtime.outputs.path }}
         run: |
-          for folder in "steppe-release-${GITHUB_REF_NAME#v}" again; do
+          for folder in release again; do
             .ci/release "$RUNNER_TEMP/$folder" -Dsteppe.dist.jdk="$RUNTIME" \
               -Dsteppe.repository="$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
           done
-          diff "$RUNNER_TEMP"/{steppe-release-*,again}/SHA256SUMS
-      - name: Publish
-        working-directory: ${{ runner.temp }}
+          diff "$RUNNER_TEMP"/{release,again}/SHA256SUMS
+      - name: Publish the files that SHA256SUMS lists
+        working-directory: ${{ runner.temp }}/release
         env:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}
         run: |
-          folder=steppe-release-${GITHUB_REF_NAME#v}
-          tar -czf "$folder.tar.gz" "$folder"
+          mapfile -t files < <(cut -d ' ' -f 3- SHA256SUMS)
+          guide=$GITHUB_SERVER_URL/$GH_REPO/blob/$GITHUB_REF_NAME/engine/docs/start/install.md
           gh release create "$GITHUB_REF_NAME" --verify-tag --title "Steppe ${GITHUB_REF_NAME#v}" \
-            --notes "$folder.tar.gz has all of these files, the Maven repository and the examples." \
-            "$folder.tar.gz" "$folder"/steppe[-_]* "$folder/SHA256SUMS"
+            --notes "[Install]($guide) says which of these files you need." "${files[@]}" SHA256SUMS

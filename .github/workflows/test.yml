@@ -11,7 +11,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with: { fetch-depth: 0 } # Earlier releases are built from the history.
       - uses: ./.github/actions/as-root
         with: { command: .ci/run }

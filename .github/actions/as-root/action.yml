@@ -6,13 +6,13 @@ runs:
   using: composite
   steps:
     - id: newest
-      uses: actions/setup-java@v5
+      uses: actions/setup-java@v6
       with: { distribution: temurin, java-version: 25 }
-    - uses: actions/setup-java@v5
+    - uses: actions/setup-java@v6
       with: { distribution: temurin, java-version: 17 }
-    - uses: mamba-org/setup-micromamba@v2
+    - uses: mamba-org/setup-micromamba@v3
       with: { init-shell: none, generate-run-shell: false }
-    - uses: actions/cache@v5
+    - uses: actions/cache@v6
       with:
         path: |
           ~/.m2/repository
@@ -30,8 +30,10 @@ runs:
         sudo git config --global safe.directory "$PWD"
         sudo --preserve-env=JAVA_HOME,STEPPE_NEWEST_JDK,STEPPE_LONG_PASSES env "PATH=$PATH" STEPPE_RELEASES="$HOME/releases" \
           MAVEN_OPTS="-Dmaven.repo.local=$HOME/.m2/repository" bash -c "$COMMAND"
-    - if: ${{ failure() }}
-      uses: actions/upload-artifact@v6
+    # Also of a run that passes or times out: the reports have the time of each test.
+    - if: ${{ always() }}
+      uses: actions/upload-artifact@v7
       with:
-        name: reports
+        name: reports-${{ github.run_attempt }}
+        retention-days: 30
         path: "**/target/surefire-reports"

@@ -63,7 +63,7 @@ runs:
         GATE_COMMIT: ${{ github.event.pull_request.head.sha }}
         GH_TOKEN: ${{ inputs.token }}
     - if: always()
-      uses: actions/upload-artifact@v4
+      uses: actions/upload-artifact@v7
       with:
         name: ${{ inputs.name }}
         path: ${{ inputs.name }}
