@@ -182,11 +182,13 @@ final class CapacityMatcher {
     /** Moves hold this of the nodes from now on; {@code changed} are the ordinals for which that is new. */
     void onHolds(@Nullable MoveHold[] holds, BitSet changed) {
         parts.calendar().hold(holds);
-        changed.stream().filter(ordinal -> ordinal < parts.view().nodeCount()).forEach(ordinal -> {
+        for (int ordinal = changed.nextSetBit(0);
+                ordinal >= 0 && ordinal < parts.view().nodeCount();
+                ordinal = changed.nextSetBit(ordinal + 1)) {
             parts.calendar().onNode(ordinal);
             claims.freed(ordinal, parts.view().index());
             reservations.onNode(ordinal);
-        });
+        }
         owners.onHolds(holds, changed);
     }
 

@@ -299,7 +299,9 @@ final class ClaimTable {
             snapshot = NO_CLAIMS;
         } else if (hasChanged()) {
             snapshot = Arrays.copyOf(snapshot, Math.max(snapshot.length, changed.length()));
-            changed.stream().forEach(ordinal -> snapshot[ordinal] = claimOn(ordinal, view));
+            for (int ordinal = changed.nextSetBit(0); ordinal >= 0; ordinal = changed.nextSetBit(ordinal + 1)) {
+                snapshot[ordinal] = claimOn(ordinal, view);
+            }
         }
         changed.clear();
         return snapshot;

@@ -73,7 +73,9 @@ final class DomainChoice {
 
     private Option optionOf(int[] ordinals, boolean isHome) {
         BitSet nodes = new BitSet();
-        Arrays.stream(ordinals).forEach(nodes::set);
+        for (int ordinal : ordinals) {
+            nodes.set(ordinal);
+        }
         Map<Integer, NodeAmounts> taken = new HashMap<>();
         int missingCount = 0;
         long startMs = 0;

@@ -105,7 +105,11 @@ final class ForecastFleet {
         /** How many fit on all nodes together. */
         long total() {
             if (seenCount < 0) {
-                need.feasible.stream().forEach(this::recount);
+                for (int ordinal = need.feasible.nextSetBit(0);
+                        ordinal >= 0;
+                        ordinal = need.feasible.nextSetBit(ordinal + 1)) {
+                    recount(ordinal);
+                }
             } else {
                 stepCount += changes.size() - seenCount;
                 for (int i = seenCount; i < changes.size(); i++) {
@@ -252,13 +256,13 @@ final class ForecastFleet {
     /** The room on the feasible nodes if they were empty. */
     List<Opening> openingsWhenEmpty(Need need) {
         List<Opening> openings = new ArrayList<>();
-        need.feasible.stream().forEach(ordinal -> {
+        for (int ordinal = need.feasible.nextSetBit(0); ordinal >= 0; ordinal = need.feasible.nextSetBit(ordinal + 1)) {
             NodeAmounts capacity = NodeAmounts.capacityOf(view.nodeAt(ordinal).node());
             int count = fittingCount(need, ordinal, capacity, List.of());
             if (count > 0) {
                 openings.add(new Opening(ordinal, count, 0));
             }
-        });
+        }
         return openings;
     }
 
@@ -271,7 +275,7 @@ final class ForecastFleet {
     List<Opening> openings(
             Need need, Map<Integer, List<Run>> planned, @Nullable String staying, int wantedCount, long nowMs) {
         List<Opening> openings = new ArrayList<>();
-        need.feasible.stream().forEach(ordinal -> {
+        for (int ordinal = need.feasible.nextSetBit(0); ordinal >= 0; ordinal = need.feasible.nextSetBit(ordinal + 1)) {
             List<Run> ahead = planned.getOrDefault(ordinal, List.of());
             List<Run> onNode = ahead.isEmpty() && staying == null ? runs.get(ordinal) : merged(ordinal, ahead, staying);
             NodeAmounts room = free[ordinal];
@@ -297,7 +301,7 @@ final class ForecastFleet {
                     count += moreCount;
                 }
             }
-        });
+        }
         openings.sort(Comparator.comparingLong(Opening::timeMs));
         return openings;
     }

@@ -7,6 +7,7 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Blockage;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.planner.GatedJob;
 import dev.steppe.planner.KeptTimeLimits;
 import dev.steppe.planner.QueueOrder;
@@ -99,9 +100,11 @@ final class QueueEntry {
             job.groups().forEach(group -> counts.put(group.name(), group.count()));
             return counts;
         }
-        blocked.failures().stream()
-                .filter(each -> !KeptTimeLimits.isOnlyReasonOf(each))
-                .forEach(each -> counts.merge(each.group(), Math.max(1, each.unplacedCount()), Integer::sum));
+        for (GroupFailure failure : blocked.failures()) {
+            if (!KeptTimeLimits.isOnlyReasonOf(failure)) {
+                counts.merge(failure.group(), Math.max(1, failure.unplacedCount()), Integer::sum);
+            }
+        }
         if (!counts.isEmpty() && job.isGang()) {
             // The evaluation does not count the allocations that found a node, and were dropped with the others.
             JobVersion version = Objects.requireNonNull(view.job(key()));

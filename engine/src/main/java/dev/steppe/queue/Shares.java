@@ -86,7 +86,9 @@ final class Shares {
         private Arena(Supplier<IntPredicate> rule, BitSet nodes) {
             this.rule = rule;
             this.nodes = nodes;
-            nodes.stream().forEach(ordinal -> count(ordinal, view, 1));
+            for (int ordinal = nodes.nextSetBit(0); ordinal >= 0; ordinal = nodes.nextSetBit(ordinal + 1)) {
+                count(ordinal, view, 1);
+            }
             distinct.add(this);
         }
 
