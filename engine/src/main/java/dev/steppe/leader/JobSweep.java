@@ -16,9 +16,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the jobs that need an evaluation and have none; see {@code engine/docs/jobs/convergence.md}, The sweep. It
- * paces the slices that a {@link JobExaminer} plans, one at a time, and judges their findings. Owned by the leader
- * agent; time is log time.
+ * Finds the jobs that need an evaluation and have none; see {@code engine/docs/jobs/jobs.md#the-sweep}. It paces the
+ * slices that a {@link JobExaminer} plans, one at a time, and judges their findings. Owned by the leader agent; time is
+ * log time.
  *
  * <p>A pass covers every job, whatever has changed, so the sweep relies on nothing that creates evaluations. A finding
  * counts only if a later pass repeats it and no planner has had the job in between: an evaluation may be on its way.

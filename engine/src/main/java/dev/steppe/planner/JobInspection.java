@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Asks the planner what one more evaluation of a job would do, and changes nothing; see
- * {@code engine/docs/jobs/convergence.md}. The results depend only on the view. Used by one thread.
+ * {@code engine/docs/jobs/jobs.md}. The results depend only on the view. Used by one thread.
  */
 public final class JobInspection {
     private final StateView view;

@@ -33,19 +33,7 @@ import org.jspecify.annotations.Nullable;
  * Runs the parts, and writes their document; see {@code engine/docs/measure/bench.md}. The parts take turns, so that a
  * disturbance spoils one run of several parts instead of all runs of one. A part that fails does not stop the others.
  *
- * <p>The document, {@code steppe/bench/v1}:
- *
- * <ul>
- *   <li>{@code suite}, {@code runs}, {@code seed} and {@code command} repeat the options. {@code environment} describes
- *       build, machine and JVM, {@code checks} are those of {@code doctor}, and {@code warnings} are sentences.
- *   <li>Each of {@code parts} has a {@code name}, its {@code commands}, an {@code error} or null, and
- *       {@code othersPct}: the highest load of other processes in a run, with the kernel's threads and the time that a
- *       host steals; null without Linux's {@code /proc}. {@code details} is the document of its median run.
- *   <li>Each of a part's {@code figures} has a {@code name}, the median as {@code value}, {@code min}, {@code max}, all
- *       {@code values}, and whether {@code higher} or {@code lower} is {@code better}. Those with {@code main} decide a
- *       comparison. A score of JMH is in microseconds or per second, and so is its {@code scoreError}, the largest of
- *       all runs.
- * </ul>
+ * <p>{@code engine/docs/reference/reports.md#bench} lists the fields of the document.
  */
 public final class Suite {
     /** Of all processors. The kernel's own threads take a few percent while the disk is busy. */

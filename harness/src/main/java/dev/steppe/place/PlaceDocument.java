@@ -27,28 +27,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of {@code steppe place} as a JSON document. Every list and map is present, even if empty.
  *
- * <ul>
- *   <li>{@code status} is the evaluation's final status; {@code complete} does not mean that everything was placed.
- *   <li>{@code placements} has each new allocation: its {@code name}, {@code group}, {@code jobVersion} and
- *       {@code canary} flag; its {@code nodeId}, {@code nodeName} and {@code score}; its assigned {@code ports},
- *       {@code cores} and {@code devices}; and the allocations that it {@code preempted}. {@code previousAllocation},
- *       {@code rescheduled} and {@code rescheduleTracker} describe its predecessor and the earlier attempts.
- *   <li>{@code stops} have the codes of {@code engine/docs/measure/place.md#stops}.
- *   <li>{@code inPlace} lists allocations that continue under the new version. {@code disconnects} and
- *       {@code reconnects} list allocations whose node fell silent or returned.
- *   <li>{@code attributeUpdates} lists failed allocations that are replaced later, and {@code annotated} failed
- *       allocations whose replacement found no node.
- *   <li>{@code deployment} is the deployment that was created or has new goals, or null. {@code deploymentUpdates} has
- *       the {@code id}, {@code status} and {@code description} of deployments whose status changed.
- *   <li>{@code newEvaluations} lists the evaluations that were created, also for preempted jobs. A {@code followUp}
- *       names such an evaluation by its {@code ref}.
- *   <li>For each group, {@code desiredUpdates} counts the changes, and {@code queued} the missing allocations.
- *       {@code remedies} suggests the smallest change that would help, and with {@code --explain}, {@code explain}
- *       rates every ready node.
- *   <li>{@code failedGroups} covers the ready nodes of the job's datacenters and pool. {@code NodesFiltered} are not
- *       feasible, for the reasons in {@code ConstraintFiltered}. {@code NodesExhausted} lack the capacity in
- *       {@code DimensionExhausted}. {@code ResourcesExhausted} is the missing allocations' total demand.
- * </ul>
+ * <p>{@code engine/docs/reference/reports.md#place} lists its fields.
  */
 public final class PlaceDocument {
     private static final double MILLIONTHS = 1_000_000.0;

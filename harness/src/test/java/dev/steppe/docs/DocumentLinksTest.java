@@ -28,6 +28,7 @@ final class DocumentLinksTest {
     private static final Pattern LINK = Pattern.compile("]\\(([^)\\s:#]*)(?:#([^)\\s]+))?\\)");
     private static final Pattern CITATION =
             Pattern.compile("((?:engine|harness|raft-log|benchmarks)/[\\w/-]+\\.md)(?:#([\\w-]+))?");
+    private static final Pattern ABOUT_THE_CODE = Pattern.compile("^engine/(DESIGN\\.md|docs/(internals|embed)/)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ +(.+)$");
     private static final Pattern ANCHOR = Pattern.compile("<a id=\"([^\"]+)\">");
 
@@ -91,6 +92,23 @@ final class DocumentLinksTest {
             }
         }
         assertEquals(Set.of(), broken);
+    }
+
+    /** A rule or a field belongs on the page. Examples are programs to read, and the internals are about the code. */
+    @Test
+    void noPageSendsAUserIntoTheSource() throws IOException {
+        Set<String> links = new TreeSet<>();
+        for (Path page : files(".md")) {
+            String name = ROOT.relativize(page).toString();
+            if (!ABOUT_THE_CODE.matcher(name).find()) {
+                LINK.matcher(Files.readString(page))
+                        .results()
+                        .map(link -> link.group(1))
+                        .filter(target -> target.endsWith(".java") && !target.contains("examples/"))
+                        .forEach(target -> links.add(name + " refers to " + target));
+            }
+        }
+        assertEquals(Set.of(), links);
     }
 
     @Test

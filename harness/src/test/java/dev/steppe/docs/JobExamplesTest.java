@@ -38,15 +38,16 @@ import picocli.CommandLine;
 /**
  * Runs the examples of the pages on jobs. An example is a job file, and the block of commands that directly follows it;
  * without one, the job is just submitted. Jobs of {@code raw_exec} run as processes, and others on simulated nodes.
+ * {@link TranscriptsTest} runs the jobs that a transcript names.
  */
 @StartsProcesses
 final class JobExamplesTest {
     private static final Path PAGES = Path.of("../engine/docs/jobs");
-    private static final Pattern EXAMPLE =
-            Pattern.compile("```hcl\n(job \"([\\w-]+)\"[^\n]*\n(?s:.*?))```\n(?:\n```sh\n((?s:.*?))```)?");
+    private static final Pattern EXAMPLE = Pattern.compile(
+            "```hcl\n((?:variable .*\n+)*job \"([\\w-]+)\"[^\n]*\n(?s:.*?))```\n(?:\n```sh\n((?s:.*?))```)?");
     private static final Pattern COMMAND = Pattern.compile("(?m)(?:^|`)steppe ([^`\n]+)");
     /** These commands are repeated until the region has caught up with the page. */
-    private static final Set<String> AWAITING = Set.of("logs", "info", "release");
+    private static final Set<String> AWAITING = Set.of("logs", "info");
 
     private static final String MACHINE = """
         server { enabled = true }
@@ -94,6 +95,11 @@ final class JobExamplesTest {
         assertFalse(before.contains("\n#") || before.contains("```"), page + " does not begin with its job file");
 
         for (MatchResult example : examples) {
+            if (Pattern.compile("(?m)^\\$ steppe job run .*\\b" + example.group(2) + "\\.hcl")
+                    .matcher(text)
+                    .find()) {
+                continue;
+            }
             Path home = Files.createDirectory(directory.resolve(example.group(2)));
             if (example.group(1).contains("raw_exec")) {
                 runOnThisMachine(example, home);
@@ -140,9 +146,8 @@ final class JobExamplesTest {
         List<String> unknown = new ArrayList<>();
         int commandCount = 0;
         for (String page : pages()) {
-            for (MatchResult line : COMMAND.matcher(Files.readString(PAGES.resolve(page)))
-                    .results()
-                    .toList()) {
+            String text = Files.readString(PAGES.resolve(page)).replaceAll("(?s)```console\n.*?```", "");
+            for (MatchResult line : COMMAND.matcher(text).results().toList()) {
                 commandCount++;
                 try {
                     steppe.parseArgs(line.group(1)
@@ -162,37 +167,20 @@ final class JobExamplesTest {
     }
 
     private static void runOnThisMachine(MatchResult example, Path home) throws Exception {
-        submitDependencies(example, home, machineAddress);
         follow(example, home, machineAddress);
         new ApiClient(machineAddress)
                 .await("/v1/allocations", rows -> hasAllocation(rows, example.group(2), Set.of("complete")));
     }
 
-    /** The jobs that the example awaits are copies of it without that line. */
-    private static void submitDependencies(MatchResult example, Path home, String address) throws IOException {
-        Pattern awaited = Pattern.compile(".*after \\{ success = \\[\"(.*)\"].*\n");
-        for (MatchResult line : awaited.matcher(example.group(1)).results().toList()) {
-            for (String job : line.group(1).split("\", \"")) {
-                String copy = example.group(1).replace(line.group(), "").replace(example.group(2), job);
-                Files.writeString(home.resolve(job + ".hcl"), copy);
-                run("steppe job run -detach " + job + ".hcl", home, address);
-            }
-        }
-    }
-
     private static void runOnSimulatedNodes(MatchResult example, Path home) throws Exception {
-        List<String> regions = example.group(1).contains("multiregion") ? List.of("east", "west") : List.of("global");
-        try (CheckedAgent agent =
-                new CheckedAgent(new DevOptions(regions, false, 3, 0, home), JobExamplesTest::equipped)) {
+        DevOptions options = new DevOptions(List.of("global"), false, 3, 0, home);
+        try (CheckedAgent agent = new CheckedAgent(options, JobExamplesTest::equipped)) {
             follow(example, home, agent.address());
-            for (String region : regions) {
-                agent.api(region)
-                        .await(
-                                "/v1/allocations",
-                                rows -> hasAllocation(rows, example.group(2), Set.of("running", "complete")));
-                agent.api(region)
-                        .await("/v1/queue", queue -> queue.findValues("JobID").isEmpty());
-            }
+            agent.api()
+                    .await(
+                            "/v1/allocations",
+                            rows -> hasAllocation(rows, example.group(2), Set.of("running", "complete")));
+            agent.api().await("/v1/queue", queue -> queue.findValues("JobID").isEmpty());
         }
     }
 
@@ -209,7 +197,6 @@ final class JobExamplesTest {
                 .attributes(attributes)
                 .equipment(equipment)
                 .build()
-                .withAmount("mbit", 1_000)
                 .withMeta("rack", "r1");
     }
 

@@ -8,14 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.cli.CommandRun;
 import dev.steppe.cli.SteppeMain;
-import dev.steppe.gate.StandInJmh;
 import dev.steppe.gate.compare.GateConfigFile;
 import dev.steppe.processes.StartsProcesses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -25,7 +23,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
-/** Every command on the pages about measuring is understood, and the first example of each page runs. */
+/**
+ * Every command on the pages about measuring is understood, and the first example of each page runs, unless
+ * {@link TranscriptsTest} plays it.
+ */
 @StartsProcesses
 final class MeasurePagesTest {
     private static final Path PAGES = Path.of("../engine/docs/measure");
@@ -37,7 +38,6 @@ final class MeasurePagesTest {
     private List<List<String>> commands(String page) throws IOException {
         return PageShell.blocks(PAGES.resolve(page)).stream()
                 .flatMap(String::lines)
-                .map(line -> line.replace("java -jar steppe-gate.jar", "steppe gate"))
                 .map(line -> WORD.matcher(line)
                         .results()
                         .skip(1)
@@ -53,7 +53,7 @@ final class MeasurePagesTest {
             case "pods.csv" -> "src/test/resources/traces/small-pods.csv";
             case "jobs.swf" -> "src/test/resources/traces/small-jobs.swf";
             case "/var/lib/steppe" -> directory.toString();
-            case "base.jar", "head.jar", "load-report", "swf-report" ->
+            case "base.jar", "head.jar", "load-report" ->
                 directory.resolve(word).toString();
             default -> word.startsWith("harness/") ? "../" + word : word;
         };
@@ -71,7 +71,8 @@ final class MeasurePagesTest {
             for (Path file : files.toList()) {
                 String page = file.getFileName().toString();
                 if (page.endsWith(".md")) {
-                    assertFalse(commands(page).isEmpty(), page);
+                    assertFalse(
+                            commands(page).isEmpty() && !Files.readString(file).contains("```console"), page);
                     for (List<String> words : commands(page)) {
                         assertDoesNotThrow(() -> line.parseArgs(words.toArray(String[]::new)), page + ": " + words);
                     }
@@ -83,9 +84,7 @@ final class MeasurePagesTest {
     @ParameterizedTest
     @CsvSource({
         "demo.md,     0, --speed 200 --servers 1",
-        "demo.md,     1, --seed 1",
         "replay.md,   0, --rounds 1",
-        "replay.md,   1, --count 4",
         "sim.md,      0, --seed 1 --seconds 1",
         "load.md,     4, --seed 1 --replicas 1 --warm-up 0"
     })
@@ -103,28 +102,8 @@ final class MeasurePagesTest {
     }
 
     @Test
-    void gateFailsASlowerBuild() throws Exception {
-        StandInJmh.jar(directory.resolve("base.jar"), Map.of("a.B.copy", "1000"));
-        StandInJmh.jar(directory.resolve("head.jar"), Map.of("a.B.copy", "1100"));
-        // Processor time alone, since the machine that runs this test may be busy.
-        Path config = Files.writeString(
-                directory.resolve("config.json"), "{\"measure\": \"times\", \"clock\": \"cpu\", \"pairs\": 2}");
-        List<String> words = commands("gate.md").get(0);
-        int last = words.size() - 1;
-        Path out = directory.resolve(words.get(last));
-        CommandRun.of(words.subList(0, last), out, "--config", config).endedWith(3);
-        assertTrue(Files.readString(out.resolve("summary.md")).contains("a.B.copy"));
-    }
-
-    @Test
     void gateReadsTheConfiguration() {
         assertDoesNotThrow(() -> GateConfigFile.read(block("gate.md", "json")));
-    }
-
-    @Test
-    void placeSuggestsARemedy() throws IOException {
-        CommandRun run = CommandRun.of(commands("place.md").get(0)).endedWith(2);
-        assertTrue(run.out().contains("404 MiB"), run.out());
     }
 
     @Test

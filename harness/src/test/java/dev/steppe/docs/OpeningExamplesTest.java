@@ -15,6 +15,7 @@ import dev.steppe.waiting.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.MatchResult;
@@ -29,8 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /**
- * Every page for operators has an example before its first section. One agent runs with the settings of all these
- * examples, and receives all their commands.
+ * Every page for operators has a transcript, which {@link TranscriptsTest} plays, or an example before its first
+ * section. One agent runs with the settings of all these examples, and receives all their commands.
  */
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @StartsProcesses
@@ -44,9 +45,6 @@ final class OpeningExamplesTest {
     private static final String HEAP_PAGE = "memory.md";
 
     private static final String TOKEN_PAGE = "access.md";
-
-    /** Its file is no setting of an agent. */
-    private static final String QUOTA_PAGE = "quotas.md";
 
     private static final Pattern COMMAND = Pattern.compile("(?m)(?:^|\\| )steppe (.+)");
 
@@ -106,7 +104,7 @@ final class OpeningExamplesTest {
     private Path saveFiles() throws IOException {
         Path settings = Files.createDirectory(directory.resolve("settings"));
         for (String page : pages()) {
-            Path file = page.equals(QUOTA_PAGE) ? directory.resolve("team.hcl") : settings.resolve(page + ".hcl");
+            Path file = settings.resolve(page + ".hcl");
             Files.writeString(file, examples(page, "hcl").replace("/var/lib/steppe", directory + "/data"));
         }
         return settings;
@@ -127,15 +125,12 @@ final class OpeningExamplesTest {
 
         for (String page : pages()) {
             if (!page.equals(HEAP_PAGE) && !page.equals(TOKEN_PAGE)) {
-                shell.run(examples(page, "sh").replace("NODE", node));
+                shell.run(examples(page, "sh"));
             }
         }
 
         JsonNode row = get("/v1/node/" + node).json();
         assertEquals("r1", row.at("/Meta/rack").asText());
-        assertEquals("eligible", row.at("/SchedulingEligibility").asText());
-        assertTrue(row.path("LastDrain").isObject(), row.toString());
-        assertEquals("team", get("/v1/namespace/shop").json().at("/Quota").asText());
         assertTrue(get("/v1/regions").text().contains("west"));
         assertTrue(Files.readString(directory.resolve("data/audit/audit.log")).contains("/v1/system/gc"));
         assertNotEquals(
@@ -148,12 +143,18 @@ final class OpeningExamplesTest {
     }
 
     private static List<String> pages() throws IOException {
+        List<String> pages = new ArrayList<>();
         try (Stream<Path> files = Files.list(PAGES)) {
-            return files.map(file -> file.getFileName().toString())
-                    .filter(name -> name.endsWith(".md") && !RUN_ELSEWHERE.contains(name))
-                    .sorted()
-                    .toList();
+            for (Path file : files.sorted().toList()) {
+                String name = file.getFileName().toString();
+                if (name.endsWith(".md")
+                        && !RUN_ELSEWHERE.contains(name)
+                        && !Files.readString(file).contains("```console")) {
+                    pages.add(name);
+                }
+            }
         }
+        return pages;
     }
 
     /** The blocks of that language before the page's first section, as one text. */

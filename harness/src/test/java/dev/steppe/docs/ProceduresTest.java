@@ -65,7 +65,7 @@ final class ProceduresTest {
     void aDrainAQuotaAndARebalancing() throws Exception {
         String node = api.read("/v1/nodes").at("/0/ID").asText();
         Files.writeString(directory.resolve("team.hcl"), block("quotas.md", "hcl"));
-        shell.run(block("quotas.md", "sh"));
+        shell.run("steppe quota apply team.hcl; steppe namespace apply -quota team shop");
         shell.run("steppe node drain -enable -deadline 10m " + node);
         Set<ProcessHandle> tasks = awaitTasks();
 

@@ -66,6 +66,7 @@ final class ReferenceExamplesTest {
         "evaluations, 0, job-register",
         "feasibility, 2, exhausted: memory",
         "preemption, 0, service     on",
+        "reports, 2, failedGroups",
         "scheduler-configuration, 0, spread",
         "scoring, 2, SCORE"
     })

@@ -8,7 +8,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a job is as its specification wants, and if not, what it waits for ({@code engine/docs/jobs/convergence.md}).
+ * Whether a job is as its specification wants, and if not, what it waits for ({@code engine/docs/jobs/jobs.md}).
  * Immutable.
  */
 public final class JobState {

@@ -40,6 +40,9 @@ final class QueueCommand extends RemoteCommand {
             text.table(
                     List.of("POOL", "PLACE", "JOB", "PRIORITY", "ALLOCATIONS", "RESERVED NODES", "START", "WAITS FOR"),
                     queue.jobs().stream().map(QueueCommand::job).toList());
+            if (queue.demand().isEmpty()) {
+                return;
+            }
             text.line("");
             boolean hasAmounts = queue.demand().stream().anyMatch(demand -> demand.amounts() != null);
             String others = hasAmounts ? "DEVICES AND AMOUNTS" : "DEVICES";

@@ -8,24 +8,7 @@ import dev.steppe.demo.DemoReport;
 /**
  * The demo's report as a JSON document.
  *
- * <p>{@code servers} is the number of servers in a region. {@code timing} describes each region's log: its leader's
- * {@code broadcastP50Us}, {@code broadcastP99Us} and {@code broadcastP999Us}, the {@code ratio} of the last to
- * {@code electionTimeoutMs}, and the {@code elections} that it started. {@code rollouts} has these fields for each
- * version:
- *
- * <ul>
- *   <li>{@code outcome}: {@code successful} in all regions, {@code held} if some remain blocked, or else
- *       {@code failed}.
- *   <li>{@code submitMs}: the time until the submission was answered.
- *   <li>{@code startOrder}, and {@code maxRunningSeen}: the most regions that ran at once.
- *   <li>{@code roundTrips}: the most requests that a region answered before it started.
- *   <li>{@code regions}: each deployment's {@code status} and {@code statusDescription}, and its {@code desired},
- *       {@code placed}, {@code healthy} and {@code unhealthy} allocations, also in {@code groups}. {@code pendingAtMs},
- *       {@code runningAtMs}, {@code blockedAtMs} and {@code endedAtMs} count from the submission, and are null for a
- *       status that was not reached. After a rollback, {@code jobVersion} differs from {@code specVersion}, the version
- *       whose specification runs, and {@code revertStatus} is the status of the rollback's deployment; otherwise it is
- *       null.
- * </ul>
+ * <p>{@code engine/docs/reference/reports.md#demo} lists its fields.
  */
 final class DemoDocument {
     private final DemoReport report;

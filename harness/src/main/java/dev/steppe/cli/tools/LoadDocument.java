@@ -18,56 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The report of a load run as a JSON document. {@code engine/docs/measure/load.md#results} explains the stages.
  *
- * <ul>
- *   <li>{@code submitted}, {@code placed} and {@code unplaced} count allocations. {@code elapsedMs} and
- *       {@code placementsPerSecond} cover the time from the first submission to the last apply.
- *   <li>Each of {@code stages} has {@code name}, {@code count}, {@code meanUs}, {@code p50Us}, {@code p90Us},
- *       {@code p99Us}, {@code p999Us} and {@code maxUs}.
- *   <li>{@code cpuSeconds}, {@code heapUsedMb}, {@code maxPauseMs} and the garbage collector's {@code pauses}
- *       ({@code count}, {@code totalMs}, {@code maxMs}) cover the whole process. {@code clientCpuSeconds} is the share
- *       of the simulated clients and the submitter.
- *   <li>{@code cpuUsPerPlacement} divides the processor time among {@code leader}, {@code followers}, {@code network}
- *       (the event loop for requests, which all servers share), {@code api}, {@code clients}, {@code compiler},
- *       {@code collector} and {@code other}.
- *   <li>{@code operation} has the {@code name} and {@code count} of the profile's operations, and their means:
- *       {@code logEntries}, {@code elapsedUs}, {@code leaderCpuUs}, the allocated {@code leaderBytes} and, through
- *       HTTP, {@code apiCpuUs} and {@code apiBytes}. In {@code backlog} and {@code services}, only this field excludes
- *       the submissions between rounds, and a job's wait in the queue or for its turn.
- *   <li>{@code via}, {@code count}, {@code clients}, {@code waiting} and {@code deployments} repeat the options, the
- *       last two only in their profiles.
- *   <li>{@code arrivals.shape} is {@code accepted}, {@code steady}, {@code burst}, {@code trace} or {@code closed}.
- *   <li>{@code plans} counts all plans. {@code plansRejected} and {@code conflictPct} count the plans that lost a race
- *       wholly or partly.
- *   <li>{@code logBytesPerPlacement}, {@code forces} and {@code forcePerPlacement} show what the leader wrote, and how
- *       often it waited for its disk.
- *   <li>{@code broadcastP999Us}, {@code electionTimeoutMs} and {@code elections} show how close the group came to an
- *       election.
- *   <li>{@code violations} counts the violated invariants, and {@code stateHash} is equal on all servers. Runs with an
- *       equal {@code environment.fingerprint} are comparable.
- *   <li>{@code cold} and {@code warm} each have {@code placed}, {@code elapsedMs}, {@code placementsPerSecond},
- *       {@code cpuUsPerPlacement} and {@code stages}, or are null if there was no such phase. {@code cold} covers all
- *       that was placed, the warm-up included, until the JIT compiler had used less than 5% of the processor time in
- *       each of three seconds. {@code compilerQuietAfterMs} is the JVM's age then, or null.
- *   <li>{@code slo}, with that option, has the {@code objective}, the measured percentile as {@code objectiveUs}, and
- *       {@code kept}.
- *   <li>{@code ramp} has the {@code objective}, the {@code steps}, and {@code kneePerSecond}, which is null if no rate
- *       met the objective.
- * </ul>
- *
- * <p>The profile {@code mixed} has {@code jobs} and {@code jobsPerSecond} in place of {@code count}, {@code submitted}
- * and {@code unplaced}, and its {@code placed} includes the allocations of updates and drains. Its field {@code mixed}
- * counts each job once, as {@code placed}, {@code waitingForQuota}, {@code waitingForNodes} or {@code periodic}, and
- * {@code updates} and {@code nodeEvents} apart.
- *
- * <p>With {@code --address}, the document has those fields that can be measured from outside. {@code placed} is read
- * from the summaries of the jobs, and {@code environment} describes the machine of the command. It adds:
- *
- * <ul>
- *   <li>{@code address}; {@code jobs} and {@code jobsPerSecond}, which count accepted submissions; and each stage's
- *       {@code source}, {@code submitter} or {@code servers}.
- *   <li>{@code serversMeasured}, the number of servers whose metrics were read. {@code cpuUsPerPlacement} has their
- *       whole processes, as {@code leader} and {@code followers}.
- * </ul>
+ * <p>{@code engine/docs/reference/reports.md#load} lists its fields.
  */
 final class LoadDocument {
     private final LoadReport report;

@@ -9,24 +9,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The report of a replay, as text or as a JSON document. {@code openb} and {@code azure} have these fields:
- *
- * <ul>
- *   <li>{@code pods}, {@code placed} and {@code rejected} count pods or virtual machines. {@code gpuTotalMilli} is all
- *       GPUs, in thousandths.
- *   <li>{@code curve} has the {@code allocatedPct} of the GPUs (for Azure, CPUs) at each requested {@code arrivedPct}.
- *   <li>{@code policy} ranks the nodes. For {@code fgd}, {@code requestMix} is where it learns the typical requests.
- *   <li>{@code decisions} counts the planner's results, and {@code planConflicts} the plans that were repeated.
- *       {@code decisionP50Ns} and {@code decisionP99Ns} time one decision.
- *   <li>{@code decisionsPerCpuSecond} includes all work, and {@code plannerDecisionsPerCpuSecond} only the planner's.
- *   <li>{@code violations} and {@code stateHash} are as in {@link LoadDocument}. Equal seeds have an equal hash.
- *   <li>Only {@code azure} has {@code orders} (groups of machines ordered together), {@code left} (machines that
- *       ended), {@code cpuTotal} and {@code elapsedMs}.
- * </ul>
- *
- * <p>{@code queue} prints {@code runs}. Each has {@code reserveAfterMs}, which is null without reservations, and
- * {@code cpuUsedPct}, the mean use between the first and last arrival. Its {@code waits} have, for each size in
- * {@code vcpus}, the number of {@code jobs} and their {@code meanS}, {@code p50S}, {@code p99S} and {@code maxS}.
+ * The report of a replay, as text or as a JSON document. {@code engine/docs/reference/reports.md#replay} lists its
+ * fields.
  */
 final class ReplayDocument {
     /** Where the {@code fgd} policy gets its expected mix of requests from. */

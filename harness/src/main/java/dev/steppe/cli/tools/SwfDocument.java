@@ -19,21 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The document of {@code replay swf}, {@code steppe/replay-swf/v1}.
  *
- * <ul>
- *   <li>{@code log}, {@code nodes}, {@code processorsPerNode} and {@code exactEstimates} describe the input. Of its
- *       {@code usableJobs}, {@code jobs} were played, beginning with number {@code first}.
- *   <li>{@code leftOut} counts the other {@code jobs} of the whole log by {@code cause}, with a {@code text} for people
- *       and the {@code firstLine}.
- *   <li>Each of {@code runs} has a {@code name}, {@code meanWaitS}, {@code meanBoundedSlowdown}, {@code maxWaitS},
- *       {@code meanWideWaitS} (null without wide jobs) and {@code usedPct} (null if all jobs come at once).
- *   <li>A run's {@code percentiles} have the {@code waitS} at each {@code pct}. Its {@code widths} have {@code jobs},
- *       {@code meanWaitS} and {@code maxWaitS} for each number of {@code nodes}, rounded up to a power of two or to the
- *       fleet. With {@code --users}, its {@code users} have the same for each {@code user}, and {@code weights} lists
- *       those that were given.
- *   <li>The {@code scheduler} of the last run is {@code easy}. The others are {@code steppe}, and also have
- *       {@code reserveAfterMs} (null = never), {@code reserveByPriority}, {@code smallFirstMs},
- *       {@code shareHalfLifeMs}, the {@code command} that sets these, {@code cpuUsPerJob} and {@code entriesPerJob}.
- * </ul>
+ * <p>{@code engine/docs/reference/reports.md#replay-swf} lists its fields.
  */
 final class SwfDocument {
     private static final List<Double> PERCENTILES =

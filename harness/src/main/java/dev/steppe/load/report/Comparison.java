@@ -11,11 +11,7 @@ import java.util.stream.Collectors;
 /**
  * The verdict on two runs. What makes the comparison unfair comes before the verdict, in every form.
  *
- * <p>The document has {@code comparable}, the {@code differences}, and a {@code verdict}: {@code better},
- * {@code worse}, {@code mixed}, {@code same} or {@code unknown}. Each of its {@code figures} has a {@code part} or a
- * {@code phase}, a {@code name}, {@code first}, {@code second}, their {@code ratio}, and the {@code change}, which is
- * {@code unknown} if it is unclear or a report lacks the figure. For {@code bench}, more than ten points in the load of
- * other processes count among the differences.
+ * <p>{@code engine/docs/reference/reports.md#a-comparison} lists the fields of the document.
  *
  * @param mainFigures decide the verdict
  * @param figures all of them, for the document

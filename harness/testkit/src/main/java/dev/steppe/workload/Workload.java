@@ -26,42 +26,8 @@ import java.util.stream.IntStream;
  * NodeEvent event = workload.nodeEvent(0, 5_000);
  * }</pre>
  *
- * <p>The features {@code AMOUNTS}, {@code LIMITS} and {@code DEPENDENCIES} are not part of {@link #mixed}. These values
- * are drawn from traces:
- *
- * <ul>
- *   <li>CPU, memory and GPUs of a node, from the 1,213 nodes of Alibaba's trace.
- *   <li>GPUs, CPU and memory of a task with GPUs, from its default list of pods, in steps of a quarter GPU.
- *   <li>CPU and memory of other tasks, and the count of a group, from the orders in the {@code dev} table of Azure's
- *       trace: machines of one size that start together.
- *   <li>The run time of a batch job, from the lifetimes of those machines, up to the end of the table.
- * </ul>
- *
- * <p>The rest is assumed:
- *
- * <ul>
- *   <li>Nodes: a CPU has 1,000 MHz and 10,000 MiB of disk. One node in nine has its GPUs, and the others have the same
- *       sizes without them. Racks have 40 nodes, in two datacenters. Each node has a meta value of its own.
- *   <li>Pools: {@code gpu} has the nodes and jobs with GPUs. {@code batch} has a ninth of the nodes and 16% of the
- *       other batch jobs, and spreads them.
- *   <li>Kinds of jobs: 25% services, 3% all-at-once jobs of up to 16 allocations a group, 1% hourly jobs, and one
- *       system and one sysbatch job in 10,000; the rest are batch jobs. 2% need GPUs, for up to four allocations.
- *   <li>Sizes: a task requests from a quarter to all of the CPU and of the memory in the trace. Arguments and
- *       environment are its own.
- *   <li>Services: 80% have ports, 20% canaries, 20% a sidecar and 10% two groups. Half of those with several
- *       allocations have a spread.
- *   <li>Updates: 70% replace the allocations, 20% change the count, and 10% change only the job's meta.
- *   <li>Constraints: 30% of the jobs have one, and about 10% name a datacenter.
- *   <li>Priorities: 20 to 50 for batch jobs, 50 to 80 for services, 90 for system and sysbatch jobs. All types preempt.
- *       A job reserves nodes after a minute.
- *   <li>Namespaces: {@code default} has 40% of the jobs, {@code shop} 30% and weight 4, {@code data} 20% and weight 2,
- *       {@code research} 10%.
- *   <li>Quotas: {@code shop} has one, and {@code data} and {@code research} share another. Each allows 35% of the
- *       fleet.
- *   <li>Volumes: in the default pool, 4% of the groups mount a host volume that a third of the nodes have, and 1% a
- *       shared CSI volume.
- *   <li>Node events: 20% joins, 40% drains and 40% failures. A drained or failed node returns within a minute.
- * </ul>
+ * <p>The features {@code AMOUNTS}, {@code LIMITS} and {@code DEPENDENCIES} are not part of {@link #mixed}.
+ * {@code engine/docs/measure/load.md#sources} lists what is drawn from traces, and what is assumed.
  */
 public final class Workload {
 

@@ -20,37 +20,7 @@ import java.util.stream.Stream;
  * are suspects: unless both builds repeat their count, their benchmarks are measured in a second round, which must
  * agree. Owned by one thread.
  *
- * <p>The rules:
- *
- * <ul>
- *   <li>Counts pass with one pair if they agree within a tenth of their threshold. Otherwise up to 6 pairs follow.
- *   <li>Times get 6 pairs, and up to 12 while nothing decides, or a time is worse with 80% confidence and none is
- *       suspect. A pair is repeated if other processes or guests used over a quarter of the processors. If that
- *       persists, the runner counts as busy, and a time has a verdict only if its whole confidence interval lies 25
- *       points beyond the threshold.
- *   <li>If the whole interval of the typical time is better by more than the threshold, the gate's own counts do not
- *       fail that benchmark. The benchmark's counters still do, and with the clock {@code cpu} so do sleeps, parks and
- *       forces.
- *   <li>A metric is suspect if it worsened beyond its threshold, and the ratio's 95% confidence interval excludes 1. A
- *       suspect count is a regression if each build repeated it within a tenth of the threshold. Any other suspect must
- *       show again in the second round, with an interval that widens with the number of suspects.
- *   <li>A metric is unclear if its variance could hide a change of twice its threshold, and of 3% for a count, 20% for
- *       a mean, or 10% for another time. A benchmark is decided by its {@code bytecodes}, or else by all of its times
- *       except {@code p99.9} and percentiles with too few samples. The result is unclear if a benchmark is undecided,
- *       or if a suspect could not be measured again.
- *   <li>{@code p99} needs 100 samples in each fork, and {@code p99.9} 1,000. With fewer, a percentile is a regression
- *       or unclear. {@code p99.9} is left out if both builds have fewer.
- *   <li>A base that cannot list its benchmarks passes with a note.
- *   <li>JMH allocates too, so 1 MB is added to both sides of a ratio of allocated bytes: for each iteration of a
- *       counted fork, and for each second of a timed fork. Likewise 0.01 is added to sleeps, parks and forces, and the
- *       number of bytecodes to copied bytes; these four are shown only if a build has some.
- * </ul>
- *
- * <p>A counted fork has 2 warm-up and 3 measured iterations, only the first compiler, and the system property
- * {@code steppe.gate.counting}. It leaves out JMH, and all threads while a {@code Setup} or {@code TearDown} method
- * runs. It also leaves out {@code Thread}, {@code Math}, {@code Unsafe}, method handles and a few other classes whose
- * code the JVM replaces, and methods that have no room below the limit of 64 KiB. In the mode {@code ss}, auxiliary
- * counters are for one shot.
+ * <p>{@code engine/docs/measure/gate.md#how-it-decides} has the rules and their numbers.
  */
 public final class GateRun {
     /** A mean of fewer operations is named among the limits. */

@@ -9,19 +9,7 @@ import dev.steppe.gate.compare.GateReport;
 /**
  * A report as the JSON document {@code gate.json}.
  *
- * <ul>
- *   <li>The run has a {@code verdict} ({@code pass}, {@code regression} or {@code unclear}), its {@code reasons}, its
- *       {@code limits}, what is {@code unjudged}, and {@code rounds}, which is 2 if suspects were measured again. A dry
- *       run adds its {@code proposal}.
- *   <li>Each of {@code metrics} has its {@code verdict}, {@code name}, {@code unit}, {@code measure},
- *       {@code threshold}, number of {@code pairs}, and whether {@code lower} or {@code higher} is {@code better}.
- *       {@code base} and {@code head} are geometric means over the forks. {@code ratio}, {@code ciLow} and
- *       {@code ciHigh} are head over base, or null for a base of 0. A percentile or a mean has the fewest
- *       {@code samples} of a fork, if they are known.
- *   <li>{@code failures} have a {@code name} and a {@code reason}. {@code methods} have the {@code benchmark}, the
- *       {@code method}, and its bytecodes in {@code base} and {@code head}. A method of the JDK has its {@code caller}
- *       outside the JDK, if it has one.
- * </ul>
+ * <p>{@code engine/docs/reference/reports.md#gate} lists its fields.
  */
 public final class GateDocument {
     private GateDocument() {}
