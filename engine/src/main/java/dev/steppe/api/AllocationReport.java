@@ -1,9 +1,9 @@
 package dev.steppe.api;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.steppe.base.Required;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.JsonUnlessDefault;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +25,7 @@ public record AllocationReport(
         Allocation.ClientStatus client,
         Allocation.Health health,
         String message,
-        @JsonInclude(JsonInclude.Include.NON_NULL) Allocation.@Nullable Outcome ending) {
+        @JsonUnlessDefault Allocation.@Nullable Outcome ending) {
     /** The longest message. */
     public static final int MESSAGE_MAX_CHARS = 4_096;
 

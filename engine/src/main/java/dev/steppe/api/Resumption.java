@@ -1,9 +1,9 @@
 package dev.steppe.api;
 
-import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import dev.steppe.base.Required;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.placement.JsonFromValue;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +35,7 @@ public record Resumption(EngineAnswer answer, List<JobKey> jobs) {
                 jobs);
     }
 
-    @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+    @JsonFromValue
     static Resumption fromJson(Json json) {
         EngineAnswer answer = json.accepted() != null ? json.accepted() : json.refused();
         answer = answer != null ? answer : json.unknown();

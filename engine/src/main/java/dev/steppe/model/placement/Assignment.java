@@ -1,7 +1,6 @@
 package dev.steppe.model.placement;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonValue;
 import dev.steppe.base.Required;
 import dev.steppe.model.job.Job;
@@ -116,7 +115,7 @@ public final class Assignment {
             int ordinal,
             String nodeId,
             Held held,
-            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean succeeded) {}
+            @JsonUnlessDefault boolean succeeded) {}
 
     @JsonValue
     Json toJson() {

@@ -1,6 +1,5 @@
 package dev.steppe.model.placement;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -93,7 +92,7 @@ public record History(
     public record Tracker(
             List<Attempt> attempts,
             Last last,
-            @JsonInclude(JsonInclude.Include.NON_DEFAULT) int lossCount) {
+            @JsonUnlessDefault int lossCount) {
         /** No attempts. */
         public static final Tracker NONE = new Tracker(List.of(), Last.NEVER);
 

@@ -1,7 +1,6 @@
 package dev.steppe.model.placement;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonValue;
 import dev.steppe.base.Internal;
 import dev.steppe.base.Required;
@@ -137,8 +136,7 @@ public final class RebalanceGoal {
             String measure,
             @Nullable Job job,
 
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            GoalTerms terms) {}
+            @JsonUnlessDefault @Nullable GoalTerms terms) {}
 
     @JsonValue
     Json toJson() {

@@ -1,6 +1,6 @@
 package dev.steppe.model.retention;
 
-import com.fasterxml.jackson.annotation.JsonCreator;
+import dev.steppe.model.placement.JsonFromValue;
 import java.util.Objects;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +58,7 @@ public record Retention(
             long nodeMs,
             @Nullable Long outcomeMs) {}
 
-    @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+    @JsonFromValue
     static Retention fromJson(Json json) {
         return new Retention(
                 json.intervalMs(),

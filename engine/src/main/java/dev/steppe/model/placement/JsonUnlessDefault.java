@@ -1,0 +1,17 @@
+package dev.steppe.model.placement;
+
+import com.fasterxml.jackson.annotation.JacksonAnnotationsInside;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.steppe.base.Internal;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+
+/**
+ * Leaves a field out of JSON if it is null, 0 or false. Stands for an annotation with a value, of which javac warns
+ * every embedder who lacks Jackson.
+ */
+@Internal
+@Retention(RetentionPolicy.RUNTIME)
+@JacksonAnnotationsInside
+@JsonInclude(JsonInclude.Include.NON_DEFAULT)
+public @interface JsonUnlessDefault {}
