@@ -77,6 +77,7 @@ final class ArchitectureTest extends ArchitectureContract {
                 leader           | AGENT         | model.* access applier codec command deadline feasible fsm gateway keyvalue leader.broker leader.job leader.node leader.retention metrics planner queue raft.api raft.api.machine raft.quorum rank rebalance reconcile region region.spi replication runtime server.planning state state.table transport verify
                 multiregion      | DETERMINISTIC | model.* deadline region.spi
                 server           | IO            | *
+                micrometer       | IO            | api metrics
                 """);
     }
 }

@@ -45,6 +45,11 @@ public final class DurationHistogram {
         return bucket == BUCKET_COUNT - 1 ? Long.MAX_VALUE : (bucket - (long) shift * STEP_COUNT + 1) << shift;
     }
 
+    /** Whether collectors store this bound: the powers of two, and the values halfway between them. */
+    public static boolean isCoarse(long boundUs) {
+        return boundUs >> Long.numberOfTrailingZeros(boundUs) <= 3;
+    }
+
     /** The durations in one bucket, without those in lower buckets. */
     public long countIn(int bucket) {
         return slots.getOpaque(bucket);

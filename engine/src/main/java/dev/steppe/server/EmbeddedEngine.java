@@ -34,6 +34,8 @@ import dev.steppe.keyvalue.Quota;
 import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.keyvalue.StopIntent;
 import dev.steppe.leader.node.PendingRegistrations;
+import dev.steppe.metrics.Metered;
+import dev.steppe.metrics.ServerMeter;
 import dev.steppe.model.acl.Capability;
 import dev.steppe.model.acl.Rights;
 import dev.steppe.model.config.ApplyRule;
@@ -96,7 +98,7 @@ import org.jspecify.annotations.Nullable;
  * {@link Engine}. Requests go to the leader ({@link RegionServer#request}); what depends on the state waits for a view
  * with everything that was committed before.
  */
-final class EmbeddedEngine implements Engine {
+final class EmbeddedEngine implements Engine, Metered {
     /** Nodes that are registered by one entry of the log. */
     private static final int NODES_TOGETHER = 256;
 
@@ -715,6 +717,16 @@ final class EmbeddedEngine implements Engine {
     @Override
     public CompletableFuture<EngineAnswer> deleteVolume(String namespace, String id) {
         return propose(new Command.DropVolume(Required.value("namespace", namespace), Required.value("id", id)));
+    }
+
+    @Override
+    public ServerMeter meter() {
+        return server.meter();
+    }
+
+    @Override
+    public String region() {
+        return settings.region();
     }
 
     @Override

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.springframework.test.web.servlet.request.MockMvcRequestBuilders.*;
 
 import dev.steppe.api.*;
+import dev.steppe.micrometer.EngineMetrics;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
@@ -27,14 +28,14 @@ class BuildServiceTest {
     }
 
     @Test
-    void repeatsAFailedBuildAfterItsDelay(@Autowired EngineMeters meters, @Autowired MeterRegistry registry)
+    void repeatsAFailedBuildAfterItsDelay(@Autowired EngineMetrics meters, @Autowired MeterRegistry registry)
             throws Exception {
         send(put("/runners/r1?slots=1"));
         send(put("/builds/first"));
         send(put("/builds/second"));
         assertEquals("[\"first\"]", send(get("/runners/r1")));
         meters.refresh();
-        assertEquals(1, registry.get("steppe_queue_allocations").gauge().value());
+        assertEquals(1, registry.get("steppe.queue.allocations").gauge().value());
 
         send(post("/runners/r1/first?exit=2"));
         send(post("/runners/r1/second?exit=0"));

@@ -39,7 +39,7 @@ public final class Scrape {
         FINE;
 
         private boolean exposes(long boundUs) {
-            return this == FINE || boundUs >> Long.numberOfTrailingZeros(boundUs) <= 3;
+            return this == FINE || DurationHistogram.isCoarse(boundUs);
         }
     }
 
