@@ -74,6 +74,7 @@
     <jackson.version>2.22.4</jackson.version>
     <!-- Has no patch releases. -->
     <jackson-annotations.version>2.22</jackson-annotations.version>
+    <japicmp.version>0.27.0</japicmp.version>
     <jazzer.version>0.24.0</jazzer.version>
     <jcstress.version>0.16</jcstress.version>
     <jctools.version>4.0.7</jctools.version>
@@ -82,6 +83,7 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <jspecify.version>1.0.0</jspecify.version>
     <junit.version>5.14.4</junit.version>
+    <micrometer.version>1.18.0</micrometer.version>
     <netty.version>4.2.20.Final</netty.version>
     <nimbus.version>10.10</nimbus.version>
     <picocli.version>4.7.7</picocli.version>
@@ -129,8 +131,10 @@
     <steppe.test.apart.skip>${skipTests}</steppe.test.apart.skip>
     <!-- When the jars that only tests and the sim command need are made. -->
     <steppe.fixtures.phase>process-test-classes</steppe.fixtures.phase>
-    <!-- When the jars of Javadoc are made. No test needs them, so only the profiles checks, program and release do. -->
+    <!-- When the jars of Javadoc are made. No quick test needs them, so only the profiles checks, program, release and extended do. -->
     <steppe.javadoc.phase>none</steppe.javadoc.phase>
+    <!-- When a program, which has no API, gets a jar of Javadoc that says so. Only in the profile release. -->
+    <steppe.no-api.phase>none</steppe.no-api.phase>
     <!-- JUnit tags. Surefire reads these two names itself, so -Dgroups=… and -DexcludedGroups=… work on the command line. -->
     <groups>smoke | !system</groups>
     <excludedGroups>campaign,extended,${steppe.test.unchecked}</excludedGroups>
@@ -540,7 +544,10 @@
             <!-- Not every member needs a comment; every comment must be right. -->
             <doclint>all,-missing</doclint>
             <failOnWarnings>${steppe.warnings.fail}</failOnWarnings>
-            <excludePackageNames>*.sbe:*.jmh_generated</excludePackageNames>
+            <sourcepath>${project.build.directory}/api-sources</sourcepath>
+            <!-- Where the internal types are that these sources name. -->
+            <additionalOptions>--source-path '${project.build.sourceDirectory}${path.separator}${project.build.directory}/generated-sources/sbe'</additionalOptions>
+            <use>false</use>
             <!-- On the class path, as the compiler has it. -->
             <legacyMode>true</legacyMode>
             <notimestamp>true</notimestamp>
@@ -1051,6 +1058,44 @@
       </build>
     </profile>
     <profile>
+      <!-- A library, which has an overview, gets the Javadoc of its API. -->
+      <id>library</id>
+      <activation>
+        <file>
+          <exists>${basedir}/src/main/javadoc</exists>
+        </file>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>api-sources</id>
+                <phase>${steppe.javadoc.phase}</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <ant antfile="${steppe.root}/.build/api-sources.xml">
+                      <property name="sources" value="${project.build.sourceDirectory}"/>
+                      <property name="api" value="${project.build.directory}/api-sources"/>
+                    </ant>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- A newer compiler needs a newer Error Prone. -->
       <id>newer-jdk</id>
       <activation>
@@ -1117,7 +1162,7 @@
       </build>
     </profile>
     <profile>
-      <!-- For .ci/release: sources and Javadoc of the programs too, which have no API. -->
+      <!-- For .ci/release: sources of the programs too, and the jar of Javadoc on which repositories insist. -->
       <id>release</id>
       <properties>
         <steppe.javadoc.phase>verify</steppe.javadoc.phase>
@@ -1130,7 +1175,20 @@
           </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-javadoc-plugin</artifactId>
+            <artifactId>maven-jar-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>no-api</id>
+                <phase>${steppe.no-api.phase}</phase>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+                <configuration>
+                  <classifier>javadoc</classifier>
+                  <classesDirectory>${steppe.root}/.build/no-api</classesDirectory>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>
@@ -1230,6 +1288,7 @@
       <properties>
         <groups/>
         <excludedGroups/>
+        <steppe.javadoc.phase>verify</steppe.javadoc.phase>
         <steppe.test.timeout>12h</steppe.test.timeout>
         <steppe.test.fork.seconds>0</steppe.test.fork.seconds>
         <steppe.test.jvm/>

@@ -15,6 +15,7 @@
   <description>The program steppe: the agent's command line, operators' commands, demo, load tests and replays.</description>
 
   <properties>
+    <steppe.no-api.phase>verify</steppe.no-api.phase>
     <steppe.main.class>dev.steppe.cli.SteppeMain</steppe.main.class>
     <!-- Most probes are HTTP requests, which would keep a processor busy while a test waits. -->
     <steppe.test.poll.max.ms>40</steppe.test.poll.max.ms>
@@ -153,6 +154,29 @@
     <dependency>
       <groupId>com.code-intelligence</groupId>
       <artifactId>jazzer-junit</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-registry-prometheus</artifactId>
+      <version>${micrometer.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <!-- Without what it needs for its reports only. -->
+      <groupId>com.github.siom79.japicmp</groupId>
+      <artifactId>japicmp</artifactId>
+      <version>${japicmp.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>com.google.guava</groupId>
+          <artifactId>guava</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.glassfish.jaxb</groupId>
+          <artifactId>jaxb-runtime</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <!-- Without what it needs for TLS only. -->

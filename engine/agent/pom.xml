@@ -15,6 +15,10 @@
   <name>Steppe: agent</name>
   <description>A server or client as a process: configuration, certificates and Nomad's HTTP API.</description>
 
+  <properties>
+    <steppe.no-api.phase>verify</steppe.no-api.phase>
+  </properties>
+
   <dependencies>
     <dependency>
       <!-- The records of the API are read and described by their @Nullable, at run time. -->

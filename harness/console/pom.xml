@@ -16,6 +16,7 @@
   <description>What the command lines of steppe.jar and steppe-gate.jar share.</description>
 
   <properties>
+    <steppe.no-api.phase>verify</steppe.no-api.phase>
     <steppe.test.forks>1</steppe.test.forks>
   </properties>
 

@@ -16,6 +16,7 @@
   <description>Fails a build whose JMH benchmarks, of any project, or whose loads of Steppe became worse.</description>
 
   <properties>
+    <steppe.no-api.phase>verify</steppe.no-api.phase>
     <steppe.test.forks>1</steppe.test.forks>
     <steppe.main.class>dev.steppe.gate.GateMain</steppe.main.class>
   </properties>

@@ -1,5 +1,6 @@
 package dev.steppe.applier;
 
+import dev.steppe.base.Api;
 import dev.steppe.model.placement.PlanSize;
 
 /**
@@ -13,6 +14,7 @@ import dev.steppe.model.placement.PlanSize;
  *     more may wait if the batch had not enough bytes left for a plan
  * @param closing when a node on which plans keep failing becomes ineligible
  */
+@Api
 public record ApplierConfig(int plansMax, int rowsMax, int bytesMax, int entriesMax, Closing closing) {
     /** 256 plans or 4,096 rows an entry of any length, 4 entries; no node becomes ineligible. */
     public static final ApplierConfig DEFAULT = new ApplierConfig(256, 4_096, 4);

@@ -618,7 +618,7 @@ public sealed interface GatewayMessage {
     }
 
     /**
-     * Nothing changed, because the condition of a write did not hold ({@link Command.WriteKeyValues}).
+     * Nothing changed, because the condition of a write of key-values did not hold.
      *
      * @param index index of the log entry
      * @param key the first key whose condition did not hold

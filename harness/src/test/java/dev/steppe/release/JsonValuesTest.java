@@ -1,6 +1,7 @@
 package dev.steppe.release;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** Embedders send the values of the API through Jackson, and keep what earlier releases wrote. */
@@ -82,6 +84,22 @@ final class JsonValuesTest {
             }
         }
         assertEquals(new TreeSet<>(UNREADABLE), failing);
+    }
+
+    /** A program that is compiled without Jackson would get a warning, and fail with {@code -Werror}. */
+    @Test
+    void noTypeOfTheEngineHasAnAnnotationWithAConstantOfJackson() throws Exception {
+        Pattern constant = Pattern.compile("jackson/annotation/Json\\w+\\$");
+        for (Class<?> type : MarkedApiTest.markedTypesOf("engine").stream()
+                .flatMap(MarkedApiTest::withNested)
+                .toList()) {
+            try (InputStream in = type.getResourceAsStream("/" + type.getName().replace('.', '/') + ".class")) {
+                assertFalse(
+                        constant.matcher(new String(in.readAllBytes(), StandardCharsets.ISO_8859_1))
+                                .find(),
+                        type.getName());
+            }
+        }
     }
 
     @Test

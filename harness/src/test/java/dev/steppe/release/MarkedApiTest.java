@@ -3,6 +3,7 @@ package dev.steppe.release;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.steppe.base.Api;
+import dev.steppe.model.config.ApplyRule;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,12 +19,11 @@ import org.junit.jupiter.api.Test;
 
 /** The packages and types that carry {@link Api} are the ones in the manual, and they suffice to use each other. */
 final class MarkedApiTest {
-    private static final String ROOT = "dev.steppe.";
+    private static final String ROOT = ApiMarks.ROOT;
     private static final String PACKAGE_INFO = "package-info.java";
 
     /** Internal types that released signatures name. The list must not grow. */
-    private static final Set<String> RELEASED_LEAKS = Set.of(
-            "applier.ApplierConfig",
+    static final Set<String> RELEASED_LEAKS = Set.of(
             "command.Command",
             "gateway.VariableReader",
             "raft.node.NodeInspection",
@@ -51,18 +51,23 @@ final class MarkedApiTest {
     private static List<Class<?>> markedTypes() throws IOException, ClassNotFoundException {
         List<Class<?>> marked = new ArrayList<>();
         for (String module : matches("<module>(.*)</module>", Files.readString(Path.of("../pom.xml")))) {
-            Path sources = Path.of("..", module, "src/main/java");
-            for (Path file : sourceFiles(sources)) {
-                if (hasMark(file) || hasMark(file.resolveSibling(PACKAGE_INFO))) {
-                    String name = sources.relativize(file)
-                            .toString()
-                            .replace(".java", "")
-                            .replace('/', '.');
-                    marked.add(Class.forName(name, false, MarkedApiTest.class.getClassLoader()));
-                }
+            marked.addAll(markedTypesOf(module));
+        }
+        return marked;
+    }
+
+    /** The top-level types of the API in the module with this folder. */
+    static List<Class<?>> markedTypesOf(String module) throws IOException, ClassNotFoundException {
+        List<Class<?>> marked = new ArrayList<>();
+        Path sources = Path.of("..", module, "src/main/java");
+        for (Path file : sourceFiles(sources)) {
+            if (hasMark(file) || hasMark(file.resolveSibling(PACKAGE_INFO))) {
+                String name =
+                        sources.relativize(file).toString().replace(".java", "").replace('/', '.');
+                marked.add(Class.forName(name, false, MarkedApiTest.class.getClassLoader()));
             }
         }
-        marked.removeIf(type -> !isVisible(type));
+        marked.removeIf(type -> !ApiMarks.isVisible(type));
         return marked;
     }
 
@@ -80,7 +85,7 @@ final class MarkedApiTest {
         return Files.exists(file) && Files.readString(file).contains("\n@Api\n");
     }
 
-    private static List<String> matches(String pattern, String text) {
+    static List<String> matches(String pattern, String text) {
         return Pattern.compile(pattern)
                 .matcher(text)
                 .results()
@@ -88,20 +93,34 @@ final class MarkedApiTest {
                 .toList();
     }
 
-    private static boolean isVisible(Class<?> type) {
-        return ApiSignatures.isOffered(type) && !ApiSignatures.isInternal(type);
+    /** The packages and types of the API, without {@code dev.steppe}. */
+    private static Set<String> listedInManual() throws IOException {
+        Set<String> listed = new TreeSet<>();
+        for (String line : Files.readAllLines(Path.of("../engine/docs/embed/api.md"))) {
+            if (line.matches("[|] `[a-z-]+` [|].*")) {
+                Pattern.compile("`([^`]+)`")
+                        .matcher(line.substring(line.lastIndexOf("| ")))
+                        .results()
+                        .forEach(match -> listed.add(match.group(1)));
+            }
+        }
+        return listed;
     }
 
-    private static Stream<Class<?>> withNested(Class<?> type) {
+    static Stream<Class<?>> withNested(Class<?> type) {
         return Stream.concat(
                 Stream.of(type),
-                Stream.of(type.getDeclaredClasses())
-                        .filter(MarkedApiTest::isVisible)
-                        .flatMap(MarkedApiTest::withNested));
+                Stream.of(type.getDeclaredClasses()).filter(ApiMarks::isVisible).flatMap(MarkedApiTest::withNested));
     }
 
     private static Set<String> relative(Stream<String> names) {
         return names.map(name -> name.substring(ROOT.length())).collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** A release has its own level, so opening the next level without recording the release fails here. */
+    @Test
+    void everyLevelBelowTheNewestHasARelease() {
+        assertEquals(ApplyRule.NEWEST_LEVEL, Release.ALL.size());
     }
 
     @Test
@@ -109,26 +128,16 @@ final class MarkedApiTest {
         assertEquals(
                 relative(MARKED.stream()
                         .map(type -> type.isAnnotationPresent(Api.class) ? type.getName() : type.getPackageName())),
-                ApiSignatures.listedInManual());
+                listedInManual());
     }
 
     @Test
     void signaturesNameOnlyTheApiAndReleasedLeaks() {
         Set<Class<?>> api = MARKED.stream().flatMap(MarkedApiTest::withNested).collect(Collectors.toSet());
         Set<String> leaks = relative(api.stream()
-                .flatMap(type -> ApiSignatures.namedBy(type).stream()
+                .flatMap(type -> ApiMarks.namedBy(type).stream()
                         .filter(named -> !api.contains(named) && !type.equals(named.getDeclaringClass())))
                 .map(named -> named.getNestHost().getName()));
         assertEquals(new TreeSet<>(RELEASED_LEAKS), leaks);
-    }
-
-    @Test
-    void everyListedLeakWasReleased() throws IOException {
-        String released = ReleasedApiTest.released(ReleasedApiTest.NEWEST).toString();
-        assertEquals(
-                List.of(),
-                RELEASED_LEAKS.stream()
-                        .filter(leak -> !released.contains(ROOT + leak))
-                        .toList());
     }
 }

@@ -1,120 +1,121 @@
 package dev.steppe.release;
 
+import static dev.steppe.release.ApiMarks.ROOT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.refusal.RefusalCode;
-import java.io.IOException;
-import java.io.InputStream;
-import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.Arrays;
+import java.nio.file.Files;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.stream.Stream;
+import javassist.ClassPool;
+import javassist.CtClass;
+import javassist.CtField;
+import javassist.CtMethod;
+import javassist.Modifier;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
-/**
- * A program compiled against an earlier release links against this one. {@link ApiSignatures} wrote each file from the
- * jar of a release (0 is e3bee49, 1 is 45d43702, 2 is 715f465b, 3 is 8c8eb837), with the lines that the release added.
- * No line is ever removed, and a replaced name stays as deprecated.
- */
+/** A program of an earlier release compiles and links against this build. A replaced name stays, and is deprecated. */
+@Tag("system")
 final class ReleasedApiTest {
-    static final int NEWEST = 3;
-
-    /** The lines of a release and its predecessors, by type. */
-    static Map<String, Set<String>> released(int release) throws IOException {
-        Map<String, Set<String>> types = release == 0 ? new TreeMap<>() : released(release - 1);
-        try (InputStream in = ReleasedApiTest.class.getResourceAsStream("released-api-" + release + ".txt")) {
-            for (String line : new String(in.readAllBytes(), StandardCharsets.UTF_8).split("\n", -1)) {
-                if (!line.isEmpty()) {
-                    types.computeIfAbsent(line.substring(0, line.indexOf(' ')), name -> new TreeSet<>())
-                            .add(line);
-                }
-            }
+    @BeforeEach
+    void needsTheReleases() {
+        for (Release release : Release.ALL) {
+            assumeTrue(Files.exists(release.jar()), "no jar of the release at " + release.jar());
         }
-        return types;
     }
 
-    private static Class<?> type(String name) throws ClassNotFoundException {
-        return Class.forName(name, false, ReleasedApiTest.class.getClassLoader());
+    @ParameterizedTest
+    @FieldSource("dev.steppe.release.Release#ALL")
+    void breaksNothingThatAReleasePromises(Release release) throws Exception {
+        assertEquals("", String.join("\n", ApiComparison.breaks(release, new ClassPool(true))));
     }
 
     @Test
-    void keepsEveryTypeAndMember() throws IOException {
-        List<String> gone = new ArrayList<>();
-        Map<String, Set<String>> released = released(NEWEST);
-        assertTrue(released.size() > 400, "the files are whole: " + released.size());
-        released.forEach((name, lines) -> {
-            try {
-                Set<String> today = ApiSignatures.of(type(name));
-                lines.stream().filter(line -> !today.contains(line)).forEach(gone::add);
-            } catch (ClassNotFoundException e) {
-                gone.add(name);
-            }
-        });
-        assertEquals(List.of(), gone);
+    void noticesChangesOfTheApiAndIgnoresThoseOfInternals() throws Exception {
+        ClassPool changed = new ClassPool(true);
+        remove(changed, "model.job.Job", "withPriority");
+        changed.get(ROOT + "model.job.Resources")
+                .getField("NONE")
+                .setModifiers(Modifier.PRIVATE | Modifier.STATIC | Modifier.FINAL);
+        changed.get(ROOT + "model.job.Lineage").setModifiers(Modifier.FINAL);
+        changed.get(ROOT + "api.Engine")
+                .getDeclaredMethod("close")
+                .setExceptionTypes(new CtClass[] {changed.get("java.io.IOException")});
+        changed.get(ROOT + "api.Placements")
+                .getDeclaredMethod("running")
+                .setGenericSignature("()Ljava/util/List<Ljava/lang/String;>;");
+        changed.get(ROOT + "api.Engine").getDeclaredMethod("open").setExceptionTypes(new CtClass[0]);
+        changed.get(ROOT + "model.job.Job")
+                .getDeclaredMethod("withGroups")
+                .setGenericSignature("(Ljava/util/List<Ljava/lang/String;>;)Ldev/steppe/model/job/Job;");
+        CtClass scorer = changed.get(ROOT + "rank.Scorer");
+        scorer.addMethod(new CtMethod(CtClass.intType, "added", new CtClass[0], scorer));
+        remove(changed, "model.job.Dependency", "allOf"); // An internal method of the API.
+        remove(changed, "model.job.OrderedCopy", "overlay"); // An internal type in a package of the API.
+        remove(changed, "server.RegionGauges", "toList"); // A public type without a mark.
+
+        assertEquals(
+                List.of(
+                        ROOT + "api.Engine#close(): METHOD_NOW_THROWS_CHECKED_EXCEPTION",
+                        ROOT
+                                + "api.Engine#open(dev.steppe.api.EngineConfig): METHOD_NO_LONGER_THROWS_CHECKED_EXCEPTION",
+                        ROOT + "api.Placements#running(): METHOD_RETURN_TYPE_GENERICS_CHANGED",
+                        ROOT + "model.job.Job#withGroups(java.util.List): METHOD_PARAMETER_GENERICS_CHANGED",
+                        ROOT + "model.job.Job#withPriority(int): METHOD_REMOVED",
+                        ROOT + "model.job.Lineage: CLASS_LESS_ACCESSIBLE",
+                        ROOT + "model.job.Lineage: CLASS_NO_LONGER_PUBLIC",
+                        ROOT + "model.job.Resources#NONE: FIELD_REMOVED",
+                        ROOT + "rank.Scorer#added(): METHOD_ADDED_TO_INTERFACE"),
+                List.copyOf(ApiComparison.breaks(Release.NEWEST, changed)));
     }
 
-    /** A release has its own level, so opening the next level without recording the release fails here. */
+    /** The method must be one that the release has, or its removal would show nothing. */
+    private static void remove(ClassPool classes, String type, String method) throws Exception {
+        newestRelease().get(ROOT + type).getDeclaredMethod(method);
+        CtClass owner = classes.get(ROOT + type);
+        owner.removeMethod(owner.getDeclaredMethod(method));
+    }
+
+    private static ClassPool newestRelease() throws Exception {
+        ClassPool classes = new ClassPool();
+        classes.appendClassPath(Release.NEWEST.jar().toString());
+        return classes;
+    }
+
     @Test
-    void coversEveryReleaseAndModule() throws IOException {
-        assertEquals(ApplyRule.NEWEST_LEVEL - 1, NEWEST);
-        Set<String> types = released(NEWEST).keySet();
-        for (String type : List.of(
+    void coversEveryLibraryAndEveryListedLeak() throws Exception {
+        Set<String> promised = Release.NEWEST.promisedTypes();
+        Stream<String> ofEachLibrary = Stream.of(
                 "base.Entropy",
                 "raft.api.RaftServer",
                 "api.Engine",
                 "hcl.HclProblem",
                 "jobfile.JobFileReading$Refused",
                 "client.driver.TaskDriver",
-                "check.scheduling.ScorerContract")) {
-            assertTrue(types.contains("dev.steppe." + type), type);
-        }
+                "check.scheduling.ScorerContract");
+        assertEquals(
+                List.of(),
+                Stream.concat(ofEachLibrary, MarkedApiTest.RELEASED_LEAKS.stream())
+                        .map(type -> ROOT + type)
+                        .filter(type -> !promised.contains(type) && !Release.namesUnusableType(type))
+                        .toList());
     }
 
     /** A peer of the release closes its link at a code that it does not know. */
     @Test
-    void sendsTheNewestReleaseOnlyItsOwnRefusalCodes() throws IOException {
-        String type = RefusalCode.class.getName();
-        Set<String> lines = released(NEWEST).get(type);
+    void sendsTheNewestReleaseOnlyItsOwnRefusalCodes() throws Exception {
+        List<String> released = Stream.of(
+                        newestRelease().get(RefusalCode.class.getName()).getDeclaredFields())
+                .map(CtField::getName)
+                .toList();
         for (RefusalCode code : RefusalCode.values()) {
-            assertEquals(lines.contains(type + " static " + type + " " + code), code.isKnownAt(NEWEST), code.name());
+            assertEquals(released.contains(code.name()), code.isKnownAt(Release.ALL.size() - 1), code.name());
         }
-    }
-
-    /** Interfaces that embedders implement get no new abstract methods. */
-    @ParameterizedTest
-    @ValueSource(ints = {0, 1, 2, NEWEST})
-    void addsNoAbstractMethodToAnInterface(int release) throws IOException, ClassNotFoundException {
-        List<String> added = new ArrayList<>();
-        for (Map.Entry<String, Set<String>> entry : released(release).entrySet()) {
-            Class<?> type = type(entry.getKey());
-            if (type.isSealed() || !Modifier.isAbstract(type.getModifiers())) {
-                continue;
-            }
-            Set<String> lines = entry.getValue();
-            Arrays.stream(type.getMethods())
-                    .filter(method -> Modifier.isAbstract(method.getModifiers()))
-                    .filter(method -> lines.stream().noneMatch(line -> line.contains(" " + method.getName() + "(")))
-                    .map(Method::toString)
-                    .forEach(added::add);
-        }
-        assertEquals(List.of(), added);
-    }
-
-    @Test
-    void noticesMemberThatEnded() {
-        assertFalse(ApiSignatures.of(String.class).contains("java.lang.String int size()"));
-        assertTrue(ApiSignatures.of(Runnable.class).contains("java.lang.Runnable interface"));
-        assertEquals(Set.of(), ApiSignatures.of(ApiSignatures.class), "a type that is not public");
     }
 }

@@ -10,7 +10,6 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -41,18 +40,12 @@ final class SampleValues {
     private final Map<Class<?>, Optional<Object>> samples = new HashMap<>();
 
     /**
-     * Prints the file of {@link JsonValuesTest}. The class path has the jar of a release, and the arguments are the
-     * files of {@link ReleasedApiTest} up to that release.
+     * Prints the file of {@link JsonValuesTest}. The class path has the jar of a release, and the argument is its
+     * commit.
      */
     public static void main(String[] arguments) throws IOException, ClassNotFoundException {
-        Set<String> names = new TreeSet<>();
-        for (String file : arguments) {
-            Files.readAllLines(Path.of(file)).stream()
-                    .filter(line -> line.endsWith(" class"))
-                    .forEach(line -> names.add(line.substring(0, line.indexOf(' '))));
-        }
         SampleValues values = new SampleValues();
-        for (String name : names) {
+        for (String name : new Release(arguments[0]).promisedTypes()) {
             Class<?> type = Class.forName(name);
             Object sample = type.isRecord() ? values.of(type).orElse(null) : null;
             if (sample != null && survives(sample, LENIENT)) {
