@@ -6,22 +6,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.steppe.api.Engine;
 import dev.steppe.api.EngineConfig;
 import dev.steppe.api.Placements;
-import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
-import dev.steppe.model.job.Resources;
-import dev.steppe.model.job.Task;
-import dev.steppe.model.job.TaskGroup;
-import dev.steppe.model.node.Node;
-import dev.steppe.model.placement.Allocation;
 import dev.steppe.processes.JavaCommand;
 import dev.steppe.processes.StartsProcesses;
 import java.io.BufferedReader;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -32,44 +28,44 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @StartsProcesses
 final class EmbeddingTest {
+    private static final int FRAME_COUNT = 3;
+
     @TempDir
     private Path directory;
 
-    @Test
-    void twentyLinesPlaceAJob() throws Exception {
-        List<String> seen = new ArrayList<>();
-        // README: embedding
-        try (Engine engine =
-                Engine.open(EngineConfig.builder().directory(directory).build())) {
-            for (String id : List.of("n1", "n2", "n3")) {
-                engine.register(Node.of(id, "dc1", new Resources(4_000, 8_192, 100_000)))
-                        .join()
-                        .orElseThrow();
-            }
-            Task server = Task.of("server", "docker", 500, 256);
-            Job hello = Job.of("hello", TaskGroup.of("web", 5, server));
-            engine.submit(hello).join().orElseThrow();
-            for (Allocation allocation : engine.settled(hello.key()).join().running()) {
-                seen.add(allocation.slot().name() + " runs on " + allocation.nodeId());
-            }
-        }
-        // README: end
-        assertEquals(5, seen.size(), seen.toString());
-        assertTrue(seen.get(0).startsWith("hello.web[0] runs on n"), seen.toString());
+    /** The first block of that language in the README. */
+    private static String block(String language) throws IOException {
+        String rest =
+                Files.readString(Path.of("../README.md")).replace("\r\n", "\n").split("```" + language + "\n", -1)[1];
+        return rest.substring(0, rest.indexOf("```"));
     }
 
     @Test
-    void readmeShowsTheseLines() throws Exception {
-        String source =
-                Files.readString(Path.of("src/test/java/dev/steppe/server/EmbeddingTest.java"), StandardCharsets.UTF_8);
-        String readme = Files.readString(Path.of("../README.md"), StandardCharsets.UTF_8);
-        String lines = source.substring(
-                source.indexOf("// README: embedding\n") + 21, source.indexOf("        // README: end"));
-        String unindented = lines.lines()
-                .map(line -> line.startsWith("        ") ? line.substring(8) : line)
-                .map(line -> line.replace("seen.add(", "System.out.println("))
-                .collect(Collectors.joining("\n"));
-        assertTrue(readme.contains(unindented), "README.md must show exactly:\n" + unindented);
+    void exampleOfTheReadmePrintsWhatItShows() throws Exception {
+        List<String> shown = block("console").lines().toList();
+        String[] words = shown.get(0).split(" ", -1); // $ java FLAG -cp JAR FILE
+        Path source = Files.writeString(directory.resolve(words[5]), block("java"));
+        Process child = JavaCommand.of(source.toString())
+                .withoutModuleOptions()
+                .options(words[2], "-Djava.io.tmpdir=" + directory)
+                .builder()
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        try (BufferedReader out = child.inputReader(StandardCharsets.UTF_8)) {
+            List<String> printed = new ArrayList<>(out.lines().toList());
+            assertEquals(0, child.waitFor());
+            printed.subList(0, FRAME_COUNT).sort(null);
+            assertEquals(shown.subList(1, shown.size()), printed);
+        } finally {
+            child.destroyForcibly();
+        }
+    }
+
+    @Test
+    void readmeNamesTheVersionOfThisBuild() throws IOException {
+        Matcher version = Pattern.compile("<version>.*</version>").matcher(Files.readString(Path.of("pom.xml")));
+        assertTrue(version.find());
+        assertTrue(block("xml").contains(version.group()), "the dependency in README.md needs " + version.group());
     }
 
     @Test

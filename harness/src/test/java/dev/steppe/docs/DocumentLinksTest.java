@@ -28,7 +28,7 @@ final class DocumentLinksTest {
     private static final Pattern LINK = Pattern.compile("]\\(([^)\\s:#]*)(?:#([^)\\s]+))?\\)");
     private static final Pattern CITATION =
             Pattern.compile("((?:engine|harness|raft-log|benchmarks)/[\\w/-]+\\.md)(?:#([\\w-]+))?");
-    private static final Pattern ABOUT_THE_CODE = Pattern.compile("^engine/(DESIGN\\.md|docs/(internals|embed)/)");
+    private static final Pattern ABOUT_THE_CODE = Pattern.compile("^engine/(DESIGN\\.md|docs/internals/)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ +(.+)$");
     private static final Pattern ANCHOR = Pattern.compile("<a id=\"([^\"]+)\">");
 
