@@ -9,9 +9,9 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the holders that may plan better than they have: on a node that is free sooner, on a busy node in place of an
- * idle one, or away from a node whose last ports another job has taken. Their reservations stay in force meanwhile.
- * Owned by {@link ReservationTracker}.
+ * Finds the holders that may plan better than they have: on a node that is free sooner, on one where no service has to
+ * end, on a busy node in place of an idle one, or away from a node whose last ports another job has taken. Their
+ * reservations stay in force meanwhile. Owned by {@link ReservationTracker}.
  */
 final class Improvements {
     private final ReservationPlanner planner;
@@ -87,7 +87,10 @@ final class Improvements {
         Horizon horizon = planner.horizonOf(holder, holder.gainsShare);
         boolean isBehind =
                 firstReleaser != null && Precedence.ORDER.compare(firstReleaser, reservation.precedence()) < 0;
-        return anyOf(isBehind ? released : sooner, ordinal -> reservation.mayGainFrom(ordinal, horizon))
+        BitSet changed = isBehind ? released : sooner;
+        return anyOf(changed, ordinal -> reservation.mayGainFrom(ordinal, horizon))
+                || (holder.reach == Horizon.Reach.SERVICES
+                        && anyOf(changed, ordinal -> reservation.mayDoWithoutServicesOn(ordinal, horizon.nowMs())))
                 || (holder.waiter.isAllAtOnce()
                         && anyOf(busier, ordinal -> reservation.mayLeaveIdleNodeFor(ordinal, horizon)))
                 || hasLostParts(reservation);

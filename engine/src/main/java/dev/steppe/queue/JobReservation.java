@@ -30,6 +30,11 @@ final class JobReservation {
     /** The cost of writing one claim; see {@link PlanningBudget}. */
     static final int UNITS_PER_CLAIM = 4;
 
+    /**
+     * A backfilled allocation ends late by the time that its plan took, which is far less than this. A longer delay has
+     * another cause, such as a job ahead, and keeping the promise would only leave capacity idle.
+     */
+    private static final long LATE_PLAN_MS = 3_000;
     /** A promise that lies in the past, and equals no other. */
     private static final long FORGOTTEN = -1;
 
@@ -455,6 +460,22 @@ final class JobReservation {
         return lateCount <= 0 || mayLeaveIdleNodeFor(ordinal, horizon);
     }
 
+    /** Whether the end of batch work alone makes room for it on a node that it does not hold. */
+    boolean mayDoWithoutServicesOn(int ordinal, long nowMs) {
+        if (byNode.containsKey(ordinal) || !parts.view().nodeAt(ordinal).isReady()) {
+            return false;
+        }
+        for (Demand demand : waiter.demands) {
+            Demand.Needs needs = Objects.requireNonNull(demand.needs);
+            NodeAmounts need = needs.amounts().on(ordinal, parts.view());
+            if (parts.calendar().outlook(ordinal).startMs(need, nowMs) < Ending.NEVER
+                    && meetsRequirements(needs, ordinal)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private boolean mayGainFromOwn(Part own, long freeMs, long nowMs) {
         hasIdleNode |= freeMs <= nowMs;
         if (own.plannedMs >= lastMs && freeMs < lastMs) {
@@ -533,11 +554,14 @@ final class JobReservation {
         return Math.min(overtakenMs, accounts.overtakenMs());
     }
 
-    /** A start that is still ahead never moves back, so that backfill cannot delay the waiter again and again. */
+    /**
+     * A start that is still ahead does not move back by {@link #LATE_PLAN_MS} or less, so that backfill cannot delay
+     * the waiter again and again.
+     */
     static long promised(long beforeMs, long startMs, long nowMs) {
         if (startMs >= Ending.SOME_TIME) {
             return Promise.UNKNOWN;
         }
-        return beforeMs > nowMs ? Math.min(beforeMs, startMs) : startMs;
+        return beforeMs > nowMs && startMs - beforeMs <= LATE_PLAN_MS ? Math.min(beforeMs, startMs) : startMs;
     }
 }

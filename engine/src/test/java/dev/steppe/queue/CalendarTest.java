@@ -20,6 +20,7 @@ import dev.steppe.model.job.need.GroupNeeds;
 import dev.steppe.model.job.need.NetworkAsk;
 import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.Node;
+import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.planner.NodeAmounts;
 import java.util.ArrayList;
@@ -193,6 +194,22 @@ final class CalendarTest {
         assertEquals(Set.of("run", "two"), world.running());
     }
 
+    @ParameterizedTest
+    @CsvSource({"2000, false", "4000, true"})
+    void laterJobsBackfillUntilTheNewStartAtOnceUnlessBackfillMayHaveCausedTheSlip(long slipMs, boolean isAtOnce) {
+        world.reserve(ReservationConfig.BY_PRIORITY);
+        world.register(2, 1);
+        world.run(
+                hours(1, batch("run", 1, 1)),
+                hours(1, gang(batch("wide", 2, 1))).withPriority(70));
+        world.run(limited(batch("low", 1, 1), HOUR_MS + slipMs / 2).withPriority(30));
+        world.run(limited(batch("peer", 1, 1), HOUR_MS + slipMs).withPriority(70));
+
+        world.finish("run");
+
+        assertEquals(isAtOnce ? Set.of("peer", "low") : Set.of("peer"), world.running());
+    }
+
     @Test
     void laterJobsBackfillAgainWhenAnOvertakenStartHasPassed() {
         world.reserve(ReservationConfig.BY_PRIORITY);
@@ -200,12 +217,14 @@ final class CalendarTest {
         world.run(
                 hours(1, batch("run", 1, 1)),
                 hours(1, gang(batch("wide", 2, 1))).withPriority(70));
-        world.run(hours(2, batch("low", 1, 1)).withPriority(30));
-        world.run(hours(9, batch("peer", 1, 1)).withPriority(70));
+        world.run(hours(2, batch("long", 1, 1)).withPriority(30));
+        world.run(limited(batch("peer", 1, 1), HOUR_MS + 3_000).withPriority(70));
         world.finish("run");
+        world.pass(HOUR_MS - 500);
+        world.run(limited(batch("low", 1, 1), 1_500).withPriority(30));
         assertEquals(Set.of("peer"), world.running());
 
-        world.pass(HOUR_MS + 60_000);
+        world.pass(600);
         world.settle();
 
         assertEquals(Set.of("peer", "low"), world.running());
@@ -457,5 +476,23 @@ final class CalendarTest {
         }
         world.settle();
         return world.matcher(new ArrayList<>());
+    }
+
+    @Test
+    void aJobThatWaitsForAServiceReservesANodeWithOnlyBatchWorkOnceThatOpens() {
+        world.reserve(new ReservationConfig(0, true));
+        world.register(QueueWorld.node("a", 4));
+        world.run(batch("web", 1, 3).withType(JobType.SERVICE));
+        world.register(QueueWorld.node("b", 4));
+        world.run(batch("sweep", 2, 2));
+        world.apply(new Command.SetEligibility(List.of("b"), NodeRow.Eligibility.INELIGIBLE));
+        world.run(batch("large", 1, 4));
+        world.apply(new Command.SetEligibility(List.of("b"), NodeRow.Eligibility.ELIGIBLE));
+        world.run(batch("later", 9, 2));
+
+        world.finish("sweep");
+        world.finish("sweep");
+
+        assertEquals(Set.of("web", "large"), world.running());
     }
 }

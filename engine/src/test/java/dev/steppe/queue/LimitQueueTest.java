@@ -321,4 +321,17 @@ final class LimitQueueTest {
 
         assertEquals(Set.of("run", "two"), world.running());
     }
+
+    @Test
+    void seatsCanBeBackfilledUntilTheNewStartWhenAJobAheadHasTakenSome() {
+        world.reserve(new ReservationConfig(0, true));
+        world.register(1, 100);
+        seats(4);
+        world.run(limited(seated(batch("first", 1, 1), 2), HOUR_MS), seated(batch("large", 1, 1), 4));
+        world.run(limited(seated(batch("urgent", 1, 1), 1), 3 * HOUR_MS).withPriority(90));
+
+        world.run(limited(seated(batch("short", 1, 1), 1), 2 * HOUR_MS));
+
+        assertEquals(Set.of("first", "urgent", "short"), world.running());
+    }
 }
