@@ -82,9 +82,17 @@ final class MoveClaims {
                 && demand.live().stream().anyMatch(row -> row.createIndex() > sinceIndex && row.previous() == null);
     }
 
-    /** Whether moves may keep any room of the node from the job, which preempts. */
+    /** Whether the job could evict whoever gets the room of the node. */
+    private boolean outranks(JobKey key, String nodeId) {
+        JobVersion job = view.job(key);
+        return job != null
+                && view.config().preemption().isAllowedFor(job.spec().type())
+                && priorities.getOrDefault(nodeId, 0) <= job.spec().priority() - EvictionChecker.PRIORITY_GAP;
+    }
+
+    /** Whether moves may keep any room of the node from the job. */
     boolean mayKeepRoom(String nodeId, JobKey job) {
-        if (priorities.getOrDefault(nodeId, 0) <= priorityOf(job) - EvictionChecker.PRIORITY_GAP) {
+        if (outranks(job, nodeId)) {
             return false;
         }
         Set<JobKey> ownersOfNode = owners.getOrDefault(nodeId, Set.of());
@@ -103,12 +111,13 @@ final class MoveClaims {
         for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
             String nodeId = view.nodeAt(ordinal).node().id();
             Set<JobKey> ownersOfNode = owners.getOrDefault(nodeId, Set.of());
-            open.set(ordinal, ownersOfNode.stream().allMatch(job::equals));
+            boolean isExempt = outranks(job, nodeId);
+            open.set(ordinal, isExempt || ownersOfNode.stream().allMatch(job::equals));
             List<TaskGroup> groups = new ArrayList<>(arriving.getOrDefault(nodeId, List.of()));
             if (sources.contains(nodeId) && ownersOfNode.isEmpty()) {
                 groups.addAll(freed.getOrDefault(nodeId, List.of()));
             }
-            kept.add(groups);
+            kept.add(isExempt ? List.of() : groups);
         }
         return outlook.within(open).keeping(kept::get);
     }

@@ -229,7 +229,9 @@ final class OvertakingChecker {
         private Outlook outlookBeside(Predicate<Allocation> stay) {
             Load load = new Load(stay, List.of());
             boolean hasAccounts = Outlook.present(census).admits(job.spec(), demand.due(view.logTimeMs()));
-            return new Outlook(census, hasAccounts ? load : new Load(row -> !isBatch(row), List.of()), load, 0);
+            Outlook outlook =
+                    new Outlook(census, hasAccounts ? load : new Load(row -> !isBatch(row), List.of()), load, 0);
+            return reservations.moves().restrict(outlook, job.key());
         }
 
         private boolean isBatch(Allocation row) {
@@ -279,7 +281,7 @@ final class OvertakingChecker {
             }
             Outlook alone = outlookBeside(stay);
             Outlook shared = new Outlook(census, new Load(alone.nodes().stay(), ahead), alone.accounts(), 0);
-            return demand.unusedNode(shared, view.logTimeMs()) != null;
+            return demand.unusedNode(reservations.moves().restrict(shared, job.key()), view.logTimeMs()) != null;
         }
 
         /** Of the allocations that were placed up to the entry {@code lastIndex}. */

@@ -69,7 +69,7 @@ final class QueueChecker {
         Census census = possible.census();
         JobVersion job = view.job(key);
         JobDemand demand = new JobDemand(view, key);
-        MoveClaims moves = new MoveClaims(view);
+        MoveClaims moves = possible.moves();
         String nodeId = demand.unusedNode(moves.restrict(Outlook.present(census), key), nowMs);
         if (job == null || nodeId == null) {
             return null;

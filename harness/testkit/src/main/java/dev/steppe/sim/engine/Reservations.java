@@ -47,6 +47,7 @@ final class Reservations {
     private final QueueHistory history;
     private final ReservationConfig config;
     private final JobOrder order;
+    private final MoveClaims moves;
 
     /** By the id of the blocked evaluation, and whether it may wait for services. Look-up only. */
     private final Map<List<Object>, List<Hold>> known = new HashMap<>();
@@ -57,6 +58,7 @@ final class Reservations {
         view = census.view();
         config = configOf(view);
         order = new JobOrder(census, history);
+        moves = new MoveClaims(view);
     }
 
     static ReservationConfig configOf(StateView view) {
@@ -65,6 +67,10 @@ final class Reservations {
 
     Census census() {
         return census;
+    }
+
+    MoveClaims moves() {
+        return moves;
     }
 
     JobOrder order() {
