@@ -180,9 +180,9 @@ final class JobReservation {
         accounts.take(planned, firstMs, this::endOfLast, horizon);
         deferred = awaitsAccount() ? byNode : Collections.emptyNavigableMap();
         byNode = awaitsAccount() ? Collections.emptyNavigableMap() : byNode;
-        promisedMs = isAllAtOnce ? promised(promisedMs, lastMs, horizon.nowMs()) : Promise.UNKNOWN;
-        overtakenMs =
-                isAllAtOnce && !byNode.isEmpty() ? overtaken(promisedMs, lastMs, horizon.nowMs()) : Long.MAX_VALUE;
+        long gangMs = isAllAtOnce ? gangStartMs() : Ending.SOME_TIME;
+        promisedMs = promised(promisedMs, gangMs, horizon.nowMs());
+        overtakenMs = byNode.isEmpty() ? Long.MAX_VALUE : overtaken(promisedMs, gangMs, horizon.nowMs());
         long claimCount = 0;
         Map<Integer, Integer> heldCounts = new HashMap<>(); // look-up only
         for (Map.Entry<Integer, Part> node : byNode.entrySet()) {
@@ -194,8 +194,9 @@ final class JobReservation {
             heldCounts.put(node.getKey(), part.slots.size());
             if (!isSame || !isAllAtOnce || part.promisedMs != promisedMs || !hasSpanFrom(part, lastMs)) {
                 Span span = part.span;
+                long promisedBeforeMs = part.promisedMs;
                 write(node.getKey(), part, horizon);
-                isSame &= Objects.equals(span, part.span);
+                isSame &= Objects.equals(span, part.span) && promisedBeforeMs == part.promisedMs;
                 claimCount++;
             }
             if (!isSame) {
@@ -250,7 +251,26 @@ final class JobReservation {
             notBeforeMs =
                     isAllAtOnce ? Math.max(notBeforeMs, part.notBeforeMs) : Math.min(notBeforeMs, part.notBeforeMs);
         }
+        notBeforeMs = isAllAtOnce ? Math.max(notBeforeMs, known(gangStartMs())) : notBeforeMs;
         accounts.setNodesNotBefore(firstMs >= Ending.SOME_TIME ? notBeforeMs : Promise.UNKNOWN);
+    }
+
+    /**
+     * Until when a gang lets others backfill on all its nodes. One that follows a holder with an unknown end still
+     * starts no sooner than that holder.
+     */
+    private long gangStartMs() {
+        if (lastMs < Ending.SOME_TIME || byNode.size() < 2) {
+            return lastMs;
+        }
+        long startMs = 0;
+        for (Part part : byNode.values()) {
+            if (part.firstMs >= Ending.SOME_TIME && part.notBeforeMs == Promise.UNKNOWN) {
+                return Ending.SOME_TIME;
+            }
+            startMs = Math.max(startMs, Math.max(known(part.firstMs), part.notBeforeMs));
+        }
+        return startMs;
     }
 
     void setPrecedence(Precedence newPrecedence) {
@@ -316,7 +336,9 @@ final class JobReservation {
             promisedMs = promised(promisedMs, lastMs, horizon.nowMs());
         }
         boolean hasFollowed = part.followsAnother();
+        long notBeforeMs = part.notBeforeMs;
         write(ordinal, part, horizon);
+        hasSlipped |= isAllAtOnce && lastMs >= Ending.SOME_TIME && byNode.size() > 1 && notBeforeMs != part.notBeforeMs;
         // Unknown times do not show that a holder ahead has come in between.
         hasSlipped |= allMs >= Ending.SOME_TIME && !hasFollowed && part.followsAnother();
         if (haveStartsChanged) {

@@ -495,4 +495,18 @@ final class CalendarTest {
 
         assertEquals(Set.of("web", "large"), world.running());
     }
+
+    @Test
+    void aGangThatFollowsAJobWithoutAnEndLetsShortJobsBackfillItsIdleNode() {
+        world.reserve(new ReservationConfig(0, true));
+        world.register(QueueWorld.node("large", 4));
+        world.run(hours(2, batch("run", 1, 4)));
+        world.run(batch("endless", 1, 4));
+        world.register(QueueWorld.node("small", 3));
+        world.run(gang(batch("wide", 2, 3)));
+
+        world.run(hours(3, batch("long", 1, 2)), hours(1, batch("short", 1, 2)));
+
+        assertEquals(Set.of("run", "short"), world.running());
+    }
 }
