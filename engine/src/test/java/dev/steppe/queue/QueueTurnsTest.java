@@ -237,13 +237,13 @@ final class QueueTurnsTest {
     }
 
     @Test
-    void aJobAheadDoesNotWidenTheWindowForBackfill() {
+    void aJobAheadWidensTheWindowForBackfillUpToItsOwnEnd() {
         world.reserve(new ReservationConfig(0, false));
         world.register(node("n", 4));
         world.run(limited(batch("first", 1, 1), 10 * MINUTE_MS), batch("large", 1, 4));
         world.run(limited(batch("urgent", 1, 1), 60 * MINUTE_MS).withPriority(90));
         world.pass(5_000);
-        world.run(limited(batch("late", 1, 1), 30 * MINUTE_MS));
-        assertEquals(Set.of("first", "urgent"), world.running());
+        world.run(limited(batch("long", 1, 1), 60 * MINUTE_MS), limited(batch("late", 1, 1), 30 * MINUTE_MS));
+        assertEquals(Set.of("first", "urgent", "late"), world.running());
     }
 }

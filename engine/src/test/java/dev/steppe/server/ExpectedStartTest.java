@@ -191,13 +191,13 @@ final class ExpectedStartTest {
     }
 
     @Test
-    void backfillsAgainWhenAnOvertakenPromiseHasPassed() {
+    void backfillsUntilTheNewStartOfAGangThatAPeerHasOvertaken() {
         nodes(3);
         submit(job("a", 1, WHOLE_NODE, 10), job("b", 1, WHOLE_NODE, 20), job("c", 1, WHOLE_NODE, 15));
         submit(gang("wide", 3, WHOLE_NODE, 10).withPriority(70));
         submit(job("peer", 1, WHOLE_NODE, 100).withPriority(70), job("low", 1, WHOLE_NODE, 30));
 
-        assertEquals(Map.of("peer", 10L, "low", 20L, "wide", 110L), comeTrue());
+        assertEquals(Map.of("peer", 10L, "low", 15L, "wide", 110L), comeTrue());
     }
 
     @Test
@@ -223,7 +223,7 @@ final class ExpectedStartTest {
     }
 
     @Test
-    void backfillsOnlyUntilAPromisedStartThatAJobAheadHasDelayed() {
+    void backfillsUntilTheNewStartOfAGangThatAJobAheadHasDelayed() {
         manual.must(engine.setReservation(ReservationConfig.after(Duration.ofMinutes(30))));
         nodes(4);
         manual.must(engine.putLimit("seats", 1));
@@ -232,7 +232,7 @@ final class ExpectedStartTest {
         submit(job("d", 1, WHOLE_NODE, 1_000));
         submit(job("ahead", 1, seat, 500), gang("gang", 3, WHOLE_NODE, 10), job("late", 1, WHOLE_NODE, 200));
 
-        assertEquals(Map.of("ahead", 60L, "late", 100L, "gang", 560L), comeTrue());
+        assertEquals(Map.of("ahead", 60L, "late", 60L, "gang", 560L), comeTrue());
     }
 
     @ParameterizedTest
