@@ -102,7 +102,8 @@ final class ClusterTest {
             try (Engine alone = Engine.open(cluster.config(1))) {
                 DispatchLoad.prepare(alone);
                 EngineAnswer refused = alone.addMember(cluster.newMember(2)).join();
-                assertTrue(refused.toString().contains("open it with EngineConfig.withCluster"), refused.toString());
+                assertTrue(
+                        refused.toString().contains("open it with EngineConfig.builder().cluster"), refused.toString());
             }
             cluster.members.add(cluster.newMember(1));
             Engine first = cluster.open(Cluster.member(1, cluster.members));
