@@ -97,7 +97,7 @@ final class TraefikMovesTest {
             assertEquals(
                     Set.of(SHOP + " old", SHOP + " new", SOLO + " old", SOLO + " new"),
                     responses.keySet(),
-                    responses.toString());
+                    responses + "\n" + setup.traefikLog() + api.read("/v1/allocations"));
         } finally {
             load.shutdownNow();
         }

@@ -115,6 +115,11 @@ final class TraefikSetup implements AutoCloseable {
         return "http://" + front;
     }
 
+    /** Has the time and the backend of each failed request. */
+    String traefikLog() throws IOException {
+        return Files.readString(directory.resolve("traefik.log"));
+    }
+
     private static boolean isListening(ApiClient balancer) throws Exception {
         try {
             return balancer.get("/").status() == 200;
