@@ -2,6 +2,7 @@ package dev.steppe.endtoend;
 
 import dev.steppe.agent.dev.ApiClient;
 import dev.steppe.agent.process.AgentProcess;
+import dev.steppe.cli.CommandRun;
 import dev.steppe.waiting.Eventually;
 import java.io.File;
 import java.io.IOException;
@@ -107,12 +108,23 @@ final class TraefikSetup implements AutoCloseable {
                 "--accessLog.filters.statusCodes=300-599",
                 "--entryPoints.web.address=" + front,
                 "--providers.providersThrottleDuration=100ms",
+                "--providers.file.filename=" + defaultCertificate(),
                 "--providers.nomad.endpoint.address=" + server.address(),
                 "--providers.nomad.exposedByDefault=false",
                 "--providers.nomad.watch=true");
         ApiClient balancer = new ApiClient("http://" + front);
         Eventually.holds("Traefik listens", () -> isListening(balancer));
         return "http://" + front;
+    }
+
+    /** Without one, Traefik makes an RSA key before it applies each change, which takes seconds on a busy machine. */
+    private Path defaultCertificate() throws IOException {
+        Path tls = directory.resolve("tls");
+        CommandRun.of(List.of("tls", "create", "--dir", tls.toString())).endedWith(0);
+        return Files.writeString(
+                directory.resolve("certificate.toml"),
+                "[tls.stores.default.defaultCertificate]\ncertFile = '%s'\nkeyFile = '%s'\n"
+                        .formatted(tls.resolve("operator.pem"), tls.resolve("operator-key.pem")));
     }
 
     /** Has the time and the backend of each failed request. */
