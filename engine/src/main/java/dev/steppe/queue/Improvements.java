@@ -41,6 +41,11 @@ final class Improvements {
         busier.set(ordinal);
     }
 
+    /** Whether the node has got an allocation since the last {@link #find}. */
+    boolean isBusier(int ordinal) {
+        return busier.get(ordinal);
+    }
+
     /** See {@link JobReservation.Listener#onRelease}. */
     void onRelease(int ordinal, Precedence holder) {
         released.set(ordinal);

@@ -42,6 +42,7 @@ final class JobReservation {
     private final QueueParts parts;
     private final Listener listener;
     private final AccountReservation accounts;
+    private final LostNodes lost = new LostNodes();
     private NavigableMap<Integer, Part> byNode = Collections.emptyNavigableMap();
     /** The slots that it would hold if it did not {@linkplain #awaitsAccount await an account}. */
     private NavigableMap<Integer, Part> deferred = Collections.emptyNavigableMap();
@@ -90,6 +91,10 @@ final class JobReservation {
         private long notBeforeMs;
 
         private long promisedMs = Promise.UNKNOWN;
+        /** The log index since which it waits there without having {@linkplain LostNodes lost} the node. */
+        private long sinceIndex;
+
+        private boolean isLost;
         /** Of its claim; null before that is written. */
         private @Nullable Span span;
 
@@ -163,6 +168,7 @@ final class JobReservation {
         promisedMs = Promise.UNKNOWN;
         byNode.values().forEach(part -> part.promisedMs = FORGOTTEN);
         accounts.forgetPromise();
+        lost.clear();
     }
 
     /** Replaces all slots, and returns the cost. An all-at-once job starts on all its nodes at once. */
@@ -191,6 +197,7 @@ final class JobReservation {
             boolean isSame = before != null && before.all.equals(part.all);
             part.promisedMs = before == null ? Promise.UNKNOWN : before.promisedMs;
             part.span = before == null ? null : before.span;
+            part.sinceIndex = before == null || before.isLost ? parts.view().index() : before.sinceIndex;
             heldCounts.put(node.getKey(), part.slots.size());
             if (!isSame || !isAllAtOnce || part.promisedMs != promisedMs || !hasSpanFrom(part, lastMs)) {
                 Span span = part.span;
@@ -345,6 +352,20 @@ final class JobReservation {
             waiter.accounts.forEach(parts.accounts()::onReservable);
         }
         return hasSlipped;
+    }
+
+    LostNodes lostNodes() {
+        return lost;
+    }
+
+    /** Notes that the node has a new allocation; returns whether the waiter has now lost all its nodes. */
+    boolean hasLostLastNode(int ordinal, Horizon horizon) {
+        Part part = byNode.get(ordinal);
+        if (part == null || part.isLost || isAllAtOnce || part.firstMs < Ending.SOME_TIME) {
+            return false;
+        }
+        part.isLost = lost.check(ordinal, firstOf(part), part.sinceIndex, horizon);
+        return part.isLost && byNode.values().stream().allMatch(each -> each.isLost);
     }
 
     /**

@@ -7,6 +7,7 @@ import dev.steppe.queue.Horizon.Reach;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.function.IntPredicate;
 
 /**
  * Plans the reservation of one candidate: against whom it reserves, for how many allocations, and on which ends it
@@ -59,8 +60,7 @@ final class ReservationPlanner {
         reservation.setPrecedence(precedenceOf(candidate, goesOn));
         boolean gainsShare = rivals.isBelow(candidate, NodeAmounts.NONE);
         int count = turnCount(candidate, gainsShare, lowestPriority);
-        // A waiter that gets nothing does not leave its nodes for a better share: it would start over again and again.
-        Set<Integer> kept = goesOn && candidate.hasOutranked ? reservation.nodes() : Set.of();
+        IntPredicate isForShare = goesOn && candidate.hasOutranked ? nodesForShare(reservation) : ordinal -> true;
         candidate.hasOutranked = candidate.outranks(lowestPriority);
         long readBefore = parts.calendar().readCount();
         List<FuturePlan.Slot> slots = List.of();
@@ -76,7 +76,7 @@ final class ReservationPlanner {
                 reservation.setMargin(gain.margin());
                 budget.spend(gain.units());
             }
-            candidate.gainsShare = slots.stream().anyMatch(slot -> kept.isEmpty() || kept.contains(slot.ordinal()));
+            candidate.gainsShare = slots.stream().anyMatch(slot -> isForShare.test(slot.ordinal()));
             if (!candidate.gainsShare) {
                 FuturePlan any = new FuturePlan(horizonOf(candidate, false));
                 slots = any.slots(count);
@@ -89,6 +89,17 @@ final class ReservationPlanner {
         budget.spend(reservation.take(slots, horizonOf(candidate, false)));
         budget.spend(JobReservation.UNITS_PER_CLAIM * (parts.calendar().readCount() - readBefore));
         return !slots.isEmpty() || isBehindOthers;
+    }
+
+    /**
+     * The nodes on which a waiter that gets nothing may still go for a better share. It does not leave its nodes for
+     * that, and does not insist on those that it has lost: either way it would start over again and again.
+     */
+    private static IntPredicate nodesForShare(JobReservation reservation) {
+        LostNodes lost = reservation.lostNodes();
+        Set<Integer> held = reservation.nodes();
+        boolean isFree = held.stream().allMatch(lost::contains);
+        return ordinal -> !lost.contains(ordinal) && (isFree || held.contains(ordinal));
     }
 
     /** Gives back all that the candidate holds. */

@@ -35,9 +35,9 @@ import java.util.TreeSet;
  * <p>The goal is that a large job starts no later than it was promised, at a cost that follows the changes and not the
  * queue. {@link HolderChoice} names the few holders, {@link ReservationPlanner} finds their slots in the
  * {@link Calendar}, and each {@link JobReservation} keeps its claims true as allocations begin and end. A holder
- * <em>must</em> plan again when it has lost slots, or when an account has got or lost room. It <em>may</em> plan again
- * when {@link Improvements} finds a node that is free sooner than its own. {@link PlanningBudget} pays for both, the
- * first job first. Nothing is planned while nothing changes.
+ * <em>must</em> plan again when it has lost slots or {@linkplain LostNodes nodes}, or when an account has got or lost
+ * room. It <em>may</em> plan again when {@link Improvements} finds a node that is free sooner than its own.
+ * {@link PlanningBudget} pays for both, the first job first. Nothing is planned while nothing changes.
  *
  * <p>For example, a gang of six holds six nodes that are free by 10:00. Another node comes free at 8:00, so the gang
  * plans again. If only one of its nodes was busy after 9:00, it now holds the free node and starts at 9:00. If it must
@@ -364,9 +364,11 @@ final class ReservationTracker implements JobReservation.Listener {
             for (NodeClaim.Reservation reservation : parts.claims().reservationsOn(ordinal)) {
                 Candidate holder = Objects.requireNonNull(
                         candidates.get(reservation.precedence().job()));
-                boolean hasSlipped = holder.reservation.claim(ordinal, planner.horizonOf(holder, false));
+                Horizon horizon = planner.horizonOf(holder, false);
+                boolean hasSlipped = holder.reservation.claim(ordinal, horizon);
                 budget.spend(JobReservation.UNITS_PER_CLAIM + parts.view().liveCountOn(ordinal) / 2);
-                if (holder.reservation.isSpent()) {
+                if (holder.reservation.isSpent()
+                        || (improvements.isBusier(ordinal) && holder.reservation.hasLostLastNode(ordinal, horizon))) {
                     displace(holder);
                 } else if (hasSlipped
                         || (holder.gainsShare

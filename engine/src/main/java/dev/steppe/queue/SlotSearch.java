@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * Finds the places in the {@link Calendar} where the allocations of one demand can start soonest. Used once.
  *
  * <p>Each node offers its next slot, and the earliest offer is taken until there are enough. Among equal times, slots
- * that follow another holder come last. Then the waiter's own slots come first, so that it does not start over, then
- * nodes with fewer slots, then those that lack least.
+ * that follow another holder come last, after those on {@link LostNodes}. Then the waiter's own slots come first, so
+ * that it does not start over, then nodes with fewer slots, then those that lack least.
  *
  * <p>A gang starts only with its last slot. If that time is known, all slots up to it are equally good, and the gang
  * holds the <em>latest</em> of them. If six of ten nodes come free at noon and four are idle, a gang of six holds the
@@ -58,8 +58,14 @@ final class SlotSearch {
         static final Margin NONE = new Margin(1, true);
     }
 
-    /** Slot {@code number}, from 1, of a node; {@code lack}: see {@link NodeAmounts#lackOn}. */
-    private record Offer(int ordinal, int number, long startMs, boolean follows, boolean isOwn, int lack)
+    /**
+     * Slot {@code number}, from 1, of a node.
+     *
+     * @param lostIndex see {@link LostNodes#indexOf}
+     * @param lack see {@link NodeAmounts#lackOn}
+     */
+    private record Offer(
+            int ordinal, int number, long startMs, boolean follows, long lostIndex, boolean isOwn, int lack)
             implements Comparable<Offer> {
         @Override
         public int compareTo(Offer other) {
@@ -68,6 +74,9 @@ final class SlotSearch {
             }
             if (follows != other.follows) {
                 return follows ? 1 : -1;
+            }
+            if (lostIndex != other.lostIndex) {
+                return Long.compare(lostIndex, other.lostIndex);
             }
             if (isOwn != other.isOwn) {
                 return isOwn ? -1 : 1;
@@ -176,7 +185,10 @@ final class SlotSearch {
         }
         Map<Integer, Integer> held = demand.waiter.heldCounts;
         boolean isOwn = !held.isEmpty() && number <= held.getOrDefault(ordinal, 0);
-        return new Offer(ordinal, number, opening.startMs(), opening.afterMs() != 0, isOwn, lack);
+        long lostIndex = opening.startMs() < Ending.SOME_TIME
+                ? LostNodes.NEVER_LOST
+                : horizon.holder().reservation.lostNodes().indexOf(ordinal);
+        return new Offer(ordinal, number, opening.startMs(), opening.afterMs() != 0, lostIndex, isOwn, lack);
     }
 
     private long lackBeside(List<Reservation> ahead, int ordinal) {

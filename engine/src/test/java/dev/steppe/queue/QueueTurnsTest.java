@@ -12,6 +12,7 @@ import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.keyvalue.Quota;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
@@ -245,5 +246,40 @@ final class QueueTurnsTest {
         world.pass(5_000);
         world.run(limited(batch("long", 1, 1), 60 * MINUTE_MS), limited(batch("late", 1, 1), 30 * MINUTE_MS));
         assertEquals(Set.of("first", "urgent", "late"), world.running());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false", "true"})
+    void aJobLeavesTheNodeThatAJobAheadHasTakenForOneThatLaterJobsShare(boolean hasShares) {
+        world.reserve(new ReservationConfig(ReservationConfig.NEVER, true));
+        if (hasShares) {
+            weigh("b", 1);
+        }
+        world.register(node("n0", 3));
+        world.run(in("b", batch("old", 2, 1.5)));
+        world.register(node("n1", 2));
+        world.run(batch("small", 2, 1).withPriority(10), in("b", batch("rival", 1, 50)));
+        world.run(batch("later", 1, 2).withPriority(10));
+        world.end(world.view().allocationsOfJob(new JobKey("b", "old")).get(0));
+        world.run(batch("large", 1, 2));
+        assertEquals("large", world.reservations().get("n0"));
+
+        world.run(batch("urgent", 1, 1.5).withPriority(90));
+
+        assertEquals(Map.of("n1", "large"), world.reservations());
+    }
+
+    @Test
+    void aJobStaysOnANodeWhereAJobAheadLeavesItEnough() {
+        world.reserve(new ReservationConfig(ReservationConfig.NEVER, true));
+        world.register(node("n0", 3));
+        world.run(batch("old", 1, 2));
+        world.register(node("n1", 2));
+        world.run(batch("small", 2, 2).withPriority(10), batch("large", 1, 2));
+        assertEquals("large", world.reservations().get("n0"));
+
+        world.run(batch("urgent", 1, 1).withPriority(90));
+
+        assertEquals("large", world.reservations().get("n0"));
     }
 }
