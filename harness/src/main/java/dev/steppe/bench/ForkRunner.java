@@ -35,7 +35,7 @@ final class ForkRunner {
         try {
             Path output = directory.resolve("output");
             int exitCode = execute(fork, output);
-            if (fork.isLoad() && exitCode == UNPLACED_EXIT_CODE) {
+            if (fork instanceof Fork.Load && exitCode == UNPLACED_EXIT_CODE) {
                 throw new OperatingFault("some allocations found no node");
             }
             Path document = directory.resolve(Fork.DOCUMENT);

@@ -8,7 +8,7 @@ import java.util.function.Function;
 /**
  * A figure of a part.
  *
- * @param name for programs; it ends with its unit. A rate is better when higher, any other figure when lower
+ * @param name for programs; it ends with its unit. A rate or a gain is better when higher, any other figure when lower
  * @param label for people
  * @param source finds the figure in the document of a fork
  * @param error finds half the width of its confidence interval, if the fork has one
@@ -58,7 +58,7 @@ record Metric(
     }
 
     boolean isHigherBetter() {
-        return name.endsWith("PerSecond");
+        return name.endsWith("PerSecond") || name.endsWith("GainPct");
     }
 
     /** Whether {@code document} has a usable value. */

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param description of the measurement, for the report
  * @param forks of one run; the first main metric of the first fork sums up the part
  */
-record PartPlan(String name, String title, String description, List<Fork> forks) {
+record PartPlan(String name, String title, String description, List<Fork> forks, boolean isOnce) {
     private static final int KNEE_FROM = 10_000;
     private static final int KNEE_TO = 500_000;
     private static final String OBJECTIVE = "p99=50ms";
@@ -28,7 +28,7 @@ record PartPlan(String name, String title, String description, List<Fork> forks)
             " Servers and submitter share one process and one disk; HTTP and heartbeats are not included.";
 
     PartPlan(Part part, String description, List<Fork> forks) {
-        this(part.text(), part.title(), description, forks);
+        this(part.text(), part.title(), description, forks, false);
     }
 
     static PartPlan of(Part part, boolean isQuick, long seed, @Nullable Path nomad) {
@@ -52,8 +52,7 @@ record PartPlan(String name, String title, String description, List<Fork> forks)
                                 + " client keeps one command or %,d in flight. Processor time and heap are those of all"
                                 + " voters and the client, which share one process and one disk.",
                         LogMeasurement.COMMAND_BYTES, LogMeasurement.IN_FLIGHT_COUNT),
-                List.of(new Fork(
-                        false,
+                List.of(new Fork.Own(
                         words("log %d %d", windowCount, windowMs),
                         List.of(
                                 Metric.main("many.commitsPerSecond", "commits/s, " + many, "/many/commitsPerSecond"),
@@ -90,7 +89,7 @@ record PartPlan(String name, String title, String description, List<Fork> forks)
                 "The planner's processor time for one placement within a whole evaluation, in a fleet with 75 % of its"
                         + " memory allocated. The baseline is a plain loop that scores every node from a table."
                         + " Each figure is from one fork of the JMH benchmark DecisionBenchmark.",
-                List.of(new Fork(false, arguments, metrics)));
+                List.of(new Fork.Own(arguments, metrics)));
     }
 
     private static PartPlan c1m(long seed) {
@@ -112,8 +111,7 @@ record PartPlan(String name, String title, String description, List<Fork> forks)
     }
 
     private static Fork saturated(List<String> arguments, String noun) {
-        return new Fork(
-                true,
+        return new Fork.Load(
                 arguments,
                 List.of(
                         Metric.main("placementsPerSecond", noun + "s/s", "/placementsPerSecond"),
@@ -140,8 +138,7 @@ record PartPlan(String name, String title, String description, List<Fork> forks)
     private static Fork ending(int endedCount, int waitingCount, long seed) {
         String name = "waiting" + waitingCount;
         String label = text(" per ended job, %,d waiting", waitingCount);
-        return new Fork(
-                true,
+        return new Fork.Load(
                 words("--profile backlog --jobs %d --waiting %d --seed %d", endedCount, waitingCount, seed),
                 List.of(
                         Metric.main(name + ".elapsedUs", "time" + label, "/operation/elapsedUs"),
@@ -160,8 +157,7 @@ record PartPlan(String name, String title, String description, List<Fork> forks)
                                 + " on 10,000 nodes, for %d s at each rate, after a warm-up." + IN_PROCESS,
                         KNEE_TO,
                         stepSeconds),
-                List.of(new Fork(
-                        true,
+                List.of(new Fork.Load(
                         words(
                                 "--ramp %d:%d --slo %s --seconds %d --nodes 10000 --warm %d --seed %d",
                                 KNEE_FROM, KNEE_TO, OBJECTIVE, stepSeconds, WARM_SECONDS, seed),

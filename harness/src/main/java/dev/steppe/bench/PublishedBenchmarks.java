@@ -1,16 +1,11 @@
 package dev.steppe.bench;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.DoubleNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.gate.compare.Reading;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,8 +15,8 @@ import java.util.Set;
 /**
  * The JMH benchmarks that a jar selects for the report, each entry as a part, and the figures in JMH's results.
  *
- * <p>An entry of the jar's {@code published.json} has a {@code name}, a {@code title}, a {@code description} and JMH's
- * {@code arguments}. A figure names the parameters that the entry sets, and those that vary.
+ * <p>Each {@link Selection} in the jar's {@code published.json} has JMH's arguments. A figure names the parameters that
+ * the entry sets, and those that vary.
  */
 final class PublishedBenchmarks {
     private static final String SELECTION = "published.json";
@@ -31,36 +26,10 @@ final class PublishedBenchmarks {
     /** The parts of {@code jar}; starts nothing. */
     static List<PartPlan> of(Path jar) throws OperatingFault, IOException {
         List<PartPlan> plans = new ArrayList<>();
-        for (JsonNode entry : selection(jar)) {
-            List<String> arguments = new ArrayList<>();
-            entry.path("arguments").forEach(argument -> arguments.add(argument.asText()));
-            if (arguments.isEmpty()
-                    || !List.of("name", "title", "description").stream()
-                            .allMatch(field -> entry.path(field).isTextual())) {
-                throw new OperatingFault("entry " + (plans.size() + 1) + " of " + SELECTION + " in " + jar
-                        + " is incomplete: give it a name, a title, a description and JMH's arguments");
-            }
-            plans.add(new PartPlan(
-                    entry.path("name").asText(),
-                    entry.path("title").asText(),
-                    entry.path("description").asText(),
-                    List.of(new Fork(false, arguments, List.of(), jar))));
+        for (Selection entry : Selection.read(jar, SELECTION)) {
+            plans.add(entry.plan(new Fork.Jmh(jar, entry.arguments())));
         }
         return plans;
-    }
-
-    private static JsonNode selection(Path jar) throws OperatingFault, IOException {
-        try (URLClassLoader loader = new URLClassLoader(new URL[] {jar.toUri().toURL()}, null);
-                InputStream text = loader.getResourceAsStream(SELECTION)) {
-            JsonNode entries = text == null ? MissingNode.getInstance() : new JsonMapper().readTree(text);
-            if (!entries.isArray() || entries.isEmpty()) {
-                throw new OperatingFault(jar + " is no jar with a list of benchmarks in " + SELECTION
-                        + ": name the benchmarks.jar of Steppe's build");
-            }
-            return entries;
-        } catch (JsonProcessingException fault) {
-            throw new OperatingFault(SELECTION + " in " + jar + " is no JSON: " + fault.getOriginalMessage(), fault);
-        }
     }
 
     /** The score of each benchmark and combination of parameters in {@code results}, in microseconds or per second. */

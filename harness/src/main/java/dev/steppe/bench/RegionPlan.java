@@ -26,7 +26,7 @@ final class RegionPlan {
     }
 
     static PartPlan of(Scale placing, Scale compared, long seed, @Nullable Path nomad) {
-        List<Fork> forks = new ArrayList<>(List.of(new Fork(false, words(placing, seed), placingMetrics())));
+        List<Fork> forks = new ArrayList<>(List.of(new Fork.Own(words(placing, seed), placingMetrics())));
         String description = String.format(
                 Locale.ROOT,
                 "Three server processes on loopback force their logs, and get the mixed workload through the leader's"
@@ -43,8 +43,8 @@ final class RegionPlan {
         if (nomad != null) {
             List<String> ofNomad = new ArrayList<>(words(compared, seed));
             ofNomad.add(nomad.toAbsolutePath().toString());
-            forks.add(new Fork(false, words(compared, seed), comparedMetrics("Steppe")));
-            forks.add(new Fork(false, ofNomad, comparedMetrics("Nomad")));
+            forks.add(new Fork.Own(words(compared, seed), comparedMetrics("Steppe")));
+            forks.add(new Fork.Own(ofNomad, comparedMetrics("Nomad")));
             description += " The simulated nodes cannot join Nomad, so both systems are compared without nodes: three"
                     + " new servers accept and evaluate the same jobs, and place nothing. " + phases(compared);
         }

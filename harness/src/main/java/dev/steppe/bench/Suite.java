@@ -53,6 +53,7 @@ public final class Suite {
      * @param jmhJar a jar whose published JMH benchmarks follow the parts, or null
      * @param timeoutSeconds for each JVM
      * @param nomad the program that the part {@code region} compares with, or null
+     * @param peerData the public data on which the jar's comparisons with other systems run last, or null
      */
     public record Options(
             Set<Part> parts,
@@ -62,14 +63,16 @@ public final class Suite {
             String label,
             @Nullable Path jmhJar,
             int timeoutSeconds,
-            @Nullable Path nomad) {
+            @Nullable Path nomad,
+            @Nullable Path peerData) {
         /** The command that runs the same. */
         String command() {
             String only = EnumSet.copyOf(parts).stream().map(Part::text).collect(Collectors.joining(","));
             return "steppe bench" + (isQuick ? " --quick" : "")
                     + (parts.size() == Part.values().length ? "" : " --only " + only) + " --runs " + runCount
                     + " --seed " + seed + (jmhJar == null ? "" : " --jmh " + jmhJar.getFileName())
-                    + (nomad == null ? "" : " --nomad " + nomad.getFileName());
+                    + (nomad == null ? "" : " --nomad " + nomad.getFileName())
+                    + (peerData == null ? "" : " --peers DATA");
         }
     }
 
@@ -91,6 +94,9 @@ public final class Suite {
                 .forEach(part -> plans.add(PartPlan.of(part, options.isQuick(), options.seed(), options.nomad())));
         if (options.jmhJar() != null) {
             plans.addAll(PublishedBenchmarks.of(options.jmhJar()));
+            if (options.peerData() != null) {
+                plans.addAll(PeerComparisons.of(options.jmhJar(), options.peerData()));
+            }
         }
         return plans;
     }
@@ -100,13 +106,17 @@ public final class Suite {
         Instant startedAt = Instant.ofEpochMilli(SystemClocks.epoch().time());
         long startNs = SystemClocks.nano().nanoTime();
         List<Check> checks = new Doctor(MachineFiles.REAL, SystemClocks.nano(), AgentJvm.own()).examine(directory);
-        int stepCount = options.runCount() * results.size();
-        for (int step = 0; step < stepCount; step++) {
-            PartResult result = results.get(step % results.size());
+        List<PartResult> steps = new ArrayList<>(results);
+        for (int run = 1; run < options.runCount(); run++) {
+            steps.addAll(
+                    results.stream().filter(result -> !result.plan().isOnce()).toList());
+        }
+        for (int step = 0; step < steps.size(); step++) {
+            PartResult result = steps.get(step);
             if (result.error() == null) {
                 run(
                         result,
-                        "[" + (step + 1) + "/" + stepCount + "] "
+                        "[" + (step + 1) + "/" + steps.size() + "] "
                                 + result.plan().name());
             }
         }

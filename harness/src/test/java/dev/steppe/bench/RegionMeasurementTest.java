@@ -40,7 +40,7 @@ final class RegionMeasurementTest {
 
     private JsonNode yieldsEachFigure(Fork fork) throws Exception {
         JsonNode document = new ForkRunner(directory, 240).run(fork);
-        for (Metric metric : fork.metrics()) {
+        for (Metric metric : fork.metricsOf(document)) {
             assertTrue(metric.value(document) > 0, metric.name() + " in " + document);
         }
         assertEquals(List.of(), servers());
@@ -60,7 +60,7 @@ final class RegionMeasurementTest {
         for (String run : runs) {
             documents.add(new JsonMapper().readTree(run));
         }
-        return forks(directory).get(0).metrics().stream()
+        return forks(directory).get(0).metricsOf(documents.get(0)).stream()
                 .filter(metric -> metric.role() == Metric.Role.MAIN)
                 .map(metric -> metric.labelOfRuns().apply(documents).replace("jobs/s accepted and planned, ", ""))
                 .toList();

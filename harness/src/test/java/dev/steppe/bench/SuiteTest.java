@@ -13,6 +13,7 @@ import dev.steppe.cli.SteppeMain;
 import dev.steppe.load.report.Report;
 import dev.steppe.load.report.Run;
 import dev.steppe.processes.StartsProcesses;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,7 +36,7 @@ final class SuiteTest {
 
     private static PartResult result(double... rates) throws Exception {
         PartResult result =
-                new PartResult(new PartPlan(Part.C1M, "", List.of(new Fork(true, List.of(), List.of(RATE)))));
+                new PartResult(new PartPlan(Part.C1M, "", List.of(new Fork.Load(List.of(), List.of(RATE)))));
         for (double rate : rates) {
             result.add(List.of(JSON.createObjectNode().put("rate", rate)));
         }
@@ -54,14 +55,13 @@ final class SuiteTest {
 
     @Test
     void aPartThatFailsIsReportedAndTheOthersRun() throws Exception {
-        PartPlan broken = new PartPlan(Part.C1M, "", List.of(new Fork(true, List.of("--nodes", "<b>"), List.of(RATE))));
-        Fork tiny = new Fork(
-                true,
+        PartPlan broken = new PartPlan(Part.C1M, "", List.of(new Fork.Load(List.of("--nodes", "<b>"), List.of(RATE))));
+        Fork tiny = new Fork.Load(
                 List.of("--nodes 10 --jobs 2 --count 3 --replicas 1 --warm-up 0 --seed 7".split(" ", -1)),
                 List.of(Metric.main("placed", "placed", "/placed")));
         List<String> progress = new ArrayList<>();
         Suite suite = new Suite(
-                new Suite.Options(Set.of(Part.C1M, Part.SMALL_JOBS), true, 1, 3, "<i>", null, 900, null),
+                new Suite.Options(Set.of(Part.C1M, Part.SMALL_JOBS), true, 1, 3, "<i>", null, 900, null, null),
                 List.of(broken, new PartPlan(Part.SMALL_JOBS, "", List.of(tiny))),
                 directory,
                 progress::add);
@@ -85,7 +85,7 @@ final class SuiteTest {
     @Tag("extended")
     void chartsTheDecisionsThatJmhMeasures() throws Exception {
         Suite suite = new Suite(
-                new Suite.Options(Set.of(Part.DECISIONS), true, 1, 3, "", null, 900, null),
+                new Suite.Options(Set.of(Part.DECISIONS), true, 1, 3, "", null, 900, null, null),
                 List.of(PartPlan.decisions(1, List.of(400))),
                 directory,
                 progress -> {});
@@ -124,6 +124,41 @@ final class SuiteTest {
         assertTrue(String.valueOf(fault.getMessage()).contains(message), fault::toString);
     }
 
+    private Path jarOfPeers() throws IOException {
+        Path jar = Files.createDirectory(directory.resolve("jar"));
+        Files.writeString(jar.resolve("peers.json"), """
+                [{"name": "easy", "title": "EASY", "description": "A log.", "once": true,
+                  "arguments": ["steppe", "replay", "swf", "DATA/small-jobs.swf", "--setting", "default"],
+                  "figures": [{"name": "own", "label": "hours", "pointer": "/runs/0/maxWaitS", "divisor": 3600},
+                              {"name": "easy", "label": "of EASY", "pointer": "/runs/1/maxWaitS"}]}]""");
+        return jar;
+    }
+
+    @Test
+    void comparesWithAPeerOnceWhateverTheNumberOfRuns() throws Exception {
+        Files.writeString(directory.resolve("peers.classpath"), "");
+        List<PartPlan> plans = PeerComparisons.of(jarOfPeers(), Path.of("src/test/resources/traces"));
+        Suite.Options options = new Suite.Options(Set.of(Part.LOG), true, 3, 3, "", null, 900, null, directory);
+
+        ObjectNode document = new Suite(options, plans, directory, line -> {}).run();
+
+        String page = new Report(List.of(new Run("", document))).markdown();
+        assertTrue(page.contains("| hours | 2.15 |") && page.contains("| of EASY | 3,600 |"), page);
+        assertTrue(page.contains("steppe replay swf DATA/small-jobs.swf --setting default\n"), page);
+        assertTrue(page.contains("Parts without a range ran once.") && page.contains(" --peers DATA"), page);
+    }
+
+    @Test
+    void namesWhatThePeersLackBeforeAnythingRuns() throws Exception {
+        Path jar = jarOfPeers();
+        OperatingFault fault = assertThrows(OperatingFault.class, () -> PeerComparisons.of(jar, directory));
+        assertTrue(String.valueOf(fault.getMessage()).contains("peers.classpath is missing"), fault::toString);
+
+        Files.writeString(directory.resolve("peers.classpath"), "");
+        fault = assertThrows(OperatingFault.class, () -> PeerComparisons.of(jar, directory));
+        assertTrue(String.valueOf(fault.getMessage()).contains("small-jobs.swf is missing"), fault::toString);
+    }
+
     @Test
     void endsAForkThatRunsTooLong() {
         Fork endless = PartPlan.log(Integer.MAX_VALUE / 2, 1_000).forks().get(0);
@@ -134,7 +169,7 @@ final class SuiteTest {
     @Test
     void theLogYieldsEachOfItsFigures() throws Exception {
         JsonNode document = LogMeasurement.measure(directory, 1, 50);
-        for (Metric metric : PartPlan.log(1, 50).forks().get(0).metrics()) {
+        for (Metric metric : PartPlan.log(1, 50).forks().get(0).metricsOf(document)) {
             assertTrue(metric.source().apply(document).isNumber(), metric.name());
         }
     }
@@ -192,7 +227,7 @@ final class SuiteTest {
         CommandLine steppe = SteppeMain.commandLine();
         for (Part part : Part.values()) {
             for (Fork fork : PartPlan.of(part, false, 3, null).forks()) {
-                if (fork.isLoad()) {
+                if (fork instanceof Fork.Load) {
                     List<String> words = fork.program(directory);
                     assertEquals(SteppeMain.class.getName(), words.get(0));
                     steppe.parseArgs(words.stream().skip(1).toArray(String[]::new));

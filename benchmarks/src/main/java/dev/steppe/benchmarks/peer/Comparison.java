@@ -1,5 +1,7 @@
 package dev.steppe.benchmarks.peer;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.bench.raft.WindowFigures;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,6 +65,17 @@ final class Comparison {
                     all.size()));
         });
         return table.toString();
+    }
+
+    /** The medians by group, and by the number of commands in flight. */
+    ObjectNode summary() {
+        ObjectNode summary = JsonNodeFactory.instance.objectNode();
+        windows.forEach((place, all) -> summary.withObjectProperty(place.group().optionName())
+                .putObject(String.valueOf(place.inFlightCount()))
+                .put("commitsPerSecond", median(all, WindowFigures::commitsPerSecond))
+                .put("p50Us", median(all, WindowFigures::p50Us))
+                .put("p99Us", median(all, WindowFigures::p99Us)));
+        return summary;
     }
 
     /** The ratios as a Markdown table, for pairs of which both were measured. */

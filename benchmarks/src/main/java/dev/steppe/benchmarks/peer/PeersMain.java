@@ -2,6 +2,7 @@ package dev.steppe.benchmarks.peer;
 
 import dev.steppe.bench.raft.WindowFigures;
 import dev.steppe.benchmarks.fixture.BenchmarkProgram;
+import dev.steppe.benchmarks.fixture.ReportOption;
 import dev.steppe.console.Range;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
@@ -73,6 +75,9 @@ public final class PeersMain extends BenchmarkProgram {
     @Range(from = 0, to = SIZE_MAX)
     private long warmUpMs = 5_000;
 
+    @Mixin
+    private ReportOption report = new ReportOption();
+
     PeersMain() {}
 
     /** Converts the name of a group. */
@@ -109,6 +114,7 @@ public final class PeersMain extends BenchmarkProgram {
 
     @Override
     protected void measure() throws IOException {
+        report.prepare();
         List<List<ComparedGroup>> rounds = COMPARED.stream()
                 .map(round -> round.stream().filter(this::isSelected).toList())
                 .filter(round -> !round.isEmpty())
@@ -124,6 +130,7 @@ public final class PeersMain extends BenchmarkProgram {
         println("");
         println(comparison.table());
         println(comparison.ratios());
+        report.write(comparison.summary());
     }
 
     private boolean isSelected(ComparedGroup group) {

@@ -1,8 +1,11 @@
 package dev.steppe.benchmarks.planning;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.benchmarks.fixture.BenchmarkProgram;
 import dev.steppe.benchmarks.fixture.Positional;
+import dev.steppe.benchmarks.fixture.ReportOption;
 import dev.steppe.console.Range;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -16,6 +19,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** How much of the best known improvement the search reaches on Google's machine reassignment problem. */
@@ -62,6 +66,11 @@ public final class ReassignmentMain extends BenchmarkProgram {
 
     private final DoubleSummaryStatistics ours = new DoubleSummaryStatistics();
     private final DoubleSummaryStatistics theirs = new DoubleSummaryStatistics();
+    /** The instances on which Timefold is better. */
+    private int lostCount;
+
+    @Mixin
+    private ReportOption report = new ReportOption();
 
     ReassignmentMain() {}
 
@@ -91,6 +100,7 @@ public final class ReassignmentMain extends BenchmarkProgram {
 
     @Override
     protected void measure() throws IOException, OperatingFault {
+        report.prepare();
         println("| instance | s | processor s | moves | cost | of the best improvement | Timefold |");
         println("|---|--:|--:|--:|--:|--:|--:|");
         if (directory == null) {
@@ -104,6 +114,17 @@ public final class ReassignmentMain extends BenchmarkProgram {
             }
         }
         printf("| mean | | | | | %.1f %% | %s |%n", ours.getAverage(), percent(theirs.getAverage()));
+        ObjectNode summary = JsonNodeFactory.instance.objectNode();
+        summarize(ours, summary.putObject("steppe"));
+        if (withTimefold) {
+            summarize(theirs, summary.putObject("timefold"));
+            summary.put("lostInstances", lostCount);
+        }
+        report.write(summary);
+    }
+
+    private static void summarize(DoubleSummaryStatistics gains, ObjectNode node) {
+        node.put("meanGainPct", gains.getAverage()).put("leastGainPct", gains.getMin());
     }
 
     /** Also holds the checker against the published original cost. */
@@ -132,6 +153,7 @@ public final class ReassignmentMain extends BenchmarkProgram {
         long rival = withTimefold ? instance.checkedCost(TimefoldReassignment.solve(instance, seed, time)) : original;
         double unit = Math.max(1, original - best) / 100.0;
         ours.accept((original - cost) / unit);
+        lostCount += rival < cost ? 1 : 0;
         theirs.accept((original - rival) / unit);
         printf(
                 "| %s | %.1f | %.1f | %d | %d | %.1f %% | %s |%n",

@@ -108,6 +108,13 @@ public final class BenchCommand implements Callable<Integer> {
                     + " steppe.* and nomad.* count accepted and evaluated jobs, and say nothing about placing.")
     private @Nullable Path nomad;
 
+    @Option(
+            names = "--peers",
+            paramLabel = "DATA",
+            description = "Also run the comparisons with other logs, schedulers and solvers that the jar of --jmh lists"
+                    + " in its peers.json. The directory DATA has the public logs and instances for them.")
+    private @Nullable Path peerData;
+
     @Option(names = "--page", paramLabel = "FILE", description = "Also write the report's Markdown to this file.")
     private @Nullable Path page;
 
@@ -157,7 +164,11 @@ public final class BenchCommand implements Callable<Integer> {
                 label,
                 jmhJar,
                 timeoutSeconds,
-                nomad);
+                nomad,
+                peerData);
+        if (peerData != null && jmhJar == null) {
+            throw new ParameterException(spec.commandLine(), "--peers needs benchmarks.jar: name it with --jmh");
+        }
         if (nomad != null && !options.parts().contains(Part.REGION)) {
             throw new ParameterException(spec.commandLine(), "--nomad is for the part region: add it to --only");
         }
@@ -198,7 +209,8 @@ public final class BenchCommand implements Callable<Integer> {
                 "--jmh",
                 "--page",
                 "--timeout",
-                "--nomad")) {
+                "--nomad",
+                "--peers")) {
             if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
                 throw new ParameterException(spec.commandLine(), "--compare runs nothing: leave out " + option);
             }

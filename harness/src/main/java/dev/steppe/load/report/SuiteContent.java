@@ -124,7 +124,14 @@ final class SuiteContent implements Report.Content {
                 + (runCount == 1
                         ? "Each part ran once, in a new JVM with the flags of an agent."
                         : "Each part ran " + runCount + " times, each time in a new JVM with the flags of an agent;"
-                                + " figures are medians.");
+                                + " figures are medians."
+                                + (hasSingleRun(run) ? " Parts without a range ran once." : ""));
+    }
+
+    private static boolean hasSingleRun(Run run) {
+        return SuitePart.allOf(run).stream()
+                .flatMap(part -> part.figures().stream())
+                .anyMatch(figure -> figure.values().size() == 1);
     }
 
     private static List<String> warnings(Run run) {
