@@ -1,11 +1,9 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
-  The releases before 1.0.0 all had the version 0.1.0-SNAPSHOT. This writes POMs of that version into ${repository}, which
-  lead to ${version}.
+  Writes POMs of the earlier versions into ${repository}, which lead to ${version}. The releases before 1.0.0 all had the
+  version 0.1.0-SNAPSHOT.
 -->
 <project default="relocations">
-  <property name="former" value="0.1.0-SNAPSHOT"/>
-
   <macrodef name="former-pom">
     <attribute name="of"/>
     <text name="content"/>
@@ -38,6 +36,21 @@
   </macrodef>
 
   <target name="relocations">
+    <antcall target="relocate-former">
+      <param name="former" value="0.1.0-SNAPSHOT"/>
+    </antcall>
+    <antcall target="relocate-unless-installed">
+      <param name="former" value="1.0.0"/>
+    </antcall>
+  </target>
+
+  <!-- Unlike a snapshot, a release that is installed is never replaced. -->
+  <target name="relocate-unless-installed">
+    <available property="is-installed" file="${repository}/dev/steppe/base/${former}/base-${former}.jar"/>
+    <antcall target="relocate-former"/>
+  </target>
+
+  <target name="relocate-former" unless="is-installed">
     <relocate module="base"/>
     <relocate module="raft-log"/>
     <relocate module="engine"/>

@@ -17,7 +17,7 @@
     <dependency>
       <groupId>dev.steppe</groupId>
       <artifactId>engine</artifactId>
-      <version>1.0.0</version>
+      <version>1.1.0</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
