@@ -306,7 +306,7 @@
   <profiles>
     <profile>
       <!--
-        For .ci/run: compiles the programs of all modules at once, while the other modules skip theirs. One by one, the JVM
+        For .ci/run: compiles sources of all modules at once, while the other modules skip theirs. One by one, the JVM
         would load and optimize Error Prone twelve times. This module is the one that has every library.
       -->
       <id>all-sources</id>
