@@ -196,7 +196,7 @@ public final class DisruptionBudget {
      *
      * @param limit {@code update.max_parallel}, less the allocations of the deployment that are not healthy yet
      * @param missingCount allocations that the same plan places for other reasons
-     * @param leavingCount other allocations that the same plan migrates for a drain
+     * @param leavingCount other allocations that a drain or a move keeps from serving
      */
     static int leftForUpdate(int limit, int missingCount, int leavingCount) {
         return Math.max(0, limit - missingCount - leavingCount);

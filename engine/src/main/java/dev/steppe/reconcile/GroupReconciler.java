@@ -240,7 +240,10 @@ final class GroupReconciler extends GroupStep {
         return wanted - existing.size();
     }
 
-    /** The allocations that a drain under way takes, as far as {@link #limit} does not count them. */
+    /**
+     * The allocations that drains and moves keep from serving, as far as {@link #limit} does not count them: those that
+     * a drain under way takes, and successors that join the deployment by an update in place before they are healthy.
+     */
     private int leavingCount() {
         int count = 0;
         for (Allocation allocation : members.migrating.values()) {
@@ -248,6 +251,11 @@ final class GroupReconciler extends GroupStep {
             NodeRow node = input.nodes().node(allocation.nodeId());
             boolean isDrained = node != null && node.drains().current() != null;
             count += isDrained && !isCounted && sharesBudget() ? 1 : 0;
+        }
+        if (sharesBudget() && update.isCounted()) {
+            for (int position = inPlace.nextSetBit(0); position >= 0; position = inPlace.nextSetBit(position + 1)) {
+                count += DisruptionBudget.isUnsettledSuccessor(allocations, position) ? 1 : 0;
+            }
         }
         return count;
     }

@@ -85,6 +85,19 @@ final class MoveBudgetTest extends MoveScene {
         assertTrue(manual.live("web").stream().allMatch(row -> row.resources().cpuMhz() == 200));
     }
 
+    @ParameterizedTest
+    @CsvSource({"1", "2"})
+    void countsAStartingSuccessorThatIsUpdatedInPlace(int maxParallel) {
+        adopt(rolling(100, maxParallel), "a", "a", "a", "b");
+        manual.must(engine().move(live("web", 3).id(), "d"));
+
+        manual.submit(only("d", rolling(100, maxParallel)));
+
+        assertEquals(4 - maxParallel, healthyCount());
+        IntStream.range(0, 4).forEach(round -> manual.start("web"));
+        assertEquals(4, on("d").size());
+    }
+
     @Test
     void keepsTheBudgetWhenADrainAndAnUpdateBeginTogether() {
         adopt(rolling(100, 1), "a", "a", "a", "b");
