@@ -46,6 +46,11 @@ import java.util.TreeSet;
 final class ReservationTracker implements JobReservation.Listener {
     /** Shares of different nodes can order holders in a circle, in which they would displace each other for ever. */
     private static final int DISPLACEMENTS_MAX = 3;
+    /**
+     * A claim on an account depends on those ahead, so in such a circle the claims never settle. Elsewhere they do in a
+     * few passes. After so many, they stay as they are until the account changes again.
+     */
+    private static final int PASSES_MAX = 16;
     /** So many unplaceable jobs try again in one choice of holders. */
     private static final int RETRIES_MAX = 4;
     /** With more lines, a choice of holders costs more than the end of an allocation does otherwise. */
@@ -83,6 +88,8 @@ final class ReservationTracker implements JobReservation.Listener {
     private final Retries ruledOut = new Retries();
     /** The competitors of which a candidate does not reserve, because a holder waits for the account. */
     private final Map<Account, Set<Competitors>> behindAccounts = new HashMap<>(); // look-up only
+    /** How often the current correction has passed each account; look-up only. */
+    private final Map<Account, Integer> passCounts = new HashMap<>();
     /** Nodes whose claims have to be written again. */
     private final BitSet outdated = new BitSet();
     /** Nodes that may have less than before when all batch work has ended. */
@@ -379,19 +386,26 @@ final class ReservationTracker implements JobReservation.Listener {
             }
         }
         Accounts accounts = parts.accounts();
+        passCounts.clear();
         for (Account account = accounts.takeReservable(); account != null; account = accounts.takeReservable()) {
-            for (Account.Reserved reserved : List.copyOf(account.reserved())) {
-                Candidate holder = Objects.requireNonNull(candidates.get(reserved.waiter().job));
-                budget.spend(
-                        5L * JobReservation.UNITS_PER_CLAIM + account.reserved().size());
-                if (!holder.needsPlan && !holder.reservation.followAccounts(planner.horizonOf(holder, false))) {
-                    displace(holder);
-                }
-                nextExpiryMs = Math.min(nextExpiryMs, holder.reservation.overtakenMs());
+            if (passCounts.merge(account, 1, Integer::sum) <= PASSES_MAX) {
+                correctClaimsOn(account);
             }
             if (behindAccounts.containsKey(account) && !account.isAwaited()) {
                 Objects.requireNonNull(behindAccounts.remove(account)).forEach(this::unsettle);
             }
+        }
+    }
+
+    private void correctClaimsOn(Account account) {
+        for (Account.Reserved reserved : List.copyOf(account.reserved())) {
+            Candidate holder = Objects.requireNonNull(candidates.get(reserved.waiter().job));
+            budget.spend(
+                    5L * JobReservation.UNITS_PER_CLAIM + account.reserved().size());
+            if (!holder.needsPlan && !holder.reservation.followAccounts(planner.horizonOf(holder, false))) {
+                displace(holder);
+            }
+            nextExpiryMs = Math.min(nextExpiryMs, holder.reservation.overtakenMs());
         }
     }
 

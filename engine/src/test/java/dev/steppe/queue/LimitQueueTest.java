@@ -18,13 +18,17 @@ import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.placement.Allocation;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -333,5 +337,59 @@ final class LimitQueueTest {
         world.run(limited(seated(batch("short", 1, 1), 1), 2 * HOUR_MS));
 
         assertEquals(Set.of("first", "urgent", "short"), world.running());
+    }
+
+    /** Submits a job for each line: its key, its allocations, and the cores, seats and hours of each. */
+    private void runAll(String lines) {
+        for (String line : lines.lines().toList()) {
+            String[] words = line.split("[/ ]", -1);
+            int[] numbers = Stream.of(words).skip(2).mapToInt(Integer::parseInt).toArray();
+            Job job = seated(batch(words[1], numbers[0], numbers[1]), numbers[2]);
+            world.run(in(words[0], limited(job, numbers[3] * HOUR_MS)));
+        }
+    }
+
+    private void finishOneOfEach(String... jobIds) {
+        for (String jobId : jobIds) {
+            world.live().stream()
+                    .filter(row -> row.slot().job().id().equals(jobId))
+                    .min(Comparator.comparing(Allocation::id))
+                    .ifPresent(world::end);
+            world.settle();
+        }
+    }
+
+    /** A holder yields to a namespace by its own size, so holders can each be ahead of the next, all the way round. */
+    @Test
+    @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void holdersThatSharesOrderInACircleComeToRestAndAllStart() {
+        world.reserve(new ReservationConfig(0, true));
+        world.write(QueueSettings.WEIGHTS.put("a", 1, Command.ANY_INDEX));
+        world.register(3, 8);
+        seats(12);
+        runAll("""
+                c/j0 2 8 5 2
+                c/j1 3 5 1 9
+                a/j2 3 5 1 8
+                a/j3 1 8 5 1
+                b/j4 3 3 4 5
+                a/j5 3 5 5 3
+                c/j6 3 8 1 2
+                c/j7 2 2 1 9
+                a/j8 3 7 4 7""");
+        finishOneOfEach("j0", "j2", "j4", "j0");
+        runAll("""
+                a/j10 2 3 1 7
+                a/j12 2 5 2 3
+                b/j13 1 2 2 1
+                a/j14 3 3 5 3""");
+
+        finishOneOfEach("j2", "j4", "j4", "j10", "j2");
+
+        while (!world.live().isEmpty()) {
+            world.end(world.live().get(0));
+            world.settle();
+        }
+        assertEquals(List.of(), world.blocked());
     }
 }
