@@ -440,6 +440,7 @@ final class CapacityMatcher {
         if (!waiter.position.equals(waiter.byAge)) {
             bySize.add(waiter);
         }
+        owners.add(waiter);
         reservations.notePriority(waiter.position.priority());
         reservations.update(waiter);
     }
@@ -473,6 +474,7 @@ final class CapacityMatcher {
         mounting.remove(waiter);
         everywhere.remove(waiter);
         updating.remove(waiter);
+        owners.remove(waiter);
     }
 
     private boolean isUpdating(Waiter waiter) {

@@ -2,24 +2,30 @@ package dev.steppe.queue;
 
 import dev.steppe.model.job.JobKey;
 import dev.steppe.planner.MoveHold;
+import dev.steppe.planner.NodeAmounts;
+import dev.steppe.planner.Shortfall;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wakes the waiting jobs for which moves make room. {@link Offers} grants nothing of that room, as it is the job's
- * already, so such a job is planned whenever something that it needs has changed. Owned by {@link CapacityMatcher}.
+ * Wakes the waiting jobs that may use the room of moves: those for which moves make room, and those that run on every
+ * node. {@link Offers} grants nothing of that room, so such a job is planned whenever something that it needs has
+ * changed. Owned by {@link CapacityMatcher}.
  */
 final class RoomOwners {
     private final QueueParts parts;
     private final Map<JobKey, Waiter> waiters;
     private final Consumer<Waiter> wake;
     private final Map<Integer, JobKey> byOrdinal = new TreeMap<>();
+    private final TreeSet<Waiter> onEveryNode = new TreeSet<>(Waiter.ORDER);
     private List<JobKey> owners = List.of();
+    private boolean hasHolds;
 
     RoomOwners(QueueParts parts, Map<JobKey, Waiter> waiters, Consumer<Waiter> wake) {
         this.parts = parts;
@@ -29,6 +35,7 @@ final class RoomOwners {
 
     /** See {@link CapacityMatcher#onHolds}. */
     void onHolds(@Nullable MoveHold[] holds, BitSet changed) {
+        hasHolds = holds.length > 0;
         boolean haveOwnersChanged = false;
         for (int ordinal = changed.nextSetBit(0); ordinal >= 0; ordinal = changed.nextSetBit(ordinal + 1)) {
             MoveHold hold = ordinal < holds.length ? holds[ordinal] : null;
@@ -45,31 +52,75 @@ final class RoomOwners {
         }
     }
 
+    /** The waiter has new demands. */
+    void add(Waiter waiter) {
+        if (waiter.demands.get(0).isOnEveryNode()) {
+            onEveryNode.add(waiter);
+        }
+    }
+
+    void remove(Waiter waiter) {
+        onEveryNode.remove(waiter);
+    }
+
     /** The node is offered to the queue. A gang may need any node besides its room. */
     void onOffer(int ordinal) {
         for (int i = 0; i < owners.size(); i++) {
             Waiter waiter = waiters.get(owners.get(i));
             if (waiter != null
                     && (waiter.isAllAtOnce() || waiter.job.equals(byOrdinal.get(ordinal)))
-                    && (waiter.failedUnder == null
-                            ? parts.claims().freedIndex(ordinal) > waiter.failedIndex
-                            : parts.claims().isNewTo(waiter, ordinal, true))) {
+                    && isNewTo(waiter, ordinal)) {
                 wake.accept(waiter);
+            }
+        }
+        if (hasHolds) {
+            for (Waiter waiter : onEveryNode) {
+                if ((waiter.isAllAtOnce() || parts.calendar().isHeld(ordinal))
+                        && isNewTo(waiter, ordinal)
+                        && waiter.demands.stream().anyMatch(demand -> mayUse(demand, ordinal))) {
+                    wake.accept(waiter);
+                }
             }
         }
     }
 
+    private boolean isNewTo(Waiter waiter, int ordinal) {
+        return waiter.failedUnder == null
+                ? parts.claims().freedIndex(ordinal) > waiter.failedIndex
+                : parts.claims().isNewTo(waiter, ordinal, true);
+    }
+
+    /** Whether a job that runs on every node is missing on this one, and its amounts fit if moves hold nothing. */
+    private boolean mayUse(Demand demand, int ordinal) {
+        Demand.Needs needs = Objects.requireNonNull(demand.needs);
+        Calendar calendar = parts.calendar();
+        ReclaimRule reclaim = demand.lane.reclaim();
+        NodeAmounts room =
+                new NodeRoom(calendar, ordinal, reclaim).left().plus(calendar.held(ordinal, null, reclaim.priority()));
+        return parts.view().nodeAt(ordinal).isReady()
+                && room.covers(demand.shape.need().amounts())
+                && Shortfall.missingCountOn(ordinal, needs.version(), needs.group(), parts.view()) > 0
+                && parts.reader().feasibility(needs, parts.view()).meetsRequirements(ordinal);
+    }
+
     /** Wakes those whose accounts have room for them by now. */
     void followAccounts(long nowMs) {
-        Accounts accounts = parts.accounts();
         for (int i = 0; i < owners.size(); i++) {
             Waiter waiter = waiters.get(owners.get(i));
-            if (waiter != null
-                    && !waiter.isWoken
-                    && hasNewAccount(waiter, nowMs)
-                    && waiter.demands.stream().anyMatch(demand -> accounts.admit(demand, null, nowMs))) {
-                wake.accept(waiter);
+            if (waiter != null) {
+                followAccounts(waiter, nowMs);
             }
+        }
+        if (hasHolds) {
+            onEveryNode.forEach(waiter -> followAccounts(waiter, nowMs));
+        }
+    }
+
+    private void followAccounts(Waiter waiter, long nowMs) {
+        if (!waiter.isWoken
+                && hasNewAccount(waiter, nowMs)
+                && waiter.demands.stream().anyMatch(demand -> parts.accounts().admit(demand, null, nowMs))) {
+            wake.accept(waiter);
         }
     }
 

@@ -9,6 +9,7 @@ import dev.steppe.api.AllocationReport;
 import dev.steppe.api.EngineConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
@@ -68,6 +69,18 @@ final class MoveRoomTest extends MoveScene {
         }
 
         assertEquals(List.of("d"), manual.nodesOf("large"));
+    }
+
+    @Test
+    void isNotKeptFromASystemJobThatWaits() {
+        manual.submit(only("d", service("filler", 1, sized(4_000))));
+        waitingMove();
+        manual.submit(only("d", service("agent", 1, sized(6_000))).withType(JobType.SYSTEM));
+        assertEquals(List.of(), manual.nodesOf("agent"));
+
+        manual.must(engine().stop(JobKey.of("filler")));
+
+        assertEquals(List.of("d"), manual.nodesOf("agent"));
     }
 
     @Test
