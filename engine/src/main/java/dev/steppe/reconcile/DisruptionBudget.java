@@ -203,13 +203,15 @@ public final class DisruptionBudget {
     }
 
     /**
-     * Whether the outdated allocation has come by a drain or a move, and is not healthy. An update replaces such
-     * allocations first, which counts them against its limit without waiting for them.
+     * Whether the outdated allocation has come by a drain or a move, or may have as its predecessor is collected, and
+     * is not healthy. An update replaces such allocations first, which counts them against its limit without waiting
+     * for them.
      */
     static boolean isUnsettledSuccessor(AllocationColumns allocations, int position) {
-        Allocation previous = allocations.status(position).health() == Health.HEALTHY
+        AllocationId previousId = allocations.status(position).health() == Health.HEALTHY
                 ? null
-                : allocations.find(allocations.row(position).previous());
-        return previous != null && previous.status().cause().movesWork();
+                : allocations.row(position).previous();
+        Allocation previous = previousId == null ? null : allocations.find(previousId);
+        return previous == null ? previousId != null : previous.status().cause().movesWork();
     }
 }

@@ -4,6 +4,7 @@ import static dev.steppe.server.ManualEngine.service;
 import static dev.steppe.server.ManualEngine.task;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.api.AllocationReport;
@@ -96,6 +97,26 @@ final class MoveBudgetTest extends MoveScene {
         assertEquals(4 - maxParallel, healthyCount());
         IntStream.range(0, 4).forEach(round -> manual.start("web"));
         assertEquals(4, on("d").size());
+    }
+
+    @Test
+    void replacesAnUnhealthySuccessorFirstAlsoWhenItsPredecessorIsCollected() {
+        adopt(rolling(100, 1), "a", "a", "a", "b");
+        Allocation predecessor = live("web", 3);
+        manual.must(engine().move(predecessor.id(), "d"));
+        manual.report(
+                List.of(predecessor),
+                id -> new AllocationReport(id, Allocation.ClientStatus.COMPLETE, Allocation.Health.UNKNOWN));
+        manual.report(
+                on("d"), id -> new AllocationReport(id, Allocation.ClientStatus.RUNNING, Allocation.Health.UNHEALTHY));
+        idle(Duration.ofHours(2));
+        assertTrue(engine().collect());
+        idle(Duration.ofSeconds(5));
+        assertNull(engine().view().allocation(predecessor.id()).orElse(null));
+
+        manual.submit(rolling(200, 1));
+
+        assertEquals(3, healthyCount());
     }
 
     @Test
