@@ -1152,8 +1152,9 @@
               <artifactId>maven-jar-plugin</artifactId>
               <executions>
                 <execution>
+                  <!-- From verify on, Ant selects the sources of the API. It resolves these jars, but reads none. -->
                   <id>tests</id>
-                  <phase>none</phase>
+                  <phase>verify</phase>
                 </execution>
               </executions>
             </plugin>
