@@ -495,9 +495,10 @@ public interface Engine extends WorkControl, AutoCloseable {
     void close();
 
     /**
-     * Drains the node: it takes no new allocations, and those that it has are moved to other nodes, as many at a time
-     * as their groups can spare. Whatever is left after {@code deadline} leaves at once. The answer comes when the
-     * drain has begun; {@link NodeRow#drains()} shows when it has ended, and the node is ineligible from then on.
+     * Drains the node: it takes no new allocations, and its services are moved to other nodes, as many at a time as
+     * their groups can spare. Batch work runs to its end. Whatever is left after {@code deadline} is stopped; batch
+     * work then runs again only after {@link #retry} or {@link #resumePipeline}. The response comes when the drain has
+     * begun; {@link NodeRow#drains()} shows when it has ended, and the node is ineligible from then on.
      *
      * @throws IllegalArgumentException if {@code deadline} is below 1 ms; see {@link DrainSpec#atOnce()} and
      *     {@link DrainSpec#withoutDeadline()}
