@@ -33,6 +33,10 @@ final class Candidate {
     long displacedIndex = -1;
 
     int displacedCount;
+    /** The view in which it last planned for an improvement, and how often it did. */
+    long improvedIndex = -1;
+
+    int improvedCount;
 
     Candidate(Waiter waiter, Competitors competitors, JobReservation reservation, long dueMs) {
         this.waiter = waiter;

@@ -14,6 +14,12 @@ import org.jspecify.annotations.Nullable;
  * reservations stay in force meanwhile. Owned by {@link ReservationTracker}.
  */
 final class Improvements {
+    /**
+     * Holders that shares order in a circle would take the best node from each other for ever. After so many plans in
+     * one view, a holder keeps its nodes until the state changes. Outside a circle it needs a few at most.
+     */
+    private static final int PLANS_MAX = 8;
+
     private final ReservationPlanner planner;
     private final PlanningBudget budget;
     private final QueueParts parts;
@@ -54,7 +60,22 @@ final class Improvements {
     }
 
     void add(Candidate holder) {
-        improvable.add(holder);
+        if (!hasPlannedTooOften(holder)) {
+            improvable.add(holder);
+        }
+    }
+
+    private boolean hasPlannedTooOften(Candidate holder) {
+        return parts.shares() != null
+                && holder.improvedCount >= PLANS_MAX
+                && holder.improvedIndex == parts.view().index();
+    }
+
+    /** The holder that {@link #next} has named plans now. */
+    void onPlan(Candidate holder) {
+        long index = parts.view().index();
+        holder.improvedCount = holder.improvedIndex == index ? holder.improvedCount + 1 : 1;
+        holder.improvedIndex = index;
     }
 
     void remove(Candidate holder) {
@@ -77,7 +98,7 @@ final class Improvements {
         released.or(sooner);
         for (Candidate holder : holders) {
             if (!holder.needsPlan && !improvable.contains(holder) && mayGain(holder)) {
-                improvable.add(holder);
+                add(holder);
             }
         }
         sooner.clear();

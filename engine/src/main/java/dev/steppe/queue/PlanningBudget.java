@@ -41,6 +41,7 @@ final class PlanningBudget {
     private long optionalCredit = OPTIONAL_MAX;
     private long choiceCredit = OPTIONAL_MAX;
     private long retryCredit = OPTIONAL_MAX / 2;
+    private long circleCredit = OPTIONAL_MAX;
     private long cycleLeft;
     private boolean isFirstCycle = true;
     private long lastMs = Long.MAX_VALUE;
@@ -71,6 +72,7 @@ final class PlanningBudget {
         optionalCredit = Math.min(OPTIONAL_MAX, optionalCredit + optionalUnits);
         choiceCredit = Math.min(OPTIONAL_MAX, choiceCredit + optionalUnits);
         retryCredit = Math.min(OPTIONAL_MAX / 2, retryCredit + optionalUnits);
+        circleCredit = Math.min(OPTIONAL_MAX, circleCredit + optionalUnits);
         hasEnds = false;
         lastMs = nowMs;
         changedMs = hasRows ? nowMs : changedMs;
@@ -136,6 +138,16 @@ final class PlanningBudget {
     /** Units that were {@linkplain #spend spent} on such attempts. */
     void countAsRetry(long units) {
         retryCredit -= units;
+    }
+
+    /** Whether a {@link CircleSearch} may begin. It reads all claims, so it is rarer the more there are. */
+    boolean allowsCircleSearch() {
+        return circleCredit > 0;
+    }
+
+    void spendOnCircleSearch(long units) {
+        spend(units);
+        circleCredit -= units;
     }
 
     /** Whether only the end of the duty cycle has stopped the work. */

@@ -118,6 +118,15 @@ final class ReservationPlanner {
         }
     }
 
+    /** The holder yields as a new one would, without a margin. Returns whether that is a change. */
+    boolean takePresentShares(Candidate holder) {
+        Precedence before = holder.reservation.precedence();
+        Precedence after =
+                new Precedence(before.job(), before.position(), before.byAge(), rivals.yieldsOf(holder), before.turn());
+        holder.reservation.setPrecedence(after);
+        return !after.equals(before);
+    }
+
     /** A holder keeps its turn while it {@code goesOn} waiting for the same allocations. */
     private Precedence precedenceOf(Candidate candidate, boolean goesOn) {
         Waiter waiter = candidate.waiter;

@@ -48,7 +48,7 @@ final class ReservationTracker implements JobReservation.Listener {
     private static final int DISPLACEMENTS_MAX = 3;
     /**
      * A claim on an account depends on those ahead, so in such a circle the claims never settle. Elsewhere they do in a
-     * few passes. After so many, they stay as they are until the account changes again.
+     * few passes. After so many, they stay as they are until the circle is broken.
      */
     private static final int PASSES_MAX = 16;
     /** So many unplaceable jobs try again in one choice of holders. */
@@ -102,6 +102,8 @@ final class ReservationTracker implements JobReservation.Listener {
     private long nowMs;
     private boolean haveTurnsChanged;
     private boolean hasGrown;
+    /** Whether a holder has planned, or followed the shares, since a {@link CircleSearch} last found nothing to do. */
+    private boolean mayHaveCircle;
 
     ReservationTracker(QueueSettings settings, QueueParts parts) {
         this.settings = settings;
@@ -301,7 +303,12 @@ final class ReservationTracker implements JobReservation.Listener {
             followNarrowedNodes();
         }
         while (budget.allowsMore()
-                && (replanNext() || chooseNext() || improvements.find(holders) || improveNext() || retryNext())) {
+                && (replanNext()
+                        || chooseNext()
+                        || breakCircle()
+                        || improvements.find(holders)
+                        || improveNext()
+                        || retryNext())) {
             correctClaims();
         }
     }
@@ -362,6 +369,7 @@ final class ReservationTracker implements JobReservation.Listener {
         concerned.forEach(planner::followShares);
         budget.spend(5L * (holders.size() + concerned.size()));
         rivals.clearChanges();
+        mayHaveCircle = true;
     }
 
     /** Writes the claims on the nodes and accounts that have changed. A holder that has lost too much plans again. */
@@ -504,11 +512,34 @@ final class ReservationTracker implements JobReservation.Listener {
         return !next.needsPlan || (budget.allowsMore() && (hasRoom || hasRoomFor(Cause.of(next))));
     }
 
+    /**
+     * Orders the holders of one circle by the present shares, which leaves no circle among those that compete for the
+     * same nodes. False if there is nothing to do, or no credit for the search.
+     */
+    private boolean breakCircle() {
+        if (!mayHaveCircle || !budget.allowsCircleSearch()) {
+            return false;
+        }
+        CircleSearch search = new CircleSearch(parts.claims(), candidates);
+        List<Candidate> circle = search.from(holders);
+        circle = circle.isEmpty() ? search.from(nodeless) : circle;
+        budget.spendOnCircleSearch(search.units());
+        mayHaveCircle = false;
+        for (Candidate holder : circle) {
+            mayHaveCircle |= planner.takePresentShares(holder);
+        }
+        if (mayHaveCircle) {
+            circle.forEach(this::replan);
+        }
+        return mayHaveCircle;
+    }
+
     /** Lets the first improvable holder plan again; false if there is none, or no credit for it. */
     private boolean improveNext() {
         Candidate holder = improvements.next();
         if (holder != null) {
             long before = budget.spentUnits();
+            improvements.onPlan(holder);
             planAgain(holder);
             budget.countAsOptional(budget.spentUnits() - before);
         }
@@ -647,6 +678,7 @@ final class ReservationTracker implements JobReservation.Listener {
             return;
         }
         candidate.isHolder = true;
+        mayHaveCircle |= rivals.hasShares();
         candidate.waiter.hasTurn = rivals.hasShares();
         classify(candidate);
         followExpiry(candidate);

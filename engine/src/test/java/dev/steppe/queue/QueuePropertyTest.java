@@ -338,7 +338,8 @@ final class QueuePropertyTest {
         }
     }
 
-    private static void rest(QueueWorld world) {
+    /** Lets the queue come to rest, and checks that no wake-up was lost. */
+    static void rest(QueueWorld world) {
         world.settle();
         assertEquals(0, world.repairCount());
         StateView view = world.view();
