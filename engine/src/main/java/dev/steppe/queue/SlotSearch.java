@@ -225,6 +225,9 @@ final class SlotSearch {
                 isBehindOthers = true;
                 lack = lackBeside(ahead, ordinal);
             }
+            if (lack == 0 && parts.calendar().isHeld(ordinal)) {
+                lack = 1; // Moves may hold all that looks free, so the search must not end here.
+            }
             if (isPlain || feasibility.reason(ordinal) == null) {
                 keys[keyCount++] = lack << Integer.SIZE | ordinal;
                 freeCount += lack == 0 ? 1 : 0;
