@@ -283,7 +283,7 @@ final class Account {
     /** Like {@link ClaimTable#isNewTo}. */
     boolean isNewTo(Waiter waiter, Claims failedUnder, boolean mayRetry, long nowMs) {
         hasRefused = true;
-        if (hasFreedSince(failedUnder.viewIndex())) {
+        if (freedIndex > failedUnder.viewIndex()) {
             return true;
         }
         if (!mayRetry || !id.mayHaveCaused(Objects.requireNonNull(waiter.shortfall))) {
@@ -295,10 +295,6 @@ final class Account {
         Usage now = grantedBefore(waiter).plus(binding(waiter, nowMs)).minus(own == null ? Usage.NONE : own.amounts());
         return (!then.equals(Usage.NONE) && !then.equals(now))
                 || (waiter.replaces() && failedUnder.ofAccounts().stream().anyMatch(old -> isWithdrawn(old, waiter)));
-    }
-
-    boolean hasFreedSince(long viewIndex) {
-        return freedIndex > viewIndex;
     }
 
     /** A reservation that claims nothing may still count on the end of an allocation that the waiter would replace. */
@@ -319,7 +315,7 @@ final class Account {
     /** Whether it lacks room for some allocations of the waiter, whose last planner saw another usage. */
     boolean isNewlyShortFor(Waiter waiter) {
         QuotaBudget budget = budgetBeside(used());
-        return waiter.failedIndex < changedIndex
+        return waiter.failedIndex() < changedIndex
                 && waiter.demands.stream()
                         .anyMatch(demand -> !budget.fits(demand.partOf(id, null).times(demand.count)));
     }

@@ -135,8 +135,7 @@ final class Accounts {
     }
 
     /** Like {@link ClaimTable#isNewTo}, for the accounts of the waiter. */
-    boolean areNewTo(Waiter waiter, boolean mayRetry, long nowMs) {
-        Claims failedUnder = Objects.requireNonNull(waiter.failedUnder);
+    boolean areNewTo(Waiter waiter, Claims failedUnder, boolean mayRetry, long nowMs) {
         for (Account account : waiter.accounts) {
             if (account.isNewTo(waiter, failedUnder, mayRetry, nowMs)) {
                 return true;

@@ -278,7 +278,7 @@ final class CapacityMatcher {
             Waiter waiter = waiters.get(live.job());
             JobVersion job = waiter == null ? null : view.job(live.job());
             boolean isOld = job != null && !live.origin().isOf(job);
-            if (waiter != null && isOld && claims.freedIndex(ordinal) > waiter.failedIndex) {
+            if (waiter != null && isOld && claims.freedIndex(ordinal) > waiter.failedIndex()) {
                 toWake.add(waiter);
             }
         }
@@ -405,6 +405,7 @@ final class CapacityMatcher {
         for (int ordinal = open.nextSetBit(0); ordinal >= 0; ordinal = open.nextSetBit(ordinal + 1)) {
             boolean mayFit = need.mayBeFreeOn(ordinal, view)
                     || parts.calendar().hasRoom(ordinal, reclaim.priority(), need)
+                    || (demand.isOnEveryNode() && parts.calendar().isHeld(ordinal))
                     || (reclaim.replaced() != null && view.liveCursorOn(ordinal).hasLive(isReplaced));
             if (mayFit && feasibility.meetsRequirements(ordinal)) {
                 claims.offer(ordinal);
@@ -450,7 +451,7 @@ final class CapacityMatcher {
             waiter.isOutdated = true;
         } else {
             waiter.failedUnder = null;
-            waiter.failedIndex = -1;
+            waiter.attemptedUnder = null;
             enter(waiter, nowMs);
         }
     }

@@ -112,9 +112,8 @@ final class ClaimTable {
     /**
      * Whether the node may have more than the waiter's planner found; through ended claims only if {@code mayRetry}.
      */
-    boolean isNewTo(Waiter waiter, int ordinal, boolean mayRetry) {
-        Claims failedUnder = waiter.failedUnder;
-        if (failedUnder == null || freedIndex(ordinal) > failedUnder.viewIndex()) {
+    boolean isNewTo(Waiter waiter, Claims failedUnder, int ordinal, boolean mayRetry) {
+        if (freedIndex(ordinal) > failedUnder.viewIndex()) {
             return true;
         }
         NodeClaim then = failedUnder.on(ordinal);

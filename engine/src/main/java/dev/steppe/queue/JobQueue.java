@@ -155,8 +155,7 @@ public final class JobQueue {
         waiter.row = blocked;
         waiter.shortfall = shortfall;
         waiter.failedUnder = waitsForTime ? Claims.none(current.index()) : wasFairAttempt ? failedUnder : null;
-        Claims attempted = waitsForTime ? waiter.failedUnder : waiter.isOutdated ? null : failedUnder;
-        waiter.failedIndex = attempted == null ? -1 : attempted.viewIndex();
+        waiter.attemptedUnder = waitsForTime ? waiter.failedUnder : waiter.isOutdated ? null : failedUnder;
         waiter.isWoken = false;
         waiter.isOutdated = false;
         if (matcher != null) {

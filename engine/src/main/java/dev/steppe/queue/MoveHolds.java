@@ -45,6 +45,9 @@ final class MoveHolds {
     private final Map<String, NodeMoves> nodes = new HashMap<>(); // its order has no effect
     private final Set<String> changedNodeIds = new HashSet<>(); // its order has no effect
     private final Set<AllocationId> asking = new HashSet<>(); // look-up only
+    /** At least the jobs on whose priority a hold depends. */
+    private final Set<JobKey> ranked = new HashSet<>(); // look-up only
+
     private final BitSet changed = new BitSet();
     private final BitSet held = new BitSet();
     private @Nullable MoveHold[] byOrdinal = NO_HOLDS;
@@ -53,7 +56,7 @@ final class MoveHolds {
     private int lowestPriority = Integer.MAX_VALUE;
 
     /** A move with what its allocation has. */
-    private record Item(StoredMove move, String fromNodeId, NodeAmounts amounts, List<Integer> ports, int priority) {
+    private record Item(StoredMove move, String fromNodeId, NodeAmounts amounts, List<Integer> ports, JobKey job) {
         boolean hasArrived() {
             return move.phase() == Phase.PAIRED || hasLeft();
         }
@@ -81,6 +84,7 @@ final class MoveHolds {
         view = newView;
         items.clear();
         asking.clear();
+        ranked.clear();
         lowestPriority = Integer.MAX_VALUE;
         nodes.clear();
         held.clear();
@@ -108,10 +112,23 @@ final class MoveHolds {
             byOrdinal = NO_HOLDS;
             changedNodeIds.addAll(nodes.keySet());
         }
+        if (!ranked.isEmpty() && after.journal().hasJobs() && hasPriorityChanged(before, after)) {
+            changedNodeIds.addAll(nodes.keySet());
+        }
         if (!changedNodeIds.isEmpty()) {
             publish(after);
         }
         return changed;
+    }
+
+    private boolean hasPriorityChanged(StateView before, StateView after) {
+        return after.journal().jobs().stream()
+                .anyMatch(job -> ranked.contains(job) && priorityOf(job, before, 0) != priorityOf(job, after, 0));
+    }
+
+    private static int priorityOf(JobKey key, StateView current, int ifAbsent) {
+        Job job = specOf(key, current);
+        return job == null ? ifAbsent : job.priority();
     }
 
     private void read(AllocationId id, StateView current) {
@@ -135,7 +152,7 @@ final class MoveHolds {
                     row.nodeId(),
                     NodeAmounts.of(row.resources(), row.held()),
                     group == null ? List.of() : NodeAmounts.of(group).staticPorts(),
-                    job == null ? 0 : job.priority());
+                    row.slot().job());
             items.put(id, item);
             count(item, 1);
         }
@@ -191,9 +208,12 @@ final class MoveHolds {
         }
         changedNodeIds.clear();
         byOrdinal = held.isEmpty() ? NO_HOLDS : next;
+        if (held.isEmpty()) {
+            ranked.clear();
+        }
     }
 
-    private static @Nullable MoveHold holdOf(NodeMoves node, NodeRow row, StateView current) {
+    private @Nullable MoveHold holdOf(NodeMoves node, NodeRow row, StateView current) {
         NodeAmounts sum = NodeAmounts.NONE;
         NodeAmounts peak = node.comingSum.max(NodeAmounts.NONE);
         SortedSet<Integer> ports = new TreeSet<>();
@@ -205,7 +225,8 @@ final class MoveHolds {
             sum = isArrival ? sum.plus(item.amounts) : sum.minus(item.amounts);
             peak = peak.max(sum);
             ports.addAll(isArrival ? item.ports : List.of());
-            priority = Math.max(priority, item.priority);
+            priority = Math.max(priority, priorityOf(item.job, current, 0));
+            ranked.add(item.job);
         }
         NodeAmounts claimedPorts = new NodeAmounts(0, 0, 0, 0, 0, List.copyOf(ports), NamedAmounts.NONE);
         Item departure =
@@ -214,8 +235,8 @@ final class MoveHolds {
         NodeAmounts all = departure == null ? peak : peak.max(node.freedSum);
         if (roomFor != null) {
             all = NodeAmounts.capacityOf(row.node()); // The job also needs what was free before.
-            Job owner = specOf(roomFor, current);
-            priority = owner == null ? Integer.MAX_VALUE : Math.max(priority, owner.priority());
+            priority = Math.max(priority, priorityOf(roomFor, current, Integer.MAX_VALUE));
+            ranked.add(roomFor);
         }
         all = all.plus(claimedPorts);
         return all.equals(NodeAmounts.NONE) ? null : new MoveHold(peak.plus(claimedPorts), all, roomFor, priority);

@@ -2,6 +2,7 @@ package dev.steppe.queue;
 
 import dev.steppe.feasible.GroupFeasibility;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.planner.Claims;
 import dev.steppe.planner.NodeAmounts;
 import dev.steppe.planner.NodeClaim;
 import dev.steppe.planner.Precedence;
@@ -144,7 +145,8 @@ final class NodeOffering implements Supply {
             Calendar calendar = parts.calendar();
             usable = usable.plus(
                             calendar.free(ordinal, null, demand.lane.reclaim().priority()))
-                    .minus(calendar.free(ordinal));
+                    .minus(calendar.free(ordinal))
+                    .withoutPorts(); // The room of the demand tells whether it may take those that moves hold.
         }
         Predicate<Precedence> binds = Promise.binding(reservations, waiter.job, waiter.position);
         return NodeClaim.spare(usable, reservations, binds, Ending.after(nowMs, runMs));
@@ -200,12 +202,13 @@ final class NodeOffering implements Supply {
 
     /** Whether the node or an account may have more than the waiter's planner found. */
     private boolean isNewTo(Waiter waiter) {
-        if (waiter.failedUnder == null) {
+        Claims failedUnder = waiter.failedUnder;
+        if (failedUnder == null) {
             return true;
         }
         boolean mayRetry = !parts.accounts().isContended(waiter);
-        return parts.claims().isNewTo(waiter, ordinal, mayRetry)
-                || parts.accounts().areNewTo(waiter, mayRetry, nowMs);
+        return parts.claims().isNewTo(waiter, failedUnder, ordinal, mayRetry)
+                || parts.accounts().areNewTo(waiter, failedUnder, mayRetry, nowMs);
     }
 
     /** One allocation of the demand was granted. */

@@ -31,7 +31,10 @@ final class NodeRoom {
         if (reclaim.replaced() == null) {
             left = calendar.room(ordinal, reclaim.priority());
         } else {
-            left = calendar.free(ordinal, null, reclaim.priority());
+            // An update that does not grow ignores what moves hold of its node. Only the planner knows if it grows.
+            boolean mayStay = calendar.isHeld(ordinal)
+                    && view.liveCursorOn(ordinal).hasLive(live -> live.job().equals(reclaim.replaced()));
+            left = mayStay ? NodeAmounts.freeOn(ordinal, view) : calendar.free(ordinal, null, reclaim.priority());
             for (AllocationCursor live = view.liveCursorOn(ordinal); live.next(); ) {
                 left = reclaim.covers(live, view) ? left.plus(NodeAmounts.of(live.resources(), live.held())) : left;
             }

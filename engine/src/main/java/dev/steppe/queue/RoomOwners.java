@@ -1,6 +1,7 @@
 package dev.steppe.queue;
 
 import dev.steppe.model.job.JobKey;
+import dev.steppe.planner.Claims;
 import dev.steppe.planner.MoveHold;
 import dev.steppe.planner.NodeAmounts;
 import dev.steppe.planner.Shortfall;
@@ -11,6 +12,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,10 +54,14 @@ final class RoomOwners {
         }
     }
 
-    /** The waiter has new demands. */
+    /** The waiter has new demands. Its planner may have worked on an older view, or under claims that have ended. */
     void add(Waiter waiter) {
         if (waiter.demands.get(0).isOnEveryNode()) {
             onEveryNode.add(waiter);
+        }
+        if (owners.contains(waiter.job)
+                && IntStream.range(0, parts.view().nodeCount()).anyMatch(ordinal -> mayHelpOwner(waiter, ordinal))) {
+            wake.accept(waiter);
         }
     }
 
@@ -63,13 +69,11 @@ final class RoomOwners {
         onEveryNode.remove(waiter);
     }
 
-    /** The node is offered to the queue. A gang may need any node besides its room. */
+    /** The node is offered to the queue. */
     void onOffer(int ordinal) {
         for (int i = 0; i < owners.size(); i++) {
             Waiter waiter = waiters.get(owners.get(i));
-            if (waiter != null
-                    && (waiter.isAllAtOnce() || waiter.job.equals(byOrdinal.get(ordinal)))
-                    && isNewTo(waiter, ordinal)) {
+            if (waiter != null && mayHelpOwner(waiter, ordinal)) {
                 wake.accept(waiter);
             }
         }
@@ -84,10 +88,15 @@ final class RoomOwners {
         }
     }
 
+    /** A gang may need any node besides its room. */
+    private boolean mayHelpOwner(Waiter owner, int ordinal) {
+        return (owner.isAllAtOnce() || owner.job.equals(byOrdinal.get(ordinal))) && isNewTo(owner, ordinal);
+    }
+
+    /** These jobs need no grant, so an attempt without a share counts too. */
     private boolean isNewTo(Waiter waiter, int ordinal) {
-        return waiter.failedUnder == null
-                ? parts.claims().freedIndex(ordinal) > waiter.failedIndex
-                : parts.claims().isNewTo(waiter, ordinal, true);
+        Claims attempted = waiter.attemptedUnder;
+        return attempted == null || parts.claims().isNewTo(waiter, attempted, ordinal, true);
     }
 
     /** Whether a job that runs on every node is missing on this one, and its amounts fit if moves hold nothing. */
@@ -125,8 +134,9 @@ final class RoomOwners {
     }
 
     private boolean hasNewAccount(Waiter waiter, long nowMs) {
-        return waiter.failedUnder == null
-                ? waiter.accounts.stream().anyMatch(account -> account.hasFreedSince(waiter.failedIndex))
-                : parts.accounts().areNewTo(waiter, parts.accounts().hasChanged(), nowMs);
+        Claims attempted = waiter.attemptedUnder;
+        return attempted == null
+                ? !waiter.accounts.isEmpty()
+                : parts.accounts().areNewTo(waiter, attempted, parts.accounts().hasChanged(), nowMs);
     }
 }

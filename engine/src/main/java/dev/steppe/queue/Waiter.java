@@ -55,8 +55,9 @@ final class Waiter {
     /** The claims under which a planner last found no node for it; null if a planner is worth trying on any node. */
     @Nullable
     Claims failedUnder;
-    /** The view in which a planner last placed nothing of this version, with or without a share; -1 = none. */
-    long failedIndex = -1;
+    /** The claims under which a planner last placed nothing of this version, with or without a share; null = none. */
+    @Nullable
+    Claims attemptedUnder;
 
     Waiter(Evaluation row, StateView view, long nowMs) {
         this.row = row;
@@ -66,6 +67,11 @@ final class Waiter {
         position = byAge;
         Blockage.Since since = row.blockage().since();
         sinceMs = since.evalId() == 0 ? nowMs : since.logTimeMs();
+    }
+
+    /** The view of {@link #attemptedUnder}; -1 = none. */
+    long failedIndex() {
+        return attemptedUnder == null ? -1 : attemptedUnder.viewIndex();
     }
 
     boolean isAllAtOnce() {
