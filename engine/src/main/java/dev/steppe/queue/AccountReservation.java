@@ -29,6 +29,8 @@ final class AccountReservation {
     private static final class Part {
         private final Account account;
         private Usage need = Usage.NONE;
+        /** What its first slot needs. */
+        private Usage first = Usage.NONE;
         /** It follows the holders ahead that end by then; 0 = none. */
         private long afterMs;
         /** Until when the last holder that it follows lets others backfill. */
@@ -73,6 +75,7 @@ final class AccountReservation {
         for (Account account : slots.isEmpty() ? List.<Account>of() : waiter.accounts) {
             Part part = new Part(account);
             slots.forEach(slot -> part.need = part.need.plus(slot.growthOf(account.id)));
+            part.first = slots.get(0).growthOf(account.id);
             parts.put(account, part);
         }
         for (Account account : former.keySet()) {
@@ -100,10 +103,25 @@ final class AccountReservation {
         return true;
     }
 
-    /** A waiter that evicts frees its accounts only as it starts. */
-    private static boolean isLater(long accountsMs, long nodesMs, Horizon horizon) {
-        return horizon.reach() != Horizon.Reach.EVICTABLE
-                && accountsMs > Math.max(horizon.nowMs(), nodesMs < Ending.SOME_TIME ? nodesMs : 0);
+    private boolean isLater(long accountsMs, long nodesMs, Horizon horizon) {
+        return accountsMs > Math.max(horizon.nowMs(), nodesMs < Ending.SOME_TIME ? nodesMs : 0)
+                && !fitsByEviction(horizon);
+    }
+
+    /** A waiter that evicts frees its accounts only as it starts, unless it also needs the end of other work. */
+    private boolean fitsByEviction(Horizon horizon) {
+        if (horizon.reach() != Horizon.Reach.EVICTABLE) {
+            return false;
+        }
+        int priority = waiter.demands.get(0).lane.reclaim().priority();
+        for (Part part : parts.values()) {
+            AccountOutlook outlook = horizon.calendar().outlook(part.account.id);
+            Usage staying = outlook.live().minus(outlook.evictable(priority));
+            if (!part.account.budgetBeside(staying).fits(waiter.isAllAtOnce() ? part.need : part.first)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     void setPrecedence(Precedence precedence) {

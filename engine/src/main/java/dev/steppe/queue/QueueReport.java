@@ -273,7 +273,7 @@ public final class QueueReport {
         if (failure.quotaShortage() != null) {
             return reasons;
         } else if (failure.nodesEvaluated() == 0) {
-            reasons.add("a ready node in its datacenters");
+            reasons.add("a ready node with room in its datacenters"); // Full ones may have joined since.
         } else if (failure.exhaustedBy().isEmpty()) {
             reasons.add(
                     "a feasible node (" + String.join("; ", failure.filteredBy().keySet()) + ")");

@@ -12,6 +12,7 @@ import dev.steppe.command.Command;
 import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
@@ -391,5 +392,24 @@ final class LimitQueueTest {
             world.settle();
         }
         assertEquals(List.of(), world.blocked());
+    }
+
+    @Test
+    void aJobHoldsNoNodeWhileEvictionsAloneCannotFreeItsSeats() {
+        world.reserve(ReservationConfig.BY_PRIORITY);
+        SchedulerConfig.Preemption all = new SchedulerConfig.Preemption(true, true, true, true);
+        world.apply(new Command.SetSchedulerConfig(
+                new SchedulerConfig(SchedulerConfig.DEFAULT.algorithm(), all, false, false, false)));
+        world.register(1, 100);
+        seats(4);
+        world.run(seated(batch("web", 1, 1), 2).withType(JobType.SERVICE).withPriority(10));
+        world.run(seated(batch("equal", 1, 1), 2).withPriority(80));
+
+        world.run(seated(batch("urgent", 1, 90), 3).withPriority(80), batch("small", 1, 50));
+
+        assertEquals(Map.of(), world.reservations());
+        assertEquals(Set.of("web", "equal", "small"), world.running());
+        world.finish("equal");
+        assertEquals(1, world.live("urgent").size());
     }
 }
