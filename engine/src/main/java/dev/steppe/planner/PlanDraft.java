@@ -215,6 +215,16 @@ final class PlanDraft {
         return isPlaced;
     }
 
+    /** Whether a successor of the group needs nothing of the node that the allocation does not have. */
+    private static boolean hasAllFor(TaskGroup group, Allocation freed) {
+        if (!freed.resources().covers(group.resources())) {
+            return false;
+        }
+        NodeAmounts need = NodeAmounts.of(group);
+        return NodeAmounts.of(freed.resources(), freed.held()).withoutPorts().covers(need)
+                && need.staticPorts().stream().allMatch(freed.held()::hasPort);
+    }
+
     private boolean place(Placement wanted, int ordinal, GroupContext now) {
         Plan.Stop stop = wanted.stop();
         Allocation stopped = stop == null ? null : existing(stop.id());
@@ -222,9 +232,10 @@ final class PlanDraft {
         now.feasibility().use(proposal, ordinal);
         ClaimFilter claims = now.claims();
         if (claims != null) {
-            boolean isNoLarger =
-                    freed != null && freed.resources().covers(now.group().resources());
-            claims.replace(freed != null && isNoLarger ? proposal.view().node(freed.nodeId()) : null);
+            claims.replace(
+                    freed != null && hasAllFor(now.group(), freed)
+                            ? proposal.view().node(freed.nodeId())
+                            : null);
         }
         Wish request =
                 now.request(ordinal, NodePreference.of(wanted, stopped, now, proposal.view()), false, wanted.canary());

@@ -412,4 +412,18 @@ final class LimitQueueTest {
         world.finish("equal");
         assertEquals(1, world.live("urgent").size());
     }
+
+    @Test
+    void anUpdateThatAddsAGpuLeavesThoseThatAJobAheadHasReserved() {
+        world.reserve(ReservationConfig.BY_PRIORITY);
+        world.register(QueueWorld.withGpus(QueueWorld.node("n", 100), "nvidia", 2));
+        Job web = batch("web", 1, 1).withType(JobType.SERVICE).withPriority(10);
+        world.run(web, QueueWorld.withGpus(batch("first", 1, 1), 1));
+        world.run(QueueWorld.withGpus(batch("both", 1, 1), 2).withPriority(55));
+
+        world.run(QueueWorld.withGpus(web, 1));
+        world.finish("first");
+
+        assertEquals(Set.of("web", "both"), world.running());
+    }
 }
