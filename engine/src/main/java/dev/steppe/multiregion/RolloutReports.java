@@ -57,6 +57,15 @@ final class RolloutReports {
                             : RegionStatus.of(region, view, version));
         }
         RolloutStatus present = new RolloutStatus(rollout, withoutMissed(statuses, seen));
+        List<RegionStatus> known = new ArrayList<>();
+        for (int i = 0; i < statuses.size(); i++) {
+            // A region that has ended stays so. Of any other, an old view does not tell what it waits for.
+            known.add(
+                    statuses.get(i).isTerminal()
+                            ? statuses.get(i)
+                            : present.regions().get(i));
+        }
+        RolloutWaits waits = new RolloutWaits(rollout, known);
         List<RegionPart> parts = new ArrayList<>();
         for (int i = 0; i < statuses.size(); i++) {
             RegionStatus status = statuses.get(i);
@@ -75,7 +84,7 @@ final class RolloutReports {
                                     RolloutReport.NO_TIME,
                                     "region " + status.region() + " was not reached yet",
                                     RolloutReport.NO_TIME)
-                            : part(status, regionSeen, new RolloutWaits(rollout, statuses).of(status), dueAtMs, nowMs));
+                            : part(status, regionSeen, waits.of(known.get(i)), dueAtMs, nowMs));
         }
         return new RolloutReport(job, rollout.rolloutId(), version, parts);
     }

@@ -19,6 +19,9 @@ final class RolloutWaits {
 
     /** What {@code region} waits for; empty if for nothing. */
     String of(RegionStatus region) {
+        if (!region.isRead()) {
+            return "unknown: it cannot be reached";
+        }
         Deployment deployment = region.deployment();
         if (deployment == null || region.isTerminal()) {
             return "";
@@ -38,7 +41,7 @@ final class RolloutWaits {
         RolloutMembership membership = deployment.membership();
         long untilMs = membership == null ? 0 : membership.stallByMs();
         if (untilMs == RolloutMembership.UNAPPROVED_MS) {
-            return "an approval: release it, or fail it";
+            return "an approval: release it, or abort";
         }
         if (untilMs != 0) {
             return "the time for which it has to stay healthy";
@@ -75,7 +78,7 @@ final class RolloutWaits {
         String failed = names(other -> other.is(DeploymentStatus.FAILED));
         boolean isEnded = FailurePolicy.freezes(rollout.onFailure()) || region.deployment() == null;
         if (!failed.isEmpty() && (isEnded || !region.is(DeploymentStatus.PENDING))) {
-            return "an operator, as " + failed + " failed: release it, fail it, or submit the job again";
+            return "an operator, as " + failed + " failed: release it, retry or abort";
         }
         String unread = names(other -> !other.isRead());
         if (!unread.isEmpty()) {

@@ -29,8 +29,7 @@ import org.junit.jupiter.api.Test;
 final class RolloutReportsTest {
     private static final long SEEN_MS = 500;
     private static final long AGE_MS = 30;
-    private static final String AFTER_FAILURE =
-            "an operator, as b failed: release it, fail it, or submit the job again";
+    private static final String AFTER_FAILURE = "an operator, as b failed: release it, retry or abort";
 
     private final Map<String, SeenRollouts.Seen> seen = new TreeMap<>();
     private OnFailure policy = OnFailure.DEFAULT;
@@ -78,6 +77,19 @@ final class RolloutReportsTest {
     }
 
     @Test
+    void aRegionThatNoLongerRespondsIsNamedAsTheObstacleUnlessItHasEnded() {
+        see(deployment(BLOCKED), deployment(RUNNING, 0), deployment(PENDING, 0));
+        seen.put("b", new SeenRollouts.Seen(seen.get("b").view(), SEEN_MS - 1));
+        String obstacle = "b, which cannot be reached";
+        assertEquals(List.of(obstacle, "unknown: it cannot be reached", obstacle), waits());
+        assertEquals("running", parts().get(1).status());
+
+        see(deployment(BLOCKED), deployment(FAILED), deployment(PENDING, 0));
+        seen.put("b", new SeenRollouts.Seen(seen.get("b").view(), SEEN_MS - 1));
+        assertEquals(List.of(AFTER_FAILURE, "", AFTER_FAILURE), waits());
+    }
+
+    @Test
     void aBakeTimeIsDueAndAnApprovalIsNot() {
         see(
                 stallingBy(11_000, deployment(RUNNING)),
@@ -88,7 +100,7 @@ final class RolloutReportsTest {
         assertEquals(
                 List.of(970L, 0L, NO_TIME),
                 parts().stream().map(RegionPart::dueMs).toList());
-        assertEquals(List.of(baking, baking, "an approval: release it, or fail it"), waits());
+        assertEquals(List.of(baking, baking, "an approval: release it, or abort"), waits());
     }
 
     @Test

@@ -87,7 +87,7 @@ final class RolloutStrategyTest {
         assertEquals(DeploymentStatus.PENDING, world.part("bangalore", rollout).status());
         RolloutReport before = report("sao-paulo", "status", NO_ARGUMENTS);
         assertEquals(
-                "an approval: release it, or fail it", before.regions().get(0).waitsFor());
+                "an approval: release it, or abort", before.regions().get(0).waitsFor());
         assertEquals("tokyo to complete", before.regions().get(1).waitsFor());
         report("sao-paulo", "release", new TreeMap<>(java.util.Map.of("region", "tokyo")));
         world.settle();

@@ -306,6 +306,7 @@ final class OperatorCommandsTest {
         assertEquals(1, held.exitCode(), held.err());
         JsonNode document = held.document();
         assertEquals("held", document.path("outcome").asText(), held.out());
+        assertTrue(document.path("remark").asText().contains("steppe rollout release, retry or abort"), held.out());
         JsonNode east = document.at("/deployments/0/deployment");
         assertEquals("blocked", east.path("Status").asText());
         assertEquals("failed", document.at("/deployments/1/deployment/Status").asText());

@@ -49,8 +49,8 @@ public final class RowLookup {
         String list = "/v1/" + kind.plural.replace(' ', '/');
         List<String> ids = digits.isEmpty() ? List.of() : ids(list + "?prefix=" + AgentClient.encoded(digits));
         if (ids.isEmpty()) {
-            throw new OperatingFault("no " + name + " has an id that begins with \"" + digits + "\": steppe "
-                    + kind.listing + " lists them");
+            throw new OperatingFault("no " + name + " has an id that begins with \"" + digits
+                    + "\" in this region: steppe " + kind.listing + " lists them, and --region names another region");
         }
         if (ids.size() > 1 && !ids.contains(digits)) {
             throw new OperatingFault(ids.size() + " " + kind.plural + " have ids that begin with " + digits + " ("

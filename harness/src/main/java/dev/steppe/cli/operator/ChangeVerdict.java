@@ -21,14 +21,19 @@ import org.jspecify.annotations.Nullable;
  */
 record ChangeVerdict(Outcome outcome, String remark) {
     private static final ChangeVerdict SUCCESSFUL = new ChangeVerdict(Outcome.SUCCESSFUL, "");
+    private static final ChangeVerdict HELD = new ChangeVerdict(
+            Outcome.HELD,
+            "The blocked regions serve this version, and wait for you: steppe rollout release, retry or abort.");
 
     /** {@code job} was read after the change. */
     static ChangeVerdict of(AgentClient agent, ApiJob.Outline job, ChangeEnding ending)
             throws OperatingFault, InterruptedException {
         if (!job.regionNames().isEmpty()) {
-            return ending.outcome() == Outcome.SUCCESSFUL
-                    ? ofRollout(agent, job)
-                    : new ChangeVerdict(ending.outcome(), "");
+            return switch (ending.outcome()) {
+                case SUCCESSFUL -> ofRollout(agent, job);
+                case HELD -> HELD;
+                case FAILED, UNPLACED, ACCEPTED -> new ChangeVerdict(ending.outcome(), "");
+            };
         }
         ApiEvaluation evaluation = ApiJson.read(ending.evaluation(), ApiEvaluation.class);
         long index = evaluation.stub().createIndex();

@@ -41,7 +41,7 @@ final class RolloutTable {
         for (ApiRollout.Part region : rollout.regions()) {
             String name = region.region();
             if (region.ageMs() > OLD_MS) {
-                text.line(name + " was read " + time(region.ageMs()) + " ago");
+                text.line(name + " last responded " + time(region.ageMs()) + " ago: its row may be out of date");
             }
             String description = region.statusDescription();
             if (!description.isEmpty()) {
