@@ -168,6 +168,11 @@ final class Accounts {
         return snapshot == null;
     }
 
+    /** Whether the claims may differ from those among {@code earlier}. */
+    boolean haveChangedSince(Claims earlier) {
+        return !earlier.ofAccounts().equals(snapshot);
+    }
+
     /** All claims; never written again. */
     List<QuotaClaim> snapshot() {
         if (snapshot == null) {

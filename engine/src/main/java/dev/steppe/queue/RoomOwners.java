@@ -6,9 +6,11 @@ import dev.steppe.planner.MoveHold;
 import dev.steppe.planner.NodeAmounts;
 import dev.steppe.planner.Shortfall;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -26,6 +28,9 @@ final class RoomOwners {
     private final Consumer<Waiter> wake;
     private final Map<Integer, JobKey> byOrdinal = new TreeMap<>();
     private final TreeSet<Waiter> onEveryNode = new TreeSet<>(Waiter.ORDER);
+    /** Those that have new demands since {@link #followAccounts}; look-up only. */
+    private final Set<Waiter> entered = new HashSet<>();
+
     private List<JobKey> owners = List.of();
     private boolean hasHolds;
 
@@ -56,10 +61,15 @@ final class RoomOwners {
 
     /** The waiter has new demands. Its planner may have worked on an older view, or under claims that have ended. */
     void add(Waiter waiter) {
-        if (waiter.demands.get(0).isOnEveryNode()) {
+        boolean isOwner = owners.contains(waiter.job);
+        boolean isOnEveryNode = waiter.demands.get(0).isOnEveryNode();
+        if (isOnEveryNode) {
             onEveryNode.add(waiter);
         }
-        if (owners.contains(waiter.job)
+        if (isOwner || isOnEveryNode) {
+            entered.add(waiter);
+        }
+        if (isOwner
                 && IntStream.range(0, parts.view().nodeCount()).anyMatch(ordinal -> mayHelpOwner(waiter, ordinal))) {
             wake.accept(waiter);
         }
@@ -123,6 +133,7 @@ final class RoomOwners {
         if (hasHolds) {
             onEveryNode.forEach(waiter -> followAccounts(waiter, nowMs));
         }
+        entered.clear();
     }
 
     private void followAccounts(Waiter waiter, long nowMs) {
@@ -135,8 +146,12 @@ final class RoomOwners {
 
     private boolean hasNewAccount(Waiter waiter, long nowMs) {
         Claims attempted = waiter.attemptedUnder;
-        return attempted == null
-                ? !waiter.accounts.isEmpty()
-                : parts.accounts().areNewTo(waiter, attempted, parts.accounts().hasChanged(), nowMs);
+        if (attempted == null) {
+            return !waiter.accounts.isEmpty();
+        }
+        Accounts accounts = parts.accounts();
+        boolean haveClaimsChanged =
+                entered.contains(waiter) ? accounts.haveChangedSince(attempted) : accounts.hasChanged();
+        return accounts.areNewTo(waiter, attempted, haveClaimsChanged, nowMs);
     }
 }

@@ -32,9 +32,12 @@ import dev.steppe.planner.NodeClaim;
 import dev.steppe.server.SteppedRegion;
 import dev.steppe.server.planning.ServerWatch;
 import dev.steppe.state.StateView;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -63,6 +66,10 @@ final class QueueWorld implements ServerWatch, AutoCloseable {
     private final Map<JobKey, StateView> leasedOn = new TreeMap<>();
     private StateView view;
     private BiConsumer<StateView, StateView> check = (before, after) -> {};
+    private final Queue<Runnable> beforeAnswer = new ArrayDeque<>();
+    /** The agents that are within their duty cycles. */
+    private final BitSet working = new BitSet();
+
     private int attemptCount;
     private long hungMs;
 
@@ -124,6 +131,14 @@ final class QueueWorld implements ServerWatch, AutoCloseable {
     /** {@code newCheck} sees the views before and after each commit. */
     void onEachView(BiConsumer<StateView, StateView> newCheck) {
         check = newCheck;
+    }
+
+    /**
+     * Runs {@code race} once, when a planner has next planned and has not answered yet. That planner makes no step
+     * meanwhile.
+     */
+    void beforeNextAnswer(Runnable race) {
+        beforeAnswer.add(race);
     }
 
     /** How often a planner has planned. */
@@ -332,7 +347,13 @@ final class QueueWorld implements ServerWatch, AutoCloseable {
     }
 
     private int work(int position) {
-        return assertDoesNotThrow(region.agents().get(position)::doWork);
+        if (working.get(position)) {
+            return 0;
+        }
+        working.set(position);
+        int count = assertDoesNotThrow(region.agents().get(position)::doWork);
+        working.clear(position);
+        return count;
     }
 
     @Override
@@ -340,6 +361,8 @@ final class QueueWorld implements ServerWatch, AutoCloseable {
         attemptCount += station == Station.PLANNED ? 1 : 0;
         if (station == Station.LEASED) {
             leasedOn.put(job, view);
+        } else if (station == Station.PLANNED && !beforeAnswer.isEmpty()) {
+            beforeAnswer.remove().run();
         }
     }
 
