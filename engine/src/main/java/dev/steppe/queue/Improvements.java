@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Improvements {
     /**
-     * Holders that shares order in a circle would take the best node from each other for ever. After so many plans in
-     * one view, a holder keeps its nodes until the state changes. Outside a circle it needs a few at most.
+     * Holders in a circle would take the best node from each other until {@link HolderOrder} breaks it. After so many
+     * plans in one view, a holder keeps its nodes until the state changes. Outside a circle it needs a few at most.
      */
     private static final int PLANS_MAX = 8;
 

@@ -23,6 +23,9 @@ final class Rivals {
     private final Set<String> arrived = new TreeSet<>();
     private final Map<Shares.Arena, Extremes> extremes = new HashMap<>(); // look-up only
 
+    /** The namespaces to which a holder yields whatever the shares, until these change; look-up only. */
+    private final Map<Candidate, Set<String>> concessions = new HashMap<>();
+
     /** The two rivals with the smallest shares, and the two with the largest: one of each may be the candidate's. */
     private static final class Extremes {
         private final List<String> smallest = new ArrayList<>(3);
@@ -89,6 +92,12 @@ final class Rivals {
     void clearChanges() {
         changed.clear();
         arrived.clear();
+        concessions.clear();
+    }
+
+    /** The holder yields to the namespace until {@link #clearChanges}, even if its own share is the smaller one. */
+    void concede(Candidate holder, String namespace) {
+        concessions.computeIfAbsent(holder, unused -> new TreeSet<>()).add(namespace);
     }
 
     /** Only with weights. */
@@ -158,7 +167,7 @@ final class Rivals {
         }
         Shares.Arena arena = arenaOf(candidate);
         long own = arena.share(candidate.namespace());
-        SortedSet<String> yields = new TreeSet<>();
+        SortedSet<String> yields = new TreeSet<>(concessions.getOrDefault(candidate, Set.of()));
         for (String rival : waiterCounts.keySet()) {
             if (arena.share(rival) <= own && !rival.equals(candidate.namespace())) {
                 yields.add(rival);

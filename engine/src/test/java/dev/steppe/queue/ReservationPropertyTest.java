@@ -19,8 +19,10 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import dev.steppe.effort.ScaledTries;
 import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.keyvalue.RegionLimits;
+import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.TaskGroup;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -121,6 +123,45 @@ final class ReservationPropertyTest {
         }
     }
 
+    /** On the nodes of a/x, a is below b; on those of b/y, b is below c; and on those of c/z, c is below a. */
+    @Example
+    void holdersWhoseNodesShowDifferentSharesDoNotWaitForEachOtherOnAnIdleNode() {
+        try (QueueWorld world = new QueueWorld()) {
+            world.register(4, 8);
+            reserve(0, true).apply(world);
+            weigh("a", 1).apply(world);
+            world.run(
+                    on("n0", in("d", batch("first", 1, 8))),
+                    on("n1", in("b", service("web", 8))),
+                    on("n2", in("c", service("web", 8))),
+                    on("n3", in("a", service("web", 8))),
+                    on("n0,n1", in("a", batch("x", 1, 8))),
+                    on("n0,n2", in("b", batch("y", 1, 8))),
+                    on("n0,n3", in("c", batch("z", 1, 8))));
+
+            List<String> started = new ArrayList<>();
+            for (int i = 0; i < 3; i++) {
+                world.finishAll(world.view().liveAllocationsOn(0).get(0).slot().job());
+                rest(world);
+                world.view()
+                        .liveAllocationsOn(0)
+                        .forEach(live -> started.add(live.slot().job().id()));
+                assertEquals(i + 1, started.size(), "jobs wait for an idle node");
+            }
+
+            assertEquals(List.of("x", "y", "z"), started);
+        }
+    }
+
+    private static Job service(String id, int cores) {
+        return batch(id, 1, cores).withType(JobType.SERVICE);
+    }
+
+    private static Job on(String nodeIds, Job job) {
+        return job.withConstraints(
+                List.of(new Constraint("${node.unique.id}", Constraint.Operator.SET_CONTAINS_ANY, nodeIds)));
+    }
+
     private static void play(List<Transformer<QueueWorld>> history) {
         try (QueueWorld world = new QueueWorld()) {
             for (Transformer<QueueWorld> event : history) {
@@ -147,7 +188,7 @@ final class ReservationPropertyTest {
         List<Transformer<QueueWorld>> accounts = List.of(
                 limit("q", QUOTA_CORES, 0, "gpu", -1), regionLimit("seat", SEATS), regionLimit("licence", LICENCES));
         List<Transformer<QueueWorld>> history = new ArrayList<>(accounts);
-        int nodeCount = random.nextInt(1, 4);
+        int nodeCount = random.nextInt(1, 5);
         history.add(nodes(nodeCount));
         history.add(reserve(oneOf(random, 0, 0, 20_000, -1), true));
         history.add(order(oneOf(random, 0, 0, 40_000), oneOf(random, 0, 60_000)));
@@ -156,10 +197,10 @@ final class ReservationPropertyTest {
         history.add(weigh("b", random.nextInt(1, 4)));
         NAMESPACES.subList(0, oneOf(random, 0, 2, 3)).forEach(namespace -> history.add(assign(namespace, "q")));
         int limitedPercent = oneOf(random, 0, 70, 100, 100);
-        int seatedPercent = oneOf(random, 0, 60, 100, 100);
+        Mix mix = new Mix(nodeCount, limitedPercent, oneOf(random, 0, 60, 100, 100), oneOf(random, 0, 50, 100));
         for (int i = 0; i < LENGTH; i++) {
             boolean isJob = i < FIRST_JOBS || random.nextInt(4) == 0;
-            history.add(isJob ? submission("j" + i, nodeCount, limitedPercent, seatedPercent, random) : change(random));
+            history.add(isJob ? submission("j" + i, mix, random) : change(random));
         }
         history.addAll(accounts);
         return history;
@@ -176,13 +217,22 @@ final class ReservationPropertyTest {
         };
     }
 
-    private static Transformer<QueueWorld> submission(
-            String id, int nodeCount, int limitedPercent, int seatedPercent, SplittableRandom random) {
+    /** How many of the jobs have a time limit, need seats, and can use only two nodes. */
+    private record Mix(int nodeCount, int limitedPercent, int seatedPercent, int constrainedPercent) {}
+
+    private static Transformer<QueueWorld> submission(String id, Mix mix, SplittableRandom random) {
+        List<String> nodeIds = random.nextInt(100) < mix.constrainedPercent
+                ? random.ints(2, 0, mix.nodeCount)
+                        .distinct()
+                        .mapToObj(i -> "n" + i)
+                        .toList()
+                : List.of();
+        int nodeCount = nodeIds.isEmpty() ? mix.nodeCount : nodeIds.size();
         int count = random.nextInt(1, 4);
         int cores = random.nextInt(1, 9);
-        int seats = random.nextInt(100) < seatedPercent ? random.nextInt(1, 6) : 0;
-        int licences = random.nextInt(300) < seatedPercent ? random.nextInt(1, 4) : 0;
-        long runMs = random.nextInt(100) < limitedPercent ? 20_000L * random.nextInt(1, 10) : 0;
+        int seats = random.nextInt(100) < mix.seatedPercent ? random.nextInt(1, 6) : 0;
+        int licences = random.nextInt(300) < mix.seatedPercent ? random.nextInt(1, 4) : 0;
+        long runMs = random.nextInt(100) < mix.limitedPercent ? 20_000L * random.nextInt(1, 10) : 0;
         boolean fitsAtOnce = count <= nodeCount * (8 / cores)
                 && count * cores <= QUOTA_CORES
                 && count * seats <= SEATS
@@ -190,17 +240,22 @@ final class ReservationPropertyTest {
         boolean isGang = fitsAtOnce && random.nextInt(4) == 0;
         int priority = oneOf(random, 50, 50, 50, 50, 50, 50, 55, 70);
         String namespace = NAMESPACES.get(random.nextInt(NAMESPACES.size()));
-        return job(namespace + "/" + id, priority, isGang, runMs, new Size(count, cores, seats, licences));
+        return job(namespace + "/" + id, priority, isGang, runMs, new Size(count, cores, seats, licences, nodeIds));
     }
 
-    /** So many allocations, and what each needs. */
-    private record Size(int count, int cores, int seats, int licences) {}
+    /** So many allocations, and what each needs; no {@code nodeIds} = any node. */
+    private record Size(int count, int cores, int seats, int licences, List<String> nodeIds) {
+        Size(int count, int cores, int seats, int licences) {
+            this(count, cores, seats, licences, List.of());
+        }
+    }
 
     private static Transformer<QueueWorld> job(String key, int priority, boolean isGang, long runMs, Size size) {
         String[] names = key.split("/", 2);
         Job job = batch(names[1], size.count, size.cores).withAllAtOnce(isGang).withPriority(priority);
         job = size.seats == 0 ? job : seated(job, size.seats);
         job = size.licences == 0 ? job : licensed(job, size.licences);
+        job = size.nodeIds.isEmpty() ? job : on(String.join(",", size.nodeIds), job);
         Job whole = in(names[0], runMs == 0 ? job : limited(job, runMs));
         return event(world -> world.submit(whole), "job", key, priority, isGang, runMs, size);
     }
