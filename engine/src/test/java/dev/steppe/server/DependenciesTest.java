@@ -100,6 +100,24 @@ final class DependenciesTest {
     }
 
     @Test
+    void nothingWaitsInAJobThatHasEnded() {
+        manual.submit(job("first"), job("second").afterSuccessOf("first"));
+        assertEquals(
+                "unfinished: 0 succeeded, 0 running, 1 waiting, 0 failed, 0 drained",
+                manual.progress("second").toString());
+        manual.fail("first");
+        assertEquals(
+                "canceled after first: 0 succeeded, 0 running, 1 left undone, 0 failed, 0 drained",
+                manual.progress("second").toString());
+
+        manual.submit(job("slow"), job("third").afterSuccessOf("slow"));
+        manual.must(engine.stop(JobKey.of("third"), false));
+        assertEquals(
+                "stopped: 0 succeeded, 0 running, 1 left undone, 0 failed, 0 drained",
+                manual.progress("third").toString());
+    }
+
+    @Test
     void refusesCyclesUnknownJobsAndServices() {
         manual.submit(job("a"), job("b").afterEndOf("a"), job("c").afterSuccessOf("b"), service("web", 1, task()));
         assertEquals(

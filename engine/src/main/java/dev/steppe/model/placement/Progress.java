@@ -70,7 +70,7 @@ public final class Progress {
         return outcome;
     }
 
-    /** The names that need an allocation, or another one; in a stopped job, those that were left undone. */
+    /** The names that need an allocation, or another one; in a job that has ended, those that were left undone. */
     public int waitingCount() {
         return waitingCount;
     }
@@ -110,12 +110,16 @@ public final class Progress {
         return message;
     }
 
-    /** In words: {@code unfinished: 7 succeeded, 2 running, 1 waiting, 0 failed, 0 drained}. */
+    /**
+     * In words: {@code unfinished: 7 succeeded, 2 running, 1 waiting, 0 failed, 0 drained}. Nothing waits in a job that
+     * has ended, so there the third figure reads {@code 1 left undone}.
+     */
     @Override
     public String toString() {
+        String open = waitingCount + (outcome == Outcome.UNFINISHED || waitingCount == 0 ? " waiting" : " left undone");
         return outcome.name().toLowerCase(Locale.ROOT)
                 + (failedDependency.isEmpty() ? "" : " after " + failedDependency) + ": " + succeededCount
-                + " succeeded, " + runningCount + " running, " + waitingCount + " waiting, " + failed.size()
+                + " succeeded, " + runningCount + " running, " + open + ", " + failed.size()
                 + " failed, " + drained.size() + " drained";
     }
 
