@@ -7,6 +7,7 @@ import dev.steppe.feasible.FleetFeasibility;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.placement.DeviceShortage;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.Restriction.Claim;
 import dev.steppe.rank.PlacementSearch;
@@ -114,8 +115,8 @@ final class FleetVerdicts {
                             : new NodeVerdict(
                                     id,
                                     NodeVerdict.Kind.EXHAUSTED,
-                                    shortage,
-                                    all(shortage, shortAmounts(need, ordinal)),
+                                    DeviceShortage.reword(shortage),
+                                    all(DeviceShortage.reword(shortage), shortAmounts(need, ordinal)),
                                     requested,
                                     free,
                                     isClaimed));
@@ -150,7 +151,7 @@ final class FleetVerdicts {
         if (need.coreCount() > 0 || need.deviceThousandths() > 0) {
             NodeAmounts free = NodeAmounts.partsOf(view.nodeAt(ordinal).node(), proposal.heldOn(ordinal));
             if (need.deviceThousandths() > free.deviceThousandths()) {
-                names.add(GroupRequest.NO_DEVICES);
+                names.add(DeviceShortage.reword(GroupRequest.NO_DEVICES));
             }
             if (need.coreCount() > free.coreCount()) {
                 names.add(GroupRequest.CORES);

@@ -262,7 +262,8 @@ final class ReplayedPlan {
      */
     private void checkFailure(GroupFailure failure, JobVersion job) {
         TreeMap<String, Integer> told = new TreeMap<>();
-        failure.reasons().forEach((reason, count) -> told.merge(plain(reason), count, Integer::sum));
+        failure.filteredBy().forEach((reason, count) -> told.merge(plain(reason), count, Integer::sum));
+        failure.exhaustedBy().forEach((reason, count) -> told.merge(plain(reason), count, Integer::sum));
         SortedMap<String, Integer> seen = new TreeMap<>();
         if (job.spec().type().isOnEveryNode()) {
             checkEveryNode(told, job, job.spec().group(failure.group()).orElseThrow());

@@ -27,7 +27,6 @@ import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.quota.QuotaLimit;
-import dev.steppe.rank.score.GroupRequest;
 import dev.steppe.reconcile.Change;
 import java.util.List;
 import java.util.Map;
@@ -186,8 +185,23 @@ final class ExplanationTest {
         Job job = needing(4, gpu(4, 0));
         assertEquals("with 1 core and 1 of device gpu less it would fit on node n0", advice(job));
         assertEquals(
-                List.of(GroupRequest.NO_DEVICES, "cpu", "cores"),
+                List.of("devices: matching devices are in use", "cpu", "cores"),
                 region.explain(job).nodes().get("g").get(0).reasons());
+    }
+
+    @Test
+    void saysThatDevicesAreInUseAndStoresNomadsWords() {
+        region.world.nodes(equipped("n0"));
+        region.run(needing(0, gpu(4, 0)).named(JobKey.of("filler"), "filler"));
+
+        var explanation = region.explain(needing(0, gpu(1, 0)));
+        var failure = explanation.attempt().failures().get(0);
+
+        String inUse = "devices: matching devices are in use";
+        assertEquals(inUse, explanation.nodes().get("g").get(0).reason());
+        assertEquals(Map.of(inUse, 1), failure.reasons());
+        assertEquals(List.of(inUse), failure.lackedResources());
+        assertEquals(Map.of("devices: no devices match request", 1), failure.exhaustedBy());
     }
 
     @Test

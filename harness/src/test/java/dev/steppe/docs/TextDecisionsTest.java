@@ -32,6 +32,7 @@ final class TextDecisionsTest {
     private static final Map<String, String> EXCUSED = Map.of(
             "Restriction", "decodes a stored spelling",
             "QuotaShortage", "decodes a stored spelling",
+            "DeviceShortage", "words a stored spelling",
             "DiskFull", "the JDK gives no error number",
             "VaultResponse", "Vault gives no code",
             "TaskCheck", "the SPI of drivers names a refused value only in the message",

@@ -107,17 +107,20 @@ public record GroupFailure(
         return null;
     }
 
-    /** The resources that nodes lack, such as {@code memory}: the keys of {@code exhaustedBy} without restrictions. */
+    /** The resources that nodes lack, such as {@code memory}: the exhausted {@link #reasons} without restrictions. */
     public List<String> lackedResources() {
         List<String> resources = new ArrayList<>(exhaustedBy.keySet());
         restrictions.forEach(restriction -> resources.remove(restriction.reason()));
-        return List.copyOf(resources);
+        return resources.stream().map(DeviceShortage::reword).toList();
     }
 
-    /** All reasons with their number of nodes. */
+    /**
+     * All reasons with their number of nodes, for people. Where {@code exhaustedBy} has Nomad's {@code no devices match
+     * request}, the reason is {@code matching devices are in use}.
+     */
     public SortedMap<String, Integer> reasons() {
         TreeMap<String, Integer> all = new TreeMap<>(filteredBy);
-        exhaustedBy.forEach((reason, count) -> all.merge(reason, count, Integer::sum));
+        exhaustedBy.forEach((reason, count) -> all.merge(DeviceShortage.reword(reason), count, Integer::sum));
         return OrderedCopy.of(all);
     }
 

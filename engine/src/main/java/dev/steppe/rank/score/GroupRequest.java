@@ -9,6 +9,7 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.NetworkAsk;
 import dev.steppe.model.node.DeviceGroup;
 import dev.steppe.model.node.Node;
+import dev.steppe.model.placement.DeviceShortage;
 import dev.steppe.model.placement.Held;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
@@ -21,8 +22,8 @@ import java.util.function.Supplier;
  * first, then devices, then cores; see {@code engine/docs/reference/feasibility.md}. Owned by one planner.
  */
 public final class GroupRequest {
-    /** The reason that operators see if a node has too few devices. */
-    public static final String NO_DEVICES = "devices: no devices match request";
+    /** The stored reason if a node has too few free devices. */
+    public static final String NO_DEVICES = DeviceShortage.STORED;
 
     /** The node has too few devices. */
     public static final long TOO_FEW = Long.MAX_VALUE;

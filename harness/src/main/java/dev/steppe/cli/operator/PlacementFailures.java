@@ -1,6 +1,7 @@
 package dev.steppe.cli.operator;
 
 import dev.steppe.agent.object.PlacementFailure;
+import dev.steppe.model.placement.DeviceShortage;
 import dev.steppe.model.placement.Restriction;
 import dev.steppe.model.placement.Restriction.Claim;
 import java.util.ArrayList;
@@ -59,7 +60,7 @@ final class PlacementFailures {
     private static void add(List<String> reasons, Map<String, Integer> counts, String prefix) {
         counts.forEach((reason, count) -> {
             boolean isPhrase = Restriction.ofReason(reason) instanceof Claim || reason.contains(": ");
-            reasons.add(count + " " + (isPhrase ? "" : prefix) + reason);
+            reasons.add(count + " " + (isPhrase ? "" : prefix) + DeviceShortage.reword(reason));
         });
     }
 }

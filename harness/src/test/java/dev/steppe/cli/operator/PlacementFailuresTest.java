@@ -35,6 +35,19 @@ final class PlacementFailuresTest {
     }
 
     @Test
+    void saysThatDevicesAreInUseWhereTheApiHasNomadsWords() {
+        SortedMap<String, Integer> stored = new TreeMap<>();
+        stored.put("devices: no devices match request", 2);
+        PlacementFailure failure =
+                PlacementFailure.of(new GroupFailure("g", 1, 2, 0, 2, new TreeMap<>(), stored), null, null);
+
+        assertEquals(stored, failure.dimensionExhausted());
+        assertEquals(
+                List.of("1 allocation found no node (of 2 nodes: 2 devices: matching devices are in use)"),
+                PlacementFailures.messages(failure));
+    }
+
+    @Test
     void aChangeIsUnplacedOnlyIfAnAllocationIsMissing() {
         PlacementFailure kept = failure(0, Claim.TIME_LIMIT);
         PlacementFailure missing = failure(1, Claim.TIME_LIMIT, new Restriction.Limit("nuke"));

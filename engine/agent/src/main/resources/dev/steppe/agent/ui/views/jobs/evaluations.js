@@ -75,9 +75,12 @@ function Evaluation({ id }) {
     <//>`;
 }
 
+// The API has Nomad's words, which read as if the node had no such device.
+const reword = (reason) => reason.replace('no devices match request', 'matching devices are in use');
+
 function Failure({ group, failure }) {
   const nodesBy = (counts, prefix) =>
-    Object.entries(counts).map(([reason, nodeCount]) => [prefix + reason, plural(nodeCount, 'node')]);
+    Object.entries(counts).map(([reason, nodeCount]) => [prefix + reword(reason), plural(nodeCount, 'node')]);
   return html`
     <${Card} title="Group ${group}: no node for ${plural(failure.CoalescedFailures + 1, 'allocation')}">
       <${Facts} facts=${[
