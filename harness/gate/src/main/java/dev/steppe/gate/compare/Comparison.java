@@ -264,14 +264,25 @@ final class Comparison {
                     + GateText.amount(metric.head());
         }
         double lossMin = Math.min(metric.loss(change.low()), metric.loss(change.high()));
-        return metric.name() + " is worse by " + GateText.share(metric.loss(change.ratio())) + " ("
-                + GateText.share(lossMin) + " to " + GateText.share(metric.lossMax()) + "), and "
+        String bounds = metric.lacksPairs()
+                ? GateText.tooFewPairs(metric)
+                : GateText.share(lossMin) + " to " + GateText.share(metric.lossMax());
+        return metric.name() + " is worse by " + GateText.share(metric.loss(change.ratio())) + " (" + bounds + "), and "
                 + GateText.share(metric.allowed()) + " is allowed";
     }
 
-    /** Empty for a base of 0, which has no percentages. */
-    private static String byAtMost(GateReport.Metric metric) {
-        return metric.base() == 0 ? "" : " by " + GateText.share(metric.lossMax());
+    /** Why the noise leaves a metric unclear, and what follows. */
+    private String unclear(GateReport.Metric metric) {
+        boolean isDecided = isDecided(metric.name().benchmark());
+        String others = ", so the benchmark's other metrics decide";
+        if (metric.lacksPairs()) {
+            return metric.name() + " varies too much for " + metric.pairs() + " pairs to decide it"
+                    + (isDecided ? others + "; to judge it, " : ": ") + GateText.morePairs();
+        }
+        // A base of 0 has no percentages.
+        return metric.name() + " varies so much that it may be worse"
+                + (metric.base() == 0 ? "" : " by " + GateText.share(metric.lossMax()))
+                + (isDecided ? others : ": set more pairs or iterations, or ignore it");
     }
 
     /** What else the reader should know. */
@@ -301,10 +312,7 @@ final class Comparison {
                     && known.verdict() == Verdict.UNCLEAR
                     && !isCutShort
                     && !known.isDisturbed()) {
-                notes.add(known.name() + " varies so much that it may be worse" + byAtMost(known.metric())
-                        + (isDecided(known.name().benchmark())
-                                ? ", so the benchmark's other metrics decide"
-                                : ": set more pairs or iterations, or ignore it"));
+                notes.add(unclear(known.metric()));
             }
         }
         if (!onlyInBase.isEmpty()) {

@@ -72,6 +72,16 @@ public record GateReport(
             return lossAllowedBy(threshold);
         }
 
+        /**
+         * Whether the interval's width comes from the lack of pairs, and tells nothing about the builds. Student's t is
+         * 12.7 for two pairs, 4.3 for three and 2.6 for six: two ratios of 0.8 and 1.25 give -94% to +1,600%. The
+         * interval of two pairs counts as usable up to 10% around the change, that of more up to a factor of 2.
+         */
+        public boolean lacksPairs() {
+            double factorMax = pairs == 2 ? 1.1 : 2;
+            return pairs < GateConfig.Effort.DEFAULT.pairs() && change.high() > change.low() * factorMax * factorMax;
+        }
+
         /** The change that such a measurement can just see, as a fraction. */
         public double noise() {
             RatioInterval worse = worsening();

@@ -34,7 +34,7 @@ public final class GateText {
         return String.format(Locale.ROOT, "%." + Math.min(decimals, 2 * DIGITS) + "f", value);
     }
 
-    /** The change from base to head with its confidence interval. */
+    /** The change from base to head, with its confidence interval if there are enough pairs for one. */
     public static String change(GateReport.Metric metric) {
         RatioInterval interval = metric.change();
         boolean isNegligible = metric.loss(interval.ratio()) > metric.allowed()
@@ -44,8 +44,19 @@ public final class GateText {
         if (interval.low() == interval.high()) {
             return interval.ratio() == 1 ? "none" : percent(interval.ratio()) + remark;
         }
-        return percent(interval.ratio()) + " (" + percent(interval.low()) + " to " + percent(interval.high()) + ")"
-                + remark;
+        String bounds =
+                metric.lacksPairs() ? tooFewPairs(metric) : percent(interval.low()) + " to " + percent(interval.high());
+        return percent(interval.ratio()) + " (" + bounds + ")" + remark;
+    }
+
+    /** What stands for the interval of a metric that {@linkplain GateReport.Metric#lacksPairs lacks pairs}. */
+    public static String tooFewPairs(GateReport.Metric metric) {
+        return metric.pairs() + " pairs are too few to give bounds";
+    }
+
+    /** What to do about too few pairs. */
+    public static String morePairs() {
+        return "set pairs to " + GateConfig.Effort.DEFAULT.pairs() + " or more";
     }
 
     /** A method that grew, with its caller if it belongs to the JDK. */

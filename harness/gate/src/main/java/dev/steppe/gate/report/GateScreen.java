@@ -64,10 +64,22 @@ public final class GateScreen {
         out.println("Between equal builds, this machine shows differences of up to");
         int width = width(report);
         for (GateReport.Metric metric : report.metrics()) {
-            out.println(String.format(Locale.ROOT, "%-" + width + "s %6.1f %%", metric.name(), 100 * metric.noise()));
+            String noise = hasUnknownNoise(metric)
+                    ? "unknown: " + GateText.tooFewPairs(metric)
+                    : String.format(Locale.ROOT, "%6.1f %%", 100 * metric.noise());
+            out.println(String.format(Locale.ROOT, "%-" + width + "s %s", metric.name(), noise));
+        }
+        if (report.metrics().stream().anyMatch(GateScreen::hasUnknownNoise)) {
+            out.println("For a proposal of thresholds, " + GateText.morePairs() + ".");
+            return;
         }
         out.println("A configuration file for this machine, with twice as much:");
         out.println(ThresholdProposal.of(report).toPrettyString());
+    }
+
+    /** A metric that passes has little noise, however wide the interval of its tiny figures is. */
+    private static boolean hasUnknownNoise(GateReport.Metric metric) {
+        return metric.lacksPairs() && metric.verdict() != Verdict.PASS;
     }
 
     private static int width(GateReport report) {
