@@ -9,6 +9,8 @@ import java.util.stream.Collectors;
 public final class GateText {
     private static final int DIGITS = 4;
     private static final int NAMED_MAX = 5;
+    /** JMH's own bytes move the judged ratio of allocations by less than this fraction. */
+    private static final double OWN_BYTES_NOISE = 0.1;
 
     private GateText() {}
 
@@ -37,6 +39,9 @@ public final class GateText {
     /** The change from base to head, with its confidence interval if there are enough pairs for one. */
     public static String change(GateReport.Metric metric) {
         RatioInterval interval = metric.change();
+        if (interval.ratio() != 1 && allocatesNothing(metric)) {
+            return "same";
+        }
         boolean isNegligible = metric.loss(interval.ratio()) > metric.allowed()
                 && metric.worsening().ratio() <= 1 + metric.threshold()
                 && metric.verdict() == Verdict.PASS;
@@ -47,6 +52,14 @@ public final class GateText {
         String bounds =
                 metric.lacksPairs() ? tooFewPairs(metric) : percent(interval.low()) + " to " + percent(interval.high());
         return percent(interval.ratio()) + " (" + bounds + ")" + remark;
+    }
+
+    /** Percentages between JMH's own fractions of a byte mean nothing. A rare allocation moves the judged ratio. */
+    private static boolean allocatesNothing(GateReport.Metric metric) {
+        return metric.name().isAllocation()
+                && metric.verdict() == Verdict.PASS
+                && Math.max(metric.base(), metric.head()) < 1
+                && Math.abs(metric.judged().ratio() - 1) <= OWN_BYTES_NOISE;
     }
 
     /** What stands for the interval of a metric that {@linkplain GateReport.Metric#lacksPairs lacks pairs}. */

@@ -116,6 +116,11 @@ public record MetricName(String benchmark, String part) implements Comparable<Me
         return OF_CALLS.contains(part);
     }
 
+    /** Whether the metric is the bytes that an operation allocates, in either kind of fork. */
+    boolean isAllocation() {
+        return part.equals(ALLOCATED) || part.equals(ALLOCATED_WHEN_TIMED);
+    }
+
     boolean countsWork() {
         return WORK.contains(part);
     }

@@ -204,11 +204,27 @@ final class MetricSeries {
     }
 
     private boolean mayHideRegression(List<Pair> pairs) {
+        if (allocatesNothing(pairs)) {
+            return false;
+        }
         if (pairs.size() < 2) {
             return pairs.isEmpty() || !agrees(pairs.get(0));
         }
         double mustSee = measure == Measure.COUNTS ? COUNTS_MUST_SEE : name.isMean() ? MEANS_MUST_SEE : TIMES_MUST_SEE;
         return worsening(pairs, LEVEL).high() > 1 + Math.max(mustSee, 2 * threshold);
+    }
+
+    /**
+     * Whether every fork allocated less than a byte for an operation, and no more than JMH itself may. Noise in such
+     * amounts hides nothing. A consistent rise is still a suspect.
+     */
+    private boolean allocatesNothing(List<Pair> pairs) {
+        return name.isAllocation()
+                && !pairs.isEmpty()
+                && pairs.stream().allMatch(pair -> {
+                    double bytes = Math.max(pair.base().value(), pair.head().value());
+                    return bytes < 1 && bytes <= pair.offset();
+                });
     }
 
     private RatioInterval worsening(List<Pair> pairs, double level) {
@@ -232,7 +248,7 @@ final class MetricSeries {
         if (lacksSamples()) {
             return Verdict.UNCLEAR;
         }
-        if (isOverruled || (!isSuspect() && isClearlyBetter())) {
+        if (isOverruled || (!isSuspect() && (isClearlyBetter() || allocatesNothing(all())))) {
             return Verdict.PASS;
         }
         return isUnconfirmed() || isDisturbed() || mayHideRegression() ? Verdict.UNCLEAR : Verdict.PASS;

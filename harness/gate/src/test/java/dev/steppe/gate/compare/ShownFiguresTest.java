@@ -12,7 +12,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** What a report shows of its measurements. */
 final class ShownFiguresTest {
     private static GateReport.Metric metric(String base, String head, double offset) {
-        MetricSeries series = new MetricSeries(new MetricName("a", "b"), "B/op", Measure.TIMES, MetricRules.DEFAULT);
+        return metric("b", Measure.TIMES, base, head, offset);
+    }
+
+    private static GateReport.Metric metric(String part, Measure measure, String base, String head, double offset) {
+        MetricSeries series = new MetricSeries(new MetricName("a", part), "B/op", measure, MetricRules.DEFAULT);
         String[] before = base.split(" ", -1);
         String[] after = head.split(" ", -1);
         for (int i = 0; i < before.length; i++) {
@@ -33,6 +37,26 @@ final class ShownFiguresTest {
         RatioInterval change = metric.change();
         assertEquals(metric.head() / metric.base(), change.ratio(), 1e-9);
         assertTrue(change.low() < change.ratio() && change.ratio() < change.high(), change.toString());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"allocated, COUNTS", "gc.alloc.rate.norm, TIMES"})
+    void aMethodThatAllocatesNothingIsTheSame(String part, Measure measure) {
+        GateReport.Metric metric = metric(part, measure, "0.0001 0.0009", "0.0008 0.0002", 0.03);
+
+        assertEquals(Verdict.PASS, metric.verdict());
+        assertEquals("same", GateText.change(metric));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "allocated, 0.0001 0.0001, 0.02 0.02, 0.03, REGRESSION",
+        "allocated, 0.1 0.9, 0.8 0.2, 0.03, UNCLEAR",
+        "allocated, 1 9, 8 2, 300, UNCLEAR",
+        "misses, 0.0001 0.0009, 0.0008 0.0002, 0.03, UNCLEAR"
+    })
+    void stillJudgesOtherSmallAmounts(String part, String base, String head, double offset, Verdict verdict) {
+        assertEquals(verdict, metric(part, Measure.COUNTS, base, head, offset).verdict());
     }
 
     @Test
