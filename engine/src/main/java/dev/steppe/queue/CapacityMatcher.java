@@ -289,6 +289,10 @@ final class CapacityMatcher {
         nowMs = Math.max(nowMs, newNowMs);
         withdraw(waiter);
         QueuePosition position = positionOf(waiter);
+        if (position.isBefore(waiter.position)) { // Its planner has failed behind claims that it may pass now.
+            waiter.failedUnder = null;
+            waiter.attemptedUnder = null;
+        }
         if (!position.equals(waiter.position)) {
             boolean isToWake = toWake.remove(waiter);
             reservations.remove(waiter);
