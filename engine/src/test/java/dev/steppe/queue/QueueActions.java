@@ -98,10 +98,15 @@ final class QueueActions {
     /** Submissions, ends, nodes that join or change, and rarer disturbances. */
     static Arbitrary<Transformer<QueueWorld>> events() {
         return Arbitraries.frequencyOf(
+                Tuple.of(39, eventsUnderOneLeader()),
+                Tuple.of(1, just(event(QueueWorld::changeLeader, "changeLeader"))));
+    }
+
+    static Arbitrary<Transformer<QueueWorld>> eventsUnderOneLeader() {
+        return Arbitraries.frequencyOf(
                 Tuple.of(14, submissions()),
                 Tuple.of(12, integers().between(0, 19).map(QueueActions::end)),
                 Tuple.of(5, registrations()),
-                Tuple.of(1, just(event(QueueWorld::changeLeader, "changeLeader"))),
                 Tuple.of(1, combine(NAMESPACES, JOB_IDS).as(QueueActions::stop)),
                 Tuple.of(1, combine(NAMESPACES, JOB_IDS).as(QueueActions::evaluate)),
                 Tuple.of(1, integers().between(0, 19).map(seconds -> pass(1_000L * seconds + 500))),
@@ -218,6 +223,13 @@ final class QueueActions {
                 world -> IntStream.of(choices).forEach(world::step),
                 "step",
                 IntStream.of(choices).boxed().toArray());
+    }
+
+    /** The event happens, and the region comes to rest, while the next planner has planned and not yet answered. */
+    static Transformer<QueueWorld> race(Transformer<QueueWorld> event) {
+        return Transformer.mutate(
+                "race(" + event.transformation() + ")",
+                world -> world.beforeNextAnswer(() -> event.apply(world).settle()));
     }
 
     static Transformer<QueueWorld> stop(String namespace, String id) {

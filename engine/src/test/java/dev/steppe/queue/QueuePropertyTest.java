@@ -75,7 +75,9 @@ final class QueuePropertyTest {
 
     @Provide
     static ActionChainArbitrary<QueueWorld> historiesUnderQuotas() {
-        return historiesFrom(QueuePropertyTest::underQuotas).withAction(8, independent(QueueActions.quotaChanges()));
+        return historiesFrom(QueuePropertyTest::underQuotas)
+                .withAction(8, independent(QueueActions.quotaChanges()))
+                .withAction(3, independent(QueueActions.quotaChanges().map(QueueActions::race)));
     }
 
     /** In a fleet of this size planners search through an index, which caches what their filters answer. */
@@ -108,6 +110,7 @@ final class QueuePropertyTest {
     private static ActionChainArbitrary<QueueWorld> historiesFrom(Supplier<QueueWorld> start) {
         return ActionChain.startWith(start)
                 .withAction(50, independent(QueueActions.events()))
+                .withAction(15, independent(QueueActions.eventsUnderOneLeader().map(QueueActions::race)))
                 .withAction(45, independent(QueueActions.interleavings()))
                 .withAction(10, Action.just(REST))
                 .withMaxTransformations(LENGTH);
