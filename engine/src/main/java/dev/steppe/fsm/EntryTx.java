@@ -3,6 +3,7 @@ package dev.steppe.fsm;
 import dev.steppe.base.Invariant;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.command.EntryEffect;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
@@ -88,7 +89,15 @@ final class EntryTx {
                     job.key(), job.spec().type(), job.spec().priority(), trigger, "");
         }
 
-        /** The same with the priority of a previous evaluation. */
+        /** The successor of {@code earlier}, with its priority unless the job was edited since. */
+        static EvaluationRequest after(Evaluation earlier, Evaluation.Trigger trigger, StateTx state) {
+            JobVersion job = state.follows(ApplyRule.SUCCESSORS_FOLLOW_EDITS) ? state.job(earlier.job()) : null;
+            return job != null && earlier.createIndex() < job.indexes().jobModifyIndex()
+                    ? of(job, trigger)
+                    : new EvaluationRequest(earlier.job(), earlier.type(), earlier.priority(), trigger, "");
+        }
+
+        /** The same with a priority that a request has named. */
         EvaluationRequest withPriority(int newPriority) {
             return new EvaluationRequest(job, type, newPriority, trigger, nodeId);
         }

@@ -76,8 +76,8 @@ final class EvaluationCommands {
                                 : answered.withBlockage(Blockage.NONE, evaluation.nodeId()));
         Evaluation.Trigger trigger = waiting.trigger();
         if (trigger != null && conclusion.status().isTerminal()) {
-            EntryTx.EvaluationRequest request = new EntryTx.EvaluationRequest(
-                    evaluation.job(), evaluation.type(), evaluation.priority(), trigger, waiting.nodeId());
+            EntryTx.EvaluationRequest request = EntryTx.EvaluationRequest.after(evaluation, trigger, entry.state())
+                    .on(waiting.nodeId());
             entry.block(request, blockage, conclusion.snapshotIndex(), conclusion.failures());
         }
     }

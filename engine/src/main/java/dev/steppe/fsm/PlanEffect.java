@@ -103,7 +103,7 @@ final class PlanEffect {
         entry.state().putPlacementIndex(key, entry.index());
     }
 
-    /** Creates the follow-up evaluations, with the priority of the planned evaluation. */
+    /** Creates the follow-up evaluations, as successors of the planned evaluation. */
     private void followUps() {
         if (plan.followUps().isEmpty()) {
             return;
@@ -114,12 +114,11 @@ final class PlanEffect {
         }
         List<Plan.FollowUp> wanted = plan.followUps();
         for (int i = 0; i < wanted.size(); i++) {
+            Evaluation.Trigger trigger = wanted.get(i).trigger();
+            int priority =
+                    EvaluationRequest.after(evaluation, trigger, entry.state()).priority();
             EvaluationRequest request = new EvaluationRequest(
-                    plan.job(),
-                    job == null ? evaluation.type() : job.spec().type(),
-                    evaluation.priority(),
-                    wanted.get(i).trigger(),
-                    "");
+                    plan.job(), job == null ? evaluation.type() : job.spec().type(), priority, trigger, "");
             followUps[i + 1] = entry.createEvaluation(request, wanted.get(i).waitUntilMs(), 0);
         }
     }

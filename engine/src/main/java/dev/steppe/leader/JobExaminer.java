@@ -90,7 +90,7 @@ final class JobExaminer {
         long nodesBefore = own.visitedNodeCount() + own.copiedNodeCount();
         try {
             String change =
-                    inspection.change(own, slice.claims(), QueueReport.positionOf(job.spec(), view, slice.claims()));
+                    inspection.change(own, slice.claims(), QueueReport.positionOfStored(job, view, slice.claims()));
             if (change != null) {
                 findings.add(new Finding(job.key(), change));
             }

@@ -3,6 +3,7 @@ package dev.steppe.planner;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.state.StateView;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The order of jobs that compete for capacity, shares aside: higher priority first, then the smaller size, then the
@@ -30,8 +31,15 @@ public record QueuePosition(int priority, double sizeMs, long firstEvalId) imple
         JobVersion job = view.job(evaluation.job());
         long submitIndex = job == null ? Long.MAX_VALUE : job.indexes().jobModifyIndex();
         return new QueuePosition(
-                evaluation.priority(),
+                priorityOf(evaluation, job),
                 submitIndex < Evaluation.indexOf(firstEvalId) ? Evaluation.idAt(submitIndex, 0) : firstEvalId);
+    }
+
+    /** The priority of the evaluation, which a request may have named, unless its job was edited since. */
+    public static int priorityOf(Evaluation evaluation, @Nullable JobVersion job) {
+        return job != null && evaluation.createIndex() < job.indexes().jobModifyIndex()
+                ? job.spec().priority()
+                : evaluation.priority();
     }
 
     /** Behind every job of this priority, and before every job of a lower one. */

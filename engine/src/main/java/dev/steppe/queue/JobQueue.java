@@ -201,12 +201,12 @@ public final class JobQueue {
         if (waiters.isEmpty()) {
             return null;
         }
-        Waiter waiter = waiters.get(evaluation.job());
-        if (waiter != null) {
-            return new QueuePosition(evaluation.priority(), waiter.position.sizeMs(), waiter.position.firstEvalId());
-        }
         StateView current = Objects.requireNonNull(view);
         QueuePosition byAge = QueuePosition.of(evaluation, current);
+        Waiter waiter = waiters.get(evaluation.job());
+        if (waiter != null) {
+            return new QueuePosition(byAge.priority(), waiter.position.sizeMs(), waiter.position.firstEvalId());
+        }
         JobVersion job = policy.smallFirstMs() == 0 ? null : current.job(evaluation.job());
         QueuePosition extending =
                 job == null || published == null ? null : extensions.positionOf(byAge, job.spec(), published.claims());

@@ -51,7 +51,11 @@ final class QueueEntry {
         long firstEvalId = waiting == null
                 ? Long.MAX_VALUE
                 : QueuePosition.of(waiting, view).firstEvalId();
-        byAge = new QueuePosition(blocked == null ? job.priority() : blocked.priority(), firstEvalId);
+        byAge = new QueuePosition(
+                blocked == null
+                        ? job.priority()
+                        : QueuePosition.of(blocked, view).priority(),
+                firstEvalId);
         bySize = order.positionOf(byAge, job, 0);
         byAgeFromMs = sinceMs + order.smallFirstMs();
     }

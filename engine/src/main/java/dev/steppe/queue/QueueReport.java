@@ -139,13 +139,24 @@ public final class QueueReport {
 
     /** The position from which {@code job} competes for these claims if it is submitted now. */
     public static QueuePosition positionOf(Job job, StateView view, Claims claims) {
+        return positionOf(job, job.priority(), blockedOf(job.key(), view), view, claims);
+    }
+
+    /** The same for a stored job. If it waits, it does so with the priority of its evaluation. */
+    public static QueuePosition positionOfStored(JobVersion job, StateView view, Claims claims) {
         Evaluation row = blockedOf(job.key(), view);
+        int priority = row == null ? job.spec().priority() : QueuePosition.priorityOf(row, job);
+        return positionOf(job.spec(), priority, row, view, claims);
+    }
+
+    private static QueuePosition positionOf(
+            Job job, int priority, @Nullable Evaluation row, StateView view, Claims claims) {
         Blockage.Since since =
                 row == null ? Blockage.Since.UNKNOWN : row.blockage().since();
         long firstEvalId =
                 row == null ? Long.MAX_VALUE : QueuePosition.of(row, view).firstEvalId();
         long sinceMs = since.evalId() == 0 ? Long.MAX_VALUE : since.logTimeMs();
-        return claims.positionOf(new QueuePosition(job.priority(), firstEvalId), job, sinceMs);
+        return claims.positionOf(new QueuePosition(priority, firstEvalId), job, sinceMs);
     }
 
     /** The newest blocked evaluation of the job; an older one is about to be canceled. */

@@ -416,7 +416,12 @@ public enum ApplyRule {
     MOVES_SECURE_SUCCESSORS(4),
 
     /** The stops of several jobs may share an entry. Before, each has its own. */
-    STOPS_SHARE_ENTRIES(4);
+    STOPS_SHARE_ENTRIES(4),
+    /**
+     * An evaluation that is older than its job's current version passes on the priority and type of that version.
+     * Before, it passes on its own, and so an old follow-up undoes an edit of the priority while the job waits.
+     */
+    SUCCESSORS_FOLLOW_EDITS(4);
 
     /** The newest level that this build supports; its leader raises the region to it. */
     public static final int NEWEST_LEVEL = 4;
