@@ -21,7 +21,6 @@ import dev.steppe.state.StateView;
 import dev.steppe.state.proposal.PlanPlacements;
 import dev.steppe.state.proposal.ProposedState;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -167,14 +166,41 @@ final class Evictions {
                         .anyMatch(group -> !group.needs().volumes().isEmpty());
     }
 
-    /** Keeps the unit if the placements in its way fit without other victims; otherwise changes nothing. */
+    /**
+     * Keeps the unit if the placements in its way fit without other victims; otherwise changes nothing. One group may
+     * have another node and another not, so each group on its nodes is the first to make way once.
+     */
     private boolean canStay(Unit unit, boolean hasStops) {
+        List<String> groups = unit.members().stream()
+                .map(member -> view.node(member.nodeId()))
+                .filter(Objects::nonNull)
+                .flatMap(node -> placedOn(node).stream())
+                .map(placed -> placed.slot().group())
+                .distinct()
+                .toList();
+        for (String group : groups.isEmpty() ? List.of("") : groups) {
+            if (canStay(unit, group, hasStops)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The placements of the plan on the node, the latest first. */
+    private List<Allocation> placedOn(NodeRow node) {
+        List<Allocation> own = proposal.liveOn(node.ordinal());
+        own.removeIf(allocation -> !rowsById.containsKey(allocation.id()));
+        own.sort(Comparator.comparingInt(allocation -> -Objects.requireNonNull(rowsById.get(allocation.id())).number));
+        return own;
+    }
+
+    private boolean canStay(Unit unit, String firstGroup, boolean hasStops) {
         List<Withdrawn> withdrawn = new ArrayList<>();
         Map<String, List<Allocation>> byNode = new TreeMap<>();
         unit.members()
                 .forEach(member -> byNode.computeIfAbsent(member.nodeId(), unused -> new ArrayList<>())
                         .add(member));
-        byNode.forEach((nodeId, members) -> makeWay(view.node(nodeId), members, withdrawn));
+        byNode.forEach((nodeId, members) -> makeWay(view.node(nodeId), members, firstGroup, withdrawn));
         Charge charge = accounts.freedBy(unit.members());
         boolean fits = accounts.allows(charge);
         unit.members().forEach(search::keep);
@@ -207,14 +233,14 @@ final class Evictions {
         return search.nodeIdBytes(choice.nodeOrdinal()) + PlanSize.ofPlace(choice.held(), false);
     }
 
-    /** Withdraws the placements that have parts of {@code members}, and then the latest until they have room. */
-    private void makeWay(@Nullable NodeRow node, List<Allocation> members, List<Withdrawn> withdrawn) {
+    /** Withdraws the placements that have parts of {@code members}, and then others until these have room. */
+    private void makeWay(
+            @Nullable NodeRow node, List<Allocation> members, String firstGroup, List<Withdrawn> withdrawn) {
         if (node == null) {
             return;
         }
-        List<Allocation> own = proposal.liveOn(node.ordinal());
-        own.removeIf(allocation -> !rowsById.containsKey(allocation.id()));
-        Collections.reverse(own);
+        List<Allocation> own = placedOn(node);
+        own.sort(Comparator.comparing(allocation -> !allocation.slot().group().equals(firstGroup)));
         for (Allocation allocation : own) {
             if (members.stream().anyMatch(member -> member.held().sharesPartWith(allocation.held()))) {
                 withdrawn.add(withdraw(allocation));

@@ -17,6 +17,7 @@ import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.GroupNeeds;
 import dev.steppe.model.job.need.NetworkAsk;
 import dev.steppe.model.job.need.VolumeAsk;
@@ -135,6 +136,20 @@ final class SparedVictimsTest {
 
         assertEquals(Map.of("b", 1), region.explain(job).counts().preemptions());
         assertPlan(job, "n2 n1 n1 n1", "large 1");
+    }
+
+    @Test
+    void anEarlierRowMakesWayIfTheLatestHasNoOtherNode() {
+        region.nodes(4, 6);
+        run(LARGE, SMALL, batch("dearer", 15, 1, 2));
+        Job job = Job.batch("high", group("a", 1, 2), on("n0", group("b", 1, 2)), on("n1", group("c", 1, 2)))
+                .withPriority(90);
+
+        assertPlan(job, "n1 n0 n1", "large 0", "small 1");
+    }
+
+    private static TaskGroup on(String nodeId, TaskGroup group) {
+        return group.withConstraints(List.of(new Constraint("${node.unique.id}", "=", nodeId)));
     }
 
     @Test
