@@ -233,7 +233,7 @@ final class ReportCommands {
         if (before.client() == ClientStatus.UNKNOWN) {
             cancelFollowUp(row);
             triggers.put(row.job(), Trigger.RECONNECT);
-        } else if (wasLive && client.isTerminal() && row.followUpEvalId() == 0 && !isDone(row)) {
+        } else if (wasLive && client.isTerminal() && !isLeftToFollowUp(row) && !isDone(row)) {
             JobVersion job = entry.state().job(row.job());
             boolean isOnEveryNode = job != null && job.spec().type().isOnEveryNode();
             triggers.putIfAbsent(row.job(), isOnEveryNode ? Trigger.NODE_UPDATE : Trigger.ALLOC_FAILURE);
@@ -242,6 +242,10 @@ final class ReportCommands {
                 && isStartAwaited(row, nodeStatus)) {
             triggers.putIfAbsent(row.job(), Trigger.NODE_UPDATE);
         }
+    }
+
+    private boolean isLeftToFollowUp(AllocationEdit row) {
+        return row.followUpEvalId() != 0 && !entry.state().follows(ApplyRule.RETURNED_ENDS_ARE_EVALUATED);
     }
 
     private void abandon(AllocationEdit row) {

@@ -1,5 +1,7 @@
 package dev.steppe.fsm;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static dev.steppe.state.StateSamples.job;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -71,6 +73,20 @@ final class EvaluationCommandsTest {
         conclude(evalId, Status.COMPLETE);
         assertEquals(Status.CANCELED, world.state().evaluation(evalId).status());
         assertEquals(canceledAt, world.state().evaluation(evalId).modifyIndex());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 30", "4, 70"})
+    void givesTheSuccessorOfAnOutdatedEvaluationTheEditedPriorityFromLevel4On(int level, int priority) {
+        FsmWorld region = FsmWorld.atLevel(level);
+        long outdatedId = region.submit(WEB.withPriority(30));
+        region.submit(WEB.withPriority(70));
+        Waiting waiting = new Waiting(Blockage.NONE, "", Trigger.QUEUED_ALLOCS);
+        Conclusion conclusion = new Conclusion(outdatedId, Status.COMPLETE, 1, List.of(FAILURE), waiting);
+
+        region.apply(new Command.ConcludeEvaluations(FsmWorld.TERM, List.of(conclusion)));
+
+        assertEquals(priority, region.state().evaluation(Evaluation.idAt(region.index(), 0)).priority());
     }
 
     @Test

@@ -1,5 +1,7 @@
 package dev.steppe.fsm;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static dev.steppe.state.StateSamples.job;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -120,6 +122,19 @@ final class PlanRowsTest {
         world = FsmWorld.atLevel1();
         fill();
         assertEquals(ClientStatus.PENDING, disconnectAndReportPending());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 0", "4, 1"})
+    void evaluatesTheFailureOfAnAllocationThatHasReturnedAndIsNotAcceptedYet(int level, int evaluationCount) {
+        world = FsmWorld.atLevel(level);
+        fill();
+        disconnectAndReportPending();
+        int countBefore = world.triggers(small.slot().job()).size();
+
+        world.report(small, ClientStatus.FAILED, Health.UNHEALTHY);
+
+        assertEquals(evaluationCount, world.triggers(small.slot().job()).size() - countBefore);
     }
 
     @Test

@@ -421,7 +421,12 @@ public enum ApplyRule {
      * An evaluation that is older than its job's current version passes on the priority and type of that version.
      * Before, it passes on its own, and so an old follow-up undoes an edit of the priority while the job waits.
      */
-    SUCCESSORS_FOLLOW_EDITS(4);
+    SUCCESSORS_FOLLOW_EDITS(4),
+    /**
+     * An allocation that ends after its node has returned evaluates its job, also if no planner has accepted it again
+     * by then. Before, the canceled timeout of the disconnection counts as its follow-up.
+     */
+    RETURNED_ENDS_ARE_EVALUATED(4);
 
     /** The newest level that this build supports; its leader raises the region to it. */
     public static final int NEWEST_LEVEL = 4;
