@@ -242,14 +242,18 @@ final class GroupReconciler extends GroupStep {
 
     /**
      * The allocations that drains and moves keep from serving, as far as {@link #limit} does not count them: those that
-     * a drain under way takes, and successors that join the deployment by an update in place before they are healthy.
+     * a drain takes, also if it has ended since it marked them, and successors that join the deployment by an update in
+     * place before they are healthy.
      */
     private int leavingCount() {
         int count = 0;
         for (Allocation allocation : members.migrating.values()) {
             boolean isCounted = allocation.status().health() != Health.HEALTHY && context.isMember(allocation.origin());
             NodeRow node = input.nodes().node(allocation.nodeId());
-            boolean isDrained = node != null && node.drains().current() != null;
+            boolean isDrained = node != null
+                    && (node.drains().current() != null
+                            || (node.drains().last() != null
+                                    && allocation.history().transition().migrate()));
             count += isDrained && !isCounted && sharesBudget() ? 1 : 0;
         }
         if (sharesBudget() && update.isCounted()) {

@@ -9,10 +9,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.api.AllocationReport;
 import dev.steppe.api.EngineAnswer;
+import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.Update;
 import dev.steppe.model.node.DrainSpec;
+import dev.steppe.model.node.NodeRow.Eligibility;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Assignment;
 import dev.steppe.model.placement.Move;
@@ -131,6 +133,27 @@ final class MoveBudgetTest extends MoveScene {
             manual.start("web");
         }
         assertEquals(List.of(), on("b"));
+    }
+
+    @Test
+    void keepsTheBudgetWhenAnUpdateFindsTheMarkOfADrainThatHasEnded() {
+        adopt(rolling(100, 1), "a", "a", "a", "b");
+        SchedulerConfig planning = SchedulerConfig.DEFAULT;
+        manual.must(engine().configure(
+                        new SchedulerConfig(planning.algorithm(), planning.preemption(), false, false, true)));
+        manual.must(engine().drain("b", DrainSpec.withoutDeadline()));
+        idle(Duration.ofSeconds(5));
+        manual.must(engine().setEligibility("b", Eligibility.ELIGIBLE));
+        manual.submit(rolling(200, 1));
+
+        manual.must(engine().configure(planning));
+
+        for (int round = 0; round < 6; round++) {
+            idle(Duration.ofSeconds(10));
+            assertTrue(healthyCount() >= 3);
+            manual.start("web");
+        }
+        assertTrue(manual.live("web").stream().allMatch(row -> row.resources().cpuMhz() == 200));
     }
 
     @Test
