@@ -96,6 +96,9 @@ final class DrainCommands {
         List<AllocationId> spared = new ArrayList<>();
         for (AllocationId id : command.ids()) {
             Allocation row = state.allocation(id);
+            if (row != null && row.isServerTerminal()) {
+                continue; // With the mark, batch work that was stopped for another reason would count as drained.
+            }
             Optional<DisruptionBudget> budget = row == null || !isPaced(entry, row)
                     ? Optional.empty()
                     : budgets.computeIfAbsent(row.slot().job(), key -> budgetOf(state, key));

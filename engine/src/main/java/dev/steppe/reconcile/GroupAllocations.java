@@ -7,6 +7,7 @@ import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Plan.MarkKind;
 import dev.steppe.model.placement.Plan.StopReason;
+import dev.steppe.model.placement.StopCause;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.reconcile.AllocationClassifier.Category;
 import dev.steppe.reconcile.RescheduleSplit.Due;
@@ -341,7 +342,11 @@ final class GroupAllocations extends GroupStep {
         }
     }
 
+    /** Below level 4, a late mark can make a replacement look drained that has lost to its reconnected original. */
     private boolean isDoneBesideReplacement(int position) {
+        if (allocations.status(position).cause() == StopCause.RECONNECTED) {
+            return slots.isShared(allocations.ordinal(position));
+        }
         return allocations.status(position).client() == ClientStatus.COMPLETE
                 && slots.isShared(allocations.ordinal(position))
                 && allocations.record(position).history().next() != null;

@@ -1,7 +1,5 @@
 package dev.steppe.fsm;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static dev.steppe.state.StateSamples.job;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -36,6 +34,8 @@ import dev.steppe.state.StateSamples;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Plans with more than placements and stops: each is applied, and rejected if any single field is wrong. The applier
@@ -135,6 +135,21 @@ final class PlanRowsTest {
         world.report(small, ClientStatus.FAILED, Health.UNHEALTHY);
 
         assertEquals(evaluationCount, world.triggers(small.slot().job()).size() - countBefore);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, true", "4, false"})
+    void ignoresTheLateMarkOfADrainOnAnEvictedAllocationFromLevel4On(int level, boolean isMarked) {
+        world = FsmWorld.atLevel(level);
+        fill();
+        world.commitFully(plan(place(HTTP), List.of(new Eviction(small.id(), 0))));
+
+        world.apply(new Command.MarkAllocations(
+                List.of(small.id()), new History.Transition(true, false, false, true), Trigger.NODE_DRAIN));
+
+        assertEquals(
+                isMarked,
+                world.state().allocation(small.id()).history().transition().migrate());
     }
 
     @Test
