@@ -204,7 +204,12 @@ public record NodeAmounts(
                 && (isUnbounded() || named.covers(need.named));
     }
 
-    /** The same for cores, devices and static ports alone. */
+    /** Whether it takes all that {@code other} takes. Unlike with {@link #covers}, both are needs. */
+    public boolean includes(NodeAmounts other) {
+        return staticPorts.containsAll(other.staticPorts) && covers(other.withoutPorts());
+    }
+
+    /** Like {@link #covers}, for cores, devices and static ports alone. */
     public boolean coversPartsOf(NodeAmounts need) {
         return need.coreCount <= Math.max(0, coreCount)
                 && need.deviceThousandths <= Math.max(0, deviceThousandths)

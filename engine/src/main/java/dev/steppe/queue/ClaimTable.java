@@ -153,7 +153,7 @@ final class ClaimTable {
                 && later.span().afterMs() <= earlier.span().afterMs()
                 && later.span().endMs() >= earlier.span().endMs()
                 && later.amounts().equals(earlier.amounts())
-                && earlier.awaited().covers(later.awaited())
+                && earlier.awaited().includes(later.awaited())
                 && later.precedence().isAsStrictAs(earlier.precedence());
     }
 

@@ -87,6 +87,6 @@ final class Demand {
     }
 
     boolean isAllAtOnce() {
-        return needs != null && needs.job().allAtOnce();
+        return needs != null && lane.isGang();
     }
 }

@@ -35,6 +35,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -180,6 +181,10 @@ final class DemandReader {
     private Demand demand(Waiter waiter, Shortfall shortfall, int number, String partition, StateView view) {
         Shortfall.Group unplaced = shortfall.groups().get(number);
         Job job = unplaced.version().spec();
+        // A replacement may be of an earlier version, but the current one decides whether the plan is whole.
+        boolean isGang = Objects.requireNonNullElse(view.job(waiter.job), unplaced.version())
+                .spec()
+                .allAtOnce();
         TaskGroup group = unplaced.group();
         GroupUsage usage = GroupUsage.of(group, view.config().in(view.pool(job.nodePool())), view.level());
         GroupRequest parts = requests.of(group, GroupRequest.Rules.in(view, false));
@@ -194,12 +199,12 @@ final class DemandReader {
                 needs.amounts().withoutPorts(),
                 parts.limits(),
                 job.type().isOnEveryNode() ? 0 : runMs == 0 ? Size.UNLIMITED : runMs,
-                job.allAtOnce() && !shortfall.replaces() ? unplaced.count() : 1);
+                isGang && !shortfall.replaces() ? unplaced.count() : 1);
         int coreCount = usage.resources().coreCount();
         List<Account> drawnOn = accounts.of(waiter.job.namespace(), parts.limits());
         WaiterIndex.LaneKey lane =
-                new WaiterIndex.LaneKey(partition, keyOf(job, group), coreCount, job.allAtOnce(), reclaim, drawnOn);
-        WaiterIndex.ShapeKey shape = new WaiterIndex.ShapeKey(size, distinction(needs, shortfall, view));
+                new WaiterIndex.LaneKey(partition, keyOf(job, group), coreCount, isGang, reclaim, drawnOn);
+        WaiterIndex.ShapeKey shape = new WaiterIndex.ShapeKey(size, distinction(needs, isGang, shortfall, view));
         return new Demand(waiter, number, needs, lane, shape, unplaced.count());
     }
 
@@ -211,18 +216,18 @@ final class DemandReader {
     }
 
     /** What else decides whether the allocations can be placed; null = nothing. */
-    private @Nullable Object distinction(Demand.Needs needs, Shortfall shortfall, StateView view) {
+    private @Nullable Object distinction(Demand.Needs needs, boolean isGang, Shortfall shortfall, StateView view) {
         Job job = needs.job();
         boolean hasQuota = view.quotaOf(job.key().namespace()) != null;
         boolean dependsOnJob = job.type().isOnEveryNode()
-                || (hasQuota && job.allAtOnce())
+                || (hasQuota && isGang)
                 || job.groups().stream()
                         .anyMatch(group -> !group.needs().volumes().isEmpty())
-                || ((job.allAtOnce() || needs.isOnePerNode()) && view.allocationCountOf(job.key()) > 0);
+                || ((isGang || needs.isOnePerNode()) && view.allocationCountOf(job.key()) > 0);
         if (dependsOnJob) {
             return List.of(job.key(), needs.group().name());
         }
-        if (!job.allAtOnce()) {
+        if (!isGang) {
             boolean hasAccounts = hasQuota || !needs.parts().limits().isEmpty();
             return hasAccounts || !needs.parts().amounts().isEmpty()
                     ? List.of(needs.usage(), QuotaClaim.runMsOf(job))

@@ -209,7 +209,7 @@ final class JobReservation {
             if (!isSame) {
                 onChangeForOthers(node.getKey(), 1);
             }
-            if (before != null && !part.all.covers(before.all)) {
+            if (before != null && !part.all.includes(before.all)) {
                 listener.onRelease(node.getKey(), precedence);
             }
         }

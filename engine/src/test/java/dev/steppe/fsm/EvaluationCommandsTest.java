@@ -1,7 +1,5 @@
 package dev.steppe.fsm;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static dev.steppe.state.StateSamples.job;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -22,6 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class EvaluationCommandsTest {
     private static final Job WEB = job("web", 2, 1000);
@@ -86,7 +86,9 @@ final class EvaluationCommandsTest {
 
         region.apply(new Command.ConcludeEvaluations(FsmWorld.TERM, List.of(conclusion)));
 
-        assertEquals(priority, region.state().evaluation(Evaluation.idAt(region.index(), 0)).priority());
+        assertEquals(
+                priority,
+                region.state().evaluation(Evaluation.idAt(region.index(), 0)).priority());
     }
 
     @Test
