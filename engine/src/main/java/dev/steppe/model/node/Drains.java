@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * The drains of a node that the state keeps.
  *
  * @param current the one under way; null if there is none
- * @param last the latest that ended, for people; null if there was none
+ * @param last the latest that ended; null if there was none
  */
 public record Drains(@Nullable Drain current, @Nullable Ended last) {
     /** A node that was never drained. */
