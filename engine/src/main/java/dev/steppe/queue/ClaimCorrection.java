@@ -41,14 +41,15 @@ final class ClaimCorrection implements JobReservation.Listener {
     private long nextExpiryMs = Long.MAX_VALUE;
 
     /** {@code onCorrected} sees each account whose reservations have changed. */
-    ClaimCorrection(Reserving reserving, Holders holders, Improvements improvements, Consumer<Account> onCorrected) {
+    ClaimCorrection(
+            ReservationParts shared, Holders holders, Improvements improvements, Consumer<Account> onCorrected) {
         this.holders = holders;
         this.improvements = improvements;
         this.onCorrected = onCorrected;
-        parts = reserving.parts();
-        candidates = reserving.candidates();
-        planner = reserving.planner();
-        budget = reserving.budget();
+        parts = shared.parts();
+        candidates = shared.candidates();
+        planner = shared.planner();
+        budget = shared.budget();
     }
 
     @Override

@@ -27,13 +27,13 @@ final class HolderOrder {
     /** Whether a holder has planned, or followed the shares, since a search last found no circle. */
     private boolean mayHaveCircle;
 
-    HolderOrder(Reserving reserving, Holders holders) {
+    HolderOrder(ReservationParts shared, Holders holders) {
         this.holders = holders;
-        parts = reserving.parts();
-        candidates = reserving.candidates();
-        rivals = reserving.rivals();
-        planner = reserving.planner();
-        budget = reserving.budget();
+        parts = shared.parts();
+        candidates = shared.candidates();
+        rivals = shared.rivals();
+        planner = shared.planner();
+        budget = shared.budget();
     }
 
     /** A holder has planned. */

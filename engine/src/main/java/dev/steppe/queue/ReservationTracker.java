@@ -87,9 +87,9 @@ final class ReservationTracker {
         planner = new ReservationPlanner(parts, rivals, budget);
         improvements = new Improvements(parts, planner, budget);
         holders = new Holders(planner, improvements, budget);
-        Reserving reserving = new Reserving(parts, candidates, rivals, planner, budget);
-        order = new HolderOrder(reserving, holders);
-        claims = new ClaimCorrection(reserving, holders, improvements, this::onCorrected);
+        ReservationParts shared = new ReservationParts(parts, candidates, rivals, planner, budget);
+        order = new HolderOrder(shared, holders);
+        claims = new ClaimCorrection(shared, holders, improvements, this::onCorrected);
     }
 
     /** The waiter is new, or has new demands. It keeps its reservation while it still needs that much. */
@@ -294,7 +294,7 @@ final class ReservationTracker {
         claims.followTime(nowMs);
     }
 
-    /** Those that a waiting holder has kept from the account may reserve once none waits. */
+    /** The competitors that a waiting holder has kept from the account may reserve once no holder waits. */
     private void onCorrected(Account account) {
         if (behindAccounts.containsKey(account) && !account.isAwaited()) {
             Objects.requireNonNull(behindAccounts.remove(account)).forEach(this::unsettle);

@@ -28,7 +28,7 @@ final class RoomOwners {
     private final Consumer<Waiter> wake;
     private final Map<Integer, JobKey> byOrdinal = new TreeMap<>();
     private final TreeSet<Waiter> onEveryNode = new TreeSet<>(Waiter.ORDER);
-    /** Those that have new demands since {@link #followAccounts}; look-up only. */
+    /** The waiters that have new demands since {@link #followAccounts}; look-up only. */
     private final Set<Waiter> entered = new HashSet<>();
 
     private List<JobKey> owners = List.of();

@@ -336,17 +336,20 @@ final class GroupAllocations extends GroupStep {
             return;
         }
         // Finished work is no surplus beside its drained replacement: a stop would have the next version repeat it.
-        for (Allocation done : allocations.records(AllocationColumns.where(untainted, this::isDoneBesideReplacement))) {
+        for (Allocation done : allocations.records(AllocationColumns.where(
+                untainted, position -> isDoneBesideReplacement(position) || hasLostToOriginal(position)))) {
             untainted.clear(allocations.positionOf(done.id()));
             slots.release(done.slot().ordinal());
         }
     }
 
     /** Below level 4, a late mark can make a replacement look drained that has lost to its reconnected original. */
+    private boolean hasLostToOriginal(int position) {
+        return allocations.status(position).cause() == StopCause.RECONNECTED
+                && slots.isShared(allocations.ordinal(position));
+    }
+
     private boolean isDoneBesideReplacement(int position) {
-        if (allocations.status(position).cause() == StopCause.RECONNECTED) {
-            return slots.isShared(allocations.ordinal(position));
-        }
         return allocations.status(position).client() == ClientStatus.COMPLETE
                 && slots.isShared(allocations.ordinal(position))
                 && allocations.record(position).history().next() != null;

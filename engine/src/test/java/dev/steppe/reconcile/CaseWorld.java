@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  *     retry=never|2/10m/5s|unlimited/30s/1h lost-after=5m stop-after=1m keep-running keep=keep_original
  * deployment v1 running total=10 healthy=4 canaries=2 promoted api staged
  * alloc 0..3,7 v0 failed down       by default of the current version, and running on a node of its own
- *     desired: stop evict; client; node: down gone disconnected draining initializing
+ *     desired: stop evict outlasted (by its original); client; node: down gone disconnected draining initializing
  *     migrate stay-stopped reschedule force; in the version's deployment: deployed healthy unhealthy canary promoted
  *     ended=10s tries=2 no-node look=this|other next=8 silent=5m heard score=40 since=5m succeeded life=1 api
  * evaluation due=4m                 it has waited for a time that is this much later than the view's
@@ -293,7 +293,7 @@ final class CaseWorld {
                 line.has("stop") ? DesiredStatus.STOP : line.has("evict") ? DesiredStatus.EVICT : DesiredStatus.RUN,
                 line.oneOf(ClientStatus.class, ClientStatus.RUNNING),
                 line.oneOf(Health.class, Health.UNKNOWN),
-                line.has("stop") && line.has("migrate") ? Plan.StopReason.MIGRATING.text() : "");
+                stopDescription(line));
         int score = line.number("score", 0) * 10_000;
         History history = history(line);
         String node = line.anyOf("down", "gone", "disconnected", "draining", "initializing", "draining-down");
@@ -417,5 +417,12 @@ final class CaseWorld {
                 state.healthyCount(),
                 state.unhealthyCount(),
                 new Deployment.Canaries(canaries.desiredCount(), placed, canaries.promoted(), false));
+    }
+
+    private static String stopDescription(CaseLine line) {
+        if (line.has("outlasted")) {
+            return Plan.StopReason.RECONNECTED.text();
+        }
+        return line.has("stop") && line.has("migrate") ? Plan.StopReason.MIGRATING.text() : "";
     }
 }

@@ -8,7 +8,7 @@ import java.util.Map;
  *
  * @param candidates by job; only the tracker changes it, and nothing iterates it
  */
-record Reserving(
+record ReservationParts(
         QueueParts parts,
         Map<JobKey, Candidate> candidates,
         Rivals rivals,
