@@ -2,7 +2,6 @@ package dev.steppe.queue;
 
 import dev.steppe.capacity.Occupancy;
 import dev.steppe.model.config.ApplyRule;
-import dev.steppe.model.node.Equipment;
 import dev.steppe.model.placement.Held;
 import dev.steppe.planner.NodeAmounts;
 import dev.steppe.rank.score.GroupRequest;
@@ -14,9 +13,6 @@ import java.util.List;
 
 /** What a node has free once a job has reclaimed what it may, less what was taken since. Used by one thread. */
 final class NodeRoom {
-    /** A range with so many dynamic ports for each allocation is not about to run out. */
-    private static final int WIDE_PORTS = 16;
-
     private final StateView view;
     private final int ordinal;
     private final ReclaimRule reclaim;
@@ -84,15 +80,11 @@ final class NodeRoom {
         GroupRequest parts = needs.parts();
         return parts.isEverywhere()
                 ? parts.everywhere()
-                : parts.on(view.nodeAt(ordinal).node(), port -> mayCollide(port, needs), this::occupancy, 0);
-    }
-
-    /** In a wide range, some dynamic port is free. Finding it is left to the planner. */
-    private boolean mayCollide(int port, Demand.Needs needs) {
-        Equipment.Ports range = view.nodeAt(ordinal).node().equipment().ports();
-        boolean isWide =
-                range.dynamicMax() - range.dynamicMin() > WIDE_PORTS * (1L + view.liveCountOn(ordinal) + takenCount);
-        return (!isWide || needs.amounts().staticPorts().contains(port)) && mayBeHeld(port);
+                : parts.roughlyOn(
+                        view.nodeAt(ordinal).node(),
+                        view.liveCountOn(ordinal) + takenCount,
+                        this::mayBeHeld,
+                        this::occupancy);
     }
 
     private boolean mayBeHeld(int port) {

@@ -80,6 +80,20 @@ final class AssignableResources {
         return true;
     }
 
+    /** Whether the group needs nothing else but ports, and the node {@linkplain GroupRequest#roughlyOn has them}. */
+    boolean hasPortsToSpare(int ordinal) {
+        ProposedState proposal = attempt.proposal();
+        return !needs.requestsParts()
+                && amounts == null
+                && attempt.rows().allocationsMax(ordinal) == 0
+                && needs.roughlyOn(
+                                nodeAt(ordinal),
+                                proposal.liveCountOn(ordinal),
+                                port -> proposal.mayHoldPort(ordinal, port),
+                                () -> occupancyOf(ordinal, List.of(), proposal.shuttingDownOn(ordinal)))
+                        instanceof NodeOffer.Given;
+    }
+
     /**
      * What the node offers allocation {@code number} once the allocations {@code gone} are removed, or what it lacks.
      *

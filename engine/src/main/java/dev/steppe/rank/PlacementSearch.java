@@ -402,7 +402,10 @@ public final class PlacementSearch {
                 Math.max(0, nodes.freeDiskMb(nodeOrdinal)));
     }
 
-    /** The {@link #shortage} of many nodes; the results have the same positions as {@code ordinals}. */
+    /**
+     * The {@link #shortage} of many nodes; the results have the same positions as {@code ordinals}. A full node is not
+     * searched for dynamic ports if it has a wide range of them.
+     */
     public Shortages shortages(Wish request, int[] ordinals) {
         GroupTerms terms = termsOf(request);
         Shortages all = new Shortages(ordinals.length, FragmentTerm.SHORTAGES);
@@ -413,7 +416,10 @@ public final class PlacementSearch {
             if (needsOnlyAmounts && rows.allocationsMax(ordinals[i]) == 0) {
                 all.setFit(i, nodes.check(ordinals[i], requested));
             } else if (all.hasCapacity(i)) {
-                all.set(i, isCapacityKnown ? shortageOfAmounts(terms, ordinals[i]) : shortage(terms, ordinals[i]));
+                String amount = shortageOfAmounts(terms, ordinals[i]);
+                boolean isKnown =
+                        isCapacityKnown || (amount != null && terms.assignable().hasPortsToSpare(ordinals[i]));
+                all.set(i, isKnown ? amount : shortage(terms, ordinals[i]));
             }
         }
         return all;

@@ -8,6 +8,7 @@ import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.NetworkAsk;
 import dev.steppe.model.node.DeviceGroup;
+import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.DeviceShortage;
 import dev.steppe.model.placement.Held;
@@ -32,6 +33,9 @@ public final class GroupRequest {
     public static final String CORES = "cores";
 
     private static final NodeOffer MISSING_DEVICES = new NodeOffer.Missing(NO_DEVICES);
+
+    /** A range with so many dynamic ports for each allocation is not about to run out. */
+    private static final int WIDE_PORTS = 16;
 
     private final NetworkAsk network;
     private final DeviceRequests devices;
@@ -151,6 +155,25 @@ public final class GroupRequest {
         cores.sort(null);
         return new NodeOffer.Given(
                 everywhere.held().withParts(ports, cores, devices.found(capacity)), devices.weight());
+    }
+
+    /**
+     * Like {@link #on(Node, IntPredicate, Supplier, int)}, for a caller that only asks whether the node has enough. In
+     * a range that is wide for {@code allocationCount} allocations, it does not look which dynamic port is free.
+     */
+    public NodeOffer roughlyOn(Node node, int allocationCount, IntPredicate mayBeHeld, Supplier<Occupancy> occupancy) {
+        Equipment.Ports range = node.equipment().ports();
+        boolean isWide = range.dynamicMax() - range.dynamicMin() > WIDE_PORTS * (1L + allocationCount);
+        return on(node, port -> (!isWide || requestsStatic(port)) && mayBeHeld.test(port), occupancy, 0);
+    }
+
+    private boolean requestsStatic(int number) {
+        for (NetworkAsk.Port port : network.ports()) {
+            if (port.staticPort() == number) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Whether it needs devices at most: no ports, no cores. */
