@@ -70,6 +70,7 @@ final class Calendar {
         private @Nullable NodeAmounts free;
         private @Nullable NodeOutlook outlook;
         private @Nullable Int2ObjectHashMap<NodeAmounts> roomByPriority;
+        private boolean hasChanged; // since it was first read
     }
 
     Calendar(StateView view, EvictionIndex evictions) {
@@ -97,6 +98,7 @@ final class Calendar {
             entry.free = null;
             entry.outlook = null;
             entry.roomByPriority = null;
+            entry.hasChanged = true;
         }
     }
 
@@ -212,9 +214,16 @@ final class Calendar {
 
     /** Whether the node is ready, and its {@link #room} covers {@code need}. Reads no allocation of most full nodes. */
     boolean hasRoom(int ordinal, int priority, NodeAmounts need) {
-        return (need.mayBeFreeOn(ordinal, view) || (priority != 0 && evictions.mayEvictOn(ordinal, priority, view)))
+        return (need.mayBeFreeOn(ordinal, view) || (priority != 0 && mayEvictOn(ordinal, priority)))
                 && room(ordinal, priority).covers(need)
                 && view.nodeAt(ordinal).isReady();
+    }
+
+    /** The index outlasts this calendar, but after a change it costs more than the {@link #room} itself. */
+    private boolean mayEvictOn(int ordinal, int priority) {
+        NodeEntry entry = ordinal < nodes.length ? nodes[ordinal] : null;
+        boolean isInUse = entry != null && (entry.hasChanged || entry.roomByPriority != null);
+        return isInUse || evictions.hasVictimsOn(ordinal, priority, view);
     }
 
     /** What comes free on the node and when, if only batch work ends. Valid for this view. */

@@ -36,6 +36,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -94,6 +95,7 @@ final class DemandReader {
                 partition,
                 RequirementKey.UNKNOWN,
                 0,
+                Set.of(),
                 false,
                 ReclaimRule.NONE,
                 accounts.of(namespace, NamedAmounts.NONE));
@@ -202,8 +204,9 @@ final class DemandReader {
                 isGang && !shortfall.replaces() ? unplaced.count() : 1);
         int coreCount = usage.resources().coreCount();
         List<Account> drawnOn = accounts.of(waiter.job.namespace(), parts.limits());
+        Set<String> amountNames = Set.copyOf(needs.amounts().named().toMap().keySet()); // only compared
         WaiterIndex.LaneKey lane =
-                new WaiterIndex.LaneKey(partition, keyOf(job, group), coreCount, isGang, reclaim, drawnOn);
+                new WaiterIndex.LaneKey(partition, keyOf(job, group), coreCount, amountNames, isGang, reclaim, drawnOn);
         WaiterIndex.ShapeKey shape = new WaiterIndex.ShapeKey(size, distinction(needs, isGang, shortfall, view));
         return new Demand(waiter, number, needs, lane, shape, unplaced.count());
     }

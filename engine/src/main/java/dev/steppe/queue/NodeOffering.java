@@ -73,10 +73,6 @@ final class NodeOffering implements Supply {
         return view.nodes().page(ordinal >>> NodeColumns.PAGE_SHIFT).nodeClass()[ordinal & (NodeColumns.PAGE_ROWS - 1)];
     }
 
-    boolean isReserved() {
-        return !reservations.isEmpty();
-    }
-
     /** What is free or can be reclaimed, and is not granted. */
     NodeRoom room(ReclaimRule rule) {
         ReclaimRule reclaim =

@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
+import org.agrona.collections.Int2ObjectHashMap;
+import org.agrona.collections.IntArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,13 +21,16 @@ final class NodeSet implements Supply {
     private final IntFunction<NodeOffering> offeringOf;
     private final QueueParts parts;
     private final long nowMs;
-    private final List<NodeOffering> found = new ArrayList<>();
+    private final IntArrayList found = new IntArrayList(); // ordinals
+    private final Int2ObjectHashMap<NodeOffering> offerings = new Int2ObjectHashMap<>(); // look-up only
     private final List<NodeOffering> largest = new ArrayList<>();
     private final List<NodeAmounts> unreservedRooms = new ArrayList<>();
     private ReclaimRule rule = ReclaimRule.NONE;
     private NodeAmounts least = NodeAmounts.NONE;
     private int nextOrdinal;
     private int takerOrdinal = -1;
+    private @Nullable GroupFeasibility feasibility; // of the current lane
+    private int firstSuited; // the place among those found before which no node suits that lane
 
     /**
      * The nodes of a set.
@@ -56,6 +61,7 @@ final class NodeSet implements Supply {
         rule = new ReclaimRule(priority, null);
         least = newLeast.amounts();
         found.clear();
+        offerings.clear();
         largest.clear();
         unreservedRooms.clear();
         nextOrdinal = 0;
@@ -66,10 +72,9 @@ final class NodeSet implements Supply {
         for (int count = parts.view().nodeCount(); nextOrdinal < count; ) {
             int ordinal = nextOrdinal++;
             if (members.ordinals.test(ordinal) && parts.calendar().hasRoom(ordinal, rule.priority(), least)) {
-                NodeOffering node = offeringOf.apply(ordinal);
-                found.add(node);
-                if (!isOutdone(node)) {
-                    largest.add(node);
+                found.addInt(ordinal);
+                if (!isOutdone(ordinal)) {
+                    largest.add(offeringAt(ordinal));
                 }
                 return true;
             }
@@ -78,14 +83,14 @@ final class NodeSet implements Supply {
     }
 
     /** Else remembers its room, if it is not reserved. */
-    private boolean isOutdone(NodeOffering node) {
-        NodeAmounts room = parts.calendar().room(node.ordinal(), rule.priority());
+    private boolean isOutdone(int ordinal) {
+        NodeAmounts room = parts.calendar().room(ordinal, rule.priority());
         for (NodeAmounts other : unreservedRooms) {
             if (other.covers(room)) {
                 return true;
             }
         }
-        if (!node.isReserved()) {
+        if (parts.claims().reservationsOn(ordinal).isEmpty()) {
             unreservedRooms.removeIf(room::covers);
             unreservedRooms.add(room);
         }
@@ -107,24 +112,39 @@ final class NodeSet implements Supply {
 
     @Override
     public Suitability suitabilityFor(Demand sample, QueuePosition first, Size need) {
-        return Suitability.MAYBE;
+        Demand.Needs needs = sample.needs;
+        feasibility = needs == null ? null : parts.reader().feasibility(needs, parts.view());
+        for (firstSuited = 0; firstSuited < found.size() || findNext(); firstSuited++) {
+            if (isSuited(found.getInt(firstSuited), sample, first, need)) {
+                return Suitability.MAYBE;
+            }
+        }
+        return Suitability.NOT_NOW;
     }
 
+    private boolean isSuited(int ordinal, Demand demand, QueuePosition position, Size need) {
+        ReclaimRule reclaim = demand.lane.reclaim();
+        return (reclaim.replaced() != null
+                        || parts.calendar().room(ordinal, reclaim.priority()).covers(need.amounts()))
+                && (feasibility == null || feasibility.meetsRequirements(ordinal))
+                && offeringAt(ordinal).mayTake(reclaim, demand.lane.partition(), position, need);
+    }
+
+    private NodeOffering offeringAt(int ordinal) {
+        return offerings.computeIfAbsent(ordinal, offeringOf);
+    }
+
+    /** For a demand of the lane that was last found {@linkplain #suitabilityFor suitable}. */
     @Override
     public boolean takes(Demand demand) {
-        Waiter waiter = demand.waiter;
-        Size size = demand.shape.need();
-        Demand.Needs needs = demand.needs;
         if (demand.refusedByNumber >= members.number || !parts.accounts().admit(demand, null, nowMs)) {
             return false;
         }
-        GroupFeasibility feasibility = needs == null ? null : parts.reader().feasibility(needs, parts.view());
-        for (int i = 0; i < found.size() || findNext(); i++) {
-            NodeOffering node = found.get(i);
-            if (node.mayTake(demand.lane.reclaim(), demand.lane.partition(), waiter.position, size)
-                    && (feasibility == null || feasibility.meetsRequirements(node.ordinal()))
-                    && besideGrants(node, waiter).takes(demand)) {
-                takerOrdinal = node.ordinal();
+        for (int i = firstSuited; i < found.size() || findNext(); i++) {
+            int ordinal = found.getInt(i);
+            if (isSuited(ordinal, demand, demand.waiter.position, demand.shape.need())
+                    && besideGrants(ordinal, demand.waiter).takes(demand)) {
+                takerOrdinal = ordinal;
                 return true;
             }
         }
@@ -132,11 +152,11 @@ final class NodeSet implements Supply {
         return false;
     }
 
-    private NodeOffering besideGrants(NodeOffering node, Waiter waiter) {
-        if (parts.claims().grantsOn(node.ordinal()).isEmpty()) {
-            return node;
+    private NodeOffering besideGrants(int ordinal, Waiter waiter) {
+        if (parts.claims().grantsOn(ordinal).isEmpty()) {
+            return offeringAt(ordinal);
         }
-        NodeOffering own = offeringOf.apply(node.ordinal());
+        NodeOffering own = offeringOf.apply(ordinal);
         own.countGrantsBefore(waiter);
         return own;
     }

@@ -224,6 +224,33 @@ final class QueueOrderTest {
     }
 
     @Test
+    void anOfferSkipsTheTenantsWhoseSmallJobsAllLackANamedAmount() {
+        assertEquals(visitsBesideTenants(3), visitsBesideTenants(30));
+    }
+
+    /** Each tenant has a job that is too large for what is free, and a small one that needs the node's bandwidth. */
+    private static long visitsBesideTenants(int tenantCount) {
+        QueueWorld world = new QueueWorld();
+        world.write(Quota.TABLE.put("q", Quota.of(QuotaLimit.of(100_000, 0)), Command.ANY_INDEX));
+        world.register(
+                Node.of("n", "dc1", new Resources(10_000, 10_000, 100_000)).withAmount("mbit", 100));
+        Job linked = withBandwidth("linked", 9_000);
+        world.run(linked);
+        for (int i = 0; i < tenantCount; i++) {
+            world.write(Quota.ASSIGNMENTS.put("t" + i, "q", Command.ANY_INDEX));
+            world.run(
+                    QueueWorld.in("t" + i, sized("large", 2_000, 100)),
+                    QueueWorld.in("t" + i, withBandwidth("small", 100)));
+        }
+        return world.matcher(new ArrayList<>()).visitedCount();
+    }
+
+    private static Job withBandwidth(String id, int cpuMhz) {
+        Task task = Task.of("task", "docker", new Resources(cpuMhz, 100, 0)).withAmount("mbit", 100);
+        return Job.batch(id, TaskGroup.of("group", 1, task));
+    }
+
+    @Test
     void offersNoMoreNodesThanTheRoomInAQuotaNeeds() {
         assertEquals(visitsForOneEndUnderAQuota(20), visitsForOneEndUnderAQuota(400));
     }

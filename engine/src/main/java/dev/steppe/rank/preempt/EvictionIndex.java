@@ -43,8 +43,14 @@ public final class EvictionIndex {
     /** An index that has seen no view. */
     public EvictionIndex() {}
 
-    /** False only if a job of this priority can evict nothing on the node. */
-    public boolean mayEvictOn(int ordinal, int priority, StateView view) {
+    /** False only if a job of this priority can evict nothing on the node. Reads no other node. */
+    public boolean hasVictimsOn(int ordinal, int priority, StateView view) {
+        return view.liveCountOn(ordinal) > 0
+                && on(ordinal, view).priorityAtLeast() <= priority - Preemption.PRIORITY_GAP;
+    }
+
+    /** The same for a caller that asks about many nodes of a view. */
+    boolean mayEvictOn(int ordinal, int priority, StateView view) {
         show(view);
         return keys.getInt(ordinal) <= priority - Preemption.PRIORITY_GAP;
     }
