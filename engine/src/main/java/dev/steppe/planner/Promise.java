@@ -40,14 +40,15 @@ public interface Promise {
         for (int i = 0; i < Math.min(Long.SIZE, promises.size()); i++) {
             Promise promise = promises.get(i);
             Precedence precedence = promise.precedence();
-            boolean isSure = precedence.position().priority() > position.priority()
-                    || precedence.yieldsTo() == null
-                    || (namespace != null && !hasHadTurn);
-            if (isSure && endMs > promise.startMs() && precedence.binds(namespace == null ? "" : namespace, position)) {
+            int lead = precedence.position().priority() - position.priority();
+            boolean isSure = lead > 0 || precedence.yieldsTo() == null || (namespace != null && !hasHadTurn);
+            if (lead < 0 || !isSure) {
+                break; // The later ones have no higher priority, and with weights all have turns.
+            }
+            if (endMs > promise.startMs() && precedence.binds(namespace == null ? "" : namespace, position)) {
                 bits |= 1L << i;
             }
-            hasHadTurn |= precedence.position().priority() <= position.priority()
-                    && precedence.job().namespace().equals(namespace);
+            hasHadTurn |= lead == 0 && precedence.job().namespace().equals(namespace);
         }
         return bits;
     }

@@ -59,6 +59,11 @@ final class Calendar {
     private final Map<AccountId, AccountOutlook> accounts = new HashMap<>(); // look-up only
     private @Nullable NodeEntry[] nodes = new NodeEntry[0];
     private final Map<JobKey, BitSet> nodesOfJobs = new HashMap<>(); // look-up only
+    private final Int2ObjectHashMap<Rooms> roomsByPriority = new Int2ObjectHashMap<>(); // the order does not matter
+
+    /** The nodes whose room was computed, or that have changed since they were read. */
+    private final BitSet inUse = new BitSet();
+
     private StateView view;
     private @Nullable MoveHold[] holds = new MoveHold[0]; // by ordinal
     private int endingCount;
@@ -69,8 +74,27 @@ final class Calendar {
         private @Nullable List<Ending> endings; // by time
         private @Nullable NodeAmounts free;
         private @Nullable NodeOutlook outlook;
-        private @Nullable Int2ObjectHashMap<NodeAmounts> roomByPriority;
-        private boolean hasChanged; // since it was first read
+    }
+
+    /** The {@link #room} of the nodes for one priority, side by side, since searches read them all. */
+    private static final class Rooms {
+        private @Nullable NodeAmounts[] byOrdinal = {};
+
+        @Nullable
+        NodeAmounts on(int ordinal) {
+            return ordinal < byOrdinal.length ? byOrdinal[ordinal] : null;
+        }
+
+        void set(int ordinal, NodeAmounts room) {
+            byOrdinal = ordinal < byOrdinal.length ? byOrdinal : Arrays.copyOf(byOrdinal, 2 * ordinal + 1);
+            byOrdinal[ordinal] = room;
+        }
+
+        void forget(int ordinal) {
+            if (ordinal < byOrdinal.length) {
+                byOrdinal[ordinal] = null;
+            }
+        }
     }
 
     Calendar(StateView view, EvictionIndex evictions) {
@@ -87,6 +111,8 @@ final class Calendar {
         view = after;
         if (endingCount > ENDINGS_MAX) {
             nodes = new NodeEntry[0];
+            roomsByPriority.clear();
+            inUse.clear();
             endingCount = 0;
         }
     }
@@ -97,8 +123,10 @@ final class Calendar {
         if (entry != null) {
             entry.free = null;
             entry.outlook = null;
-            entry.roomByPriority = null;
-            entry.hasChanged = true;
+            inUse.set(ordinal);
+        }
+        if (inUse.get(ordinal)) {
+            roomsByPriority.values().forEach(rooms -> rooms.forget(ordinal));
         }
     }
 
@@ -111,7 +139,7 @@ final class Calendar {
         if (ofJob != null && !now.isTerminal()) {
             ofJob.set(ordinal);
         }
-        if (entry != null) {
+        if (ordinal >= 0) {
             onNode(ordinal);
         }
         if (endings != null) {
@@ -195,11 +223,8 @@ final class Calendar {
         if (priority == 0) {
             return free(ordinal);
         }
-        NodeEntry entry = entryOf(ordinal);
-        if (entry.roomByPriority == null) {
-            entry.roomByPriority = new Int2ObjectHashMap<>();
-        }
-        NodeAmounts room = entry.roomByPriority.get(priority);
+        Rooms rooms = roomsByPriority.computeIfAbsent(priority, (int unused) -> new Rooms());
+        NodeAmounts room = rooms.on(ordinal);
         if (room == null) {
             room = free(ordinal, null, priority);
             for (AllocationCursor live = view.liveCursorOn(ordinal); live.next(); ) {
@@ -207,23 +232,22 @@ final class Calendar {
                     room = room.plus(NodeAmounts.of(live.resources(), live.held()));
                 }
             }
-            entry.roomByPriority.put(priority, room);
+            rooms.set(ordinal, room);
+            inUse.set(ordinal);
         }
         return room;
     }
 
     /** Whether the node is ready, and its {@link #room} covers {@code need}. Reads no allocation of most full nodes. */
     boolean hasRoom(int ordinal, int priority, NodeAmounts need) {
-        return (need.mayBeFreeOn(ordinal, view) || (priority != 0 && mayEvictOn(ordinal, priority)))
+        return ((priority != 0 && mayEvictOn(ordinal, priority)) || need.mayBeFreeOn(ordinal, view))
                 && room(ordinal, priority).covers(need)
                 && view.nodeAt(ordinal).isReady();
     }
 
     /** The index outlasts this calendar, but after a change it costs more than the {@link #room} itself. */
     private boolean mayEvictOn(int ordinal, int priority) {
-        NodeEntry entry = ordinal < nodes.length ? nodes[ordinal] : null;
-        boolean isInUse = entry != null && (entry.hasChanged || entry.roomByPriority != null);
-        return isInUse || evictions.hasVictimsOn(ordinal, priority, view);
+        return inUse.get(ordinal) || evictions.hasVictimsOn(ordinal, priority, view);
     }
 
     /** What comes free on the node and when, if only batch work ends. Valid for this view. */

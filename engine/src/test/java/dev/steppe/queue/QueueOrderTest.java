@@ -246,8 +246,8 @@ final class QueueOrderTest {
     }
 
     private static Job withBandwidth(String id, int cpuMhz) {
-        Task task = Task.of("task", "docker", new Resources(cpuMhz, 100, 0)).withAmount("mbit", 100);
-        return Job.batch(id, TaskGroup.of("group", 1, task));
+        Task task = Task.of("t", "exec", cpuMhz, 100).withAmount("mbit", 100);
+        return Job.batch(id, TaskGroup.of("g", 1, task));
     }
 
     @Test
