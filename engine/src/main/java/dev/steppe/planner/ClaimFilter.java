@@ -283,7 +283,7 @@ final class ClaimFilter {
         return lastNeed.on(ordinal, proposal.view());
     }
 
-    /** Cores and devices are counted only if {@code need} has any. */
+    /** Cores, devices and ports are counted only if {@code need} has any. */
     private NodeAmounts freeFor(NodeAmounts need, int ordinal) {
         return need.freeOf(search.free(ordinal), ordinal, proposal);
     }

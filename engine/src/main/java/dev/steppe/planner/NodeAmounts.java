@@ -23,9 +23,10 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The part of a node that a claim holds, that an allocation needs, or that is left. Cores and devices are counted, not
- * named: the planner that places the allocation chooses them.
+ * The part of a node that a claim holds, that an allocation needs, or that is left. Cores, devices and dynamic ports
+ * are counted, not named: the planner that places the allocation chooses them.
  *
+ * @param dynamicPortCount see {@link DynamicPorts}
  * @param staticPorts those that are needed; in what is left, those that are claimed
  */
 public record NodeAmounts(
@@ -34,6 +35,7 @@ public record NodeAmounts(
         long diskMb,
         long coreCount,
         long deviceThousandths,
+        long dynamicPortCount,
         List<Integer> staticPorts,
         NamedAmounts named) {
     public static final NodeAmounts NONE = of(0, 0, 0);
@@ -42,11 +44,11 @@ public record NodeAmounts(
 
     /** More than any node has, also of every named amount. */
     public static final NodeAmounts ALL =
-            new NodeAmounts(PLENTY, PLENTY, PLENTY, PLENTY, PLENTY, List.of(), NamedAmounts.NONE);
+            new NodeAmounts(PLENTY, PLENTY, PLENTY, PLENTY, PLENTY, PLENTY, List.of(), NamedAmounts.NONE);
 
     /** Amounts without cores, devices and ports. */
     public static NodeAmounts of(long cpuMhz, long memoryMb, long diskMb) {
-        return new NodeAmounts(cpuMhz, memoryMb, diskMb, 0, 0, List.of(), NamedAmounts.NONE);
+        return new NodeAmounts(cpuMhz, memoryMb, diskMb, 0, 0, 0, List.of(), NamedAmounts.NONE);
     }
 
     /** What one allocation of the group needs, without the CPU of reserved cores: see {@link #on}. */
@@ -62,11 +64,12 @@ public record NodeAmounts(
                 group.resources().diskMb(),
                 usage.coreCount(),
                 usage.deviceThousandths(),
+                DynamicPorts.neededBy(group),
                 staticPorts,
                 usage.amounts());
     }
 
-    /** What comes free when an allocation with these resources and parts ends. */
+    /** What comes free when an allocation with these resources and parts ends. Any port may be a dynamic one. */
     public static NodeAmounts of(Resources resources, Held held) {
         long thousandths = 0;
         for (Held.Device device : held.devices()) {
@@ -80,11 +83,12 @@ public record NodeAmounts(
                 resources.diskMb(),
                 held.cores().size(),
                 thousandths,
+                held.ports().size(),
                 List.of(),
                 held.amounts());
     }
 
-    /** The cores, healthy devices and named amounts of the node that are not {@code held}. */
+    /** The cores, healthy devices, dynamic ports and named amounts of the node that are not {@code held}. */
     static NodeAmounts partsOf(Node node, List<Held> held) {
         long thousandths = 0;
         for (DeviceGroup group : node.equipment().devices()) {
@@ -106,7 +110,7 @@ public record NodeAmounts(
             }
             named = named.minus(parts.amounts());
         }
-        return new NodeAmounts(0, 0, 0, coreCount, thousandths, List.of(), named);
+        return new NodeAmounts(0, 0, 0, coreCount, thousandths, DynamicPorts.freeOn(node, held), List.of(), named);
     }
 
     private static int healthyCount(Held.Device device, Node node) {
@@ -132,7 +136,7 @@ public record NodeAmounts(
         for (int i = 0; i < limits.size(); i++) {
             named = named.plus(NamedAmounts.of("limit " + limits.nameAt(i), limits.amountAt(i)));
         }
-        return named.isEmpty() ? NONE : new NodeAmounts(0, 0, 0, 0, 0, List.of(), named);
+        return named.isEmpty() ? NONE : new NodeAmounts(0, 0, 0, 0, 0, 0, List.of(), named);
     }
 
     /** All limits of the region, as {@link #ofLimits} names them. */
@@ -179,7 +183,7 @@ public record NodeAmounts(
                         0));
     }
 
-    /** Whether all amounts are 0, and it has no port. */
+    /** Whether all amounts are 0, and it has no static port. Dynamic ports only come with other amounts. */
     public boolean isNone() {
         return (cpuMhz | memoryMb | diskMb | coreCount | deviceThousandths) == 0
                 && named.isEmpty()
@@ -200,6 +204,7 @@ public record NodeAmounts(
         return need.cpuMhz <= Math.max(0, cpuMhz)
                 && need.memoryMb <= Math.max(0, memoryMb)
                 && need.diskMb <= Math.max(0, diskMb)
+                && need.dynamicPortCount <= Math.max(0, dynamicPortCount)
                 && coversPartsOf(need)
                 && (isUnbounded() || named.covers(need.named));
     }
@@ -227,6 +232,7 @@ public record NodeAmounts(
         count = atMost(count, diskMb, need.diskMb);
         count = atMost(count, coreCount, need.coreCount);
         count = atMost(count, deviceThousandths, need.deviceThousandths);
+        count = atMost(count, dynamicPortCount, need.dynamicPortCount);
         for (int i = 0; !isUnbounded() && i < need.named.size(); i++) {
             count = atMost(count, named.get(need.named.nameAt(i)), need.named.amountAt(i));
         }
@@ -262,7 +268,7 @@ public record NodeAmounts(
         return sum;
     }
 
-    /** Each amount rounded down to a power of two. */
+    /** Each amount that counts for {@link #dominantFraction}, rounded down to a power of two. */
     NodeAmounts roundedDown() {
         NamedAmounts rounded = NamedAmounts.NONE;
         for (int i = 0; i < named.size(); i++) {
@@ -274,14 +280,30 @@ public record NodeAmounts(
                 Long.highestOneBit(diskMb),
                 Long.highestOneBit(coreCount),
                 Long.highestOneBit(deviceThousandths),
+                0,
                 staticPorts,
                 rounded);
     }
 
+    /** Without the static ones. */
     public NodeAmounts withoutPorts() {
         return staticPorts.isEmpty()
                 ? this
-                : new NodeAmounts(cpuMhz, memoryMb, diskMb, coreCount, deviceThousandths, List.of(), named);
+                : new NodeAmounts(
+                        cpuMhz, memoryMb, diskMb, coreCount, deviceThousandths, dynamicPortCount, List.of(), named);
+    }
+
+    /** With the static and the dynamic ports of {@code other} in place of its own. */
+    public NodeAmounts withPortsOf(NodeAmounts other) {
+        return new NodeAmounts(
+                cpuMhz,
+                memoryMb,
+                diskMb,
+                coreCount,
+                deviceThousandths,
+                other.dynamicPortCount,
+                other.staticPorts,
+                named);
     }
 
     /** The larger value in each dimension, without ports; neither may be {@link #ALL}. */
@@ -292,6 +314,7 @@ public record NodeAmounts(
                 Math.max(diskMb, other.diskMb),
                 Math.max(coreCount, other.coreCount),
                 Math.max(deviceThousandths, other.deviceThousandths),
+                Math.max(dynamicPortCount, other.dynamicPortCount),
                 List.of(),
                 named.max(other.named));
     }
@@ -318,6 +341,7 @@ public record NodeAmounts(
                 Math.min(diskMb, other.diskMb),
                 Math.min(coreCount, other.coreCount),
                 Math.min(deviceThousandths, other.deviceThousandths),
+                Math.min(dynamicPortCount, other.dynamicPortCount),
                 portsWith(other),
                 isUnbounded() ? other.named : other.isUnbounded() ? named : named.min(other.named));
     }
@@ -333,6 +357,7 @@ public record NodeAmounts(
                 diskMb + factor * other.diskMb,
                 coreCount + factor * other.coreCount,
                 deviceThousandths + factor * other.deviceThousandths,
+                dynamicPortCount + factor * other.dynamicPortCount,
                 portsWith(other),
                 named.plus(other.named.times(factor)));
     }
@@ -372,9 +397,12 @@ public record NodeAmounts(
 
     /** What the node has free under a plan, which leaves {@code free}, in at least the dimensions of this need. */
     NodeAmounts freeOf(Resources free, int ordinal, ProposedState proposal) {
-        if (!hasInstances()) {
+        long portCount = dynamicPortCount == 0
+                ? 0
+                : DynamicPorts.capacityOf(proposal.view().nodeAt(ordinal).node());
+        if (!hasInstances() && (portCount == 0 || DynamicPorts.isPlenty(portCount))) {
             NamedAmounts left = named.isEmpty() ? named : proposal.freeAmounts(ordinal);
-            return new NodeAmounts(free.cpuMhz(), free.memoryMb(), free.diskMb(), 0, 0, List.of(), left);
+            return new NodeAmounts(free.cpuMhz(), free.memoryMb(), free.diskMb(), 0, 0, portCount, List.of(), left);
         }
         return of(free, Held.NONE).plus(partsOf(proposal.view().nodeAt(ordinal).node(), proposal.heldOn(ordinal)));
     }
@@ -398,7 +426,7 @@ public record NodeAmounts(
 
     /** No named amount can be called {@code count}. */
     private NodeAmounts plusSlots(long count) {
-        return plus(new NodeAmounts(0, 0, 0, 0, 0, List.of(), NamedAmounts.of("count", count)));
+        return plus(new NodeAmounts(0, 0, 0, 0, 0, 0, List.of(), NamedAmounts.of("count", count)));
     }
 
     /** The names of the built-in dimensions, and then, sorted, of the named amounts that any of {@code all} has. */

@@ -369,8 +369,8 @@ final class JobReservation {
     }
 
     /**
-     * Whether the node now lacks what the calendar does not count: dynamic ports, particular devices, or a place among
-     * its allocations. Only a new plan shows whether they come free.
+     * Whether the node now lacks what the calendar does not count: ports of other networks, particular devices, or a
+     * place among its allocations. Only a new plan shows whether they come free.
      */
     boolean lacksPartsOn(int ordinal) {
         Part part = byNode.get(ordinal);

@@ -147,12 +147,10 @@ final class MoveHolds {
         }
         if (move != null && row != null && (move.holdsRoom() || move.phase() == Phase.DONE)) {
             TaskGroup group = job == null ? null : job.group(row.slot().group()).orElse(null);
+            NodeAmounts need = group == null ? NodeAmounts.NONE : NodeAmounts.of(group);
+            NodeAmounts amounts = NodeAmounts.of(row.resources(), row.held()).withPortsOf(need.withoutPorts());
             Item item = new Item(
-                    move,
-                    row.nodeId(),
-                    NodeAmounts.of(row.resources(), row.held()),
-                    group == null ? List.of() : NodeAmounts.of(group).staticPorts(),
-                    row.slot().job());
+                    move, row.nodeId(), amounts, need.staticPorts(), row.slot().job());
             items.put(id, item);
             count(item, 1);
         }
@@ -228,7 +226,7 @@ final class MoveHolds {
             priority = Math.max(priority, priorityOf(item.job, current, 0));
             ranked.add(item.job);
         }
-        NodeAmounts claimedPorts = new NodeAmounts(0, 0, 0, 0, 0, List.copyOf(ports), NamedAmounts.NONE);
+        NodeAmounts claimedPorts = new NodeAmounts(0, 0, 0, 0, 0, 0, List.copyOf(ports), NamedAmounts.NONE);
         Item departure =
                 node.holding.isEmpty() ? null : node.holding.lastEntry().getValue();
         JobKey roomFor = departure == null ? null : departure.move.terms().roomFor();

@@ -201,7 +201,7 @@ final class ClaimFilterTest {
     @Test
     void leavesGrantedDevices() {
         region.world.nodes(node("n0", 8, 4));
-        NodeAmounts threeGpus = new NodeAmounts(0, 0, 0, 0, 3_000, List.of(), NamedAmounts.NONE);
+        NodeAmounts threeGpus = new NodeAmounts(0, 0, 0, 0, 3_000, 0, List.of(), NamedAmounts.NONE);
 
         assertEquals(1, placedCount(gpus(EIGHT, 1, 0), claims(granted(new Grant(RIVAL, AHEAD, 1, threeGpus)))));
     }

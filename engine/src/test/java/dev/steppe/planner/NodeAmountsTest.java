@@ -20,6 +20,7 @@ import dev.steppe.model.job.need.TaskLife;
 import dev.steppe.model.job.need.TaskNeeds;
 import dev.steppe.model.node.DeviceGroup;
 import dev.steppe.model.node.Equipment;
+import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Held;
 import java.util.Arrays;
@@ -35,7 +36,7 @@ final class NodeAmountsTest {
         long[] values =
                 Arrays.stream(text.split(" +")).mapToLong(Long::parseLong).toArray();
         NamedAmounts named = NamedAmounts.of("mbit", values[5]);
-        return new NodeAmounts(values[0], values[1], values[2], values[3], values[4], List.of(staticPorts), named);
+        return new NodeAmounts(values[0], values[1], values[2], values[3], values[4], 0, List.of(staticPorts), named);
     }
 
     @ParameterizedTest
@@ -88,7 +89,7 @@ final class NodeAmountsTest {
     @Test
     void areReadByTheNamesOfTheirDimensions() {
         NodeAmounts some = amounts("1 2 3 4 5 6");
-        NodeAmounts other = new NodeAmounts(0, 0, 0, 0, 0, List.of(), NamedAmounts.of("devices", 7));
+        NodeAmounts other = new NodeAmounts(0, 0, 0, 0, 0, 0, List.of(), NamedAmounts.of("devices", 7));
 
         List<String> dimensions = NodeAmounts.dimensionsOf(List.of(some, other));
 
@@ -131,8 +132,8 @@ final class NodeAmountsTest {
         EngineWorld world = new EngineWorld();
         world.nodes(EverythingAsked.node("n0"));
 
-        assertEquals(amounts("0 64 300 2 1000 7", 80), need);
-        assertEquals(amounts("2000 64 300 2 1000 7", 80), need.on(0, world.view()));
+        assertEquals(amounts("0 64 300 2 1000 7", 80).plus(dynamicPorts(1)), need);
+        assertEquals(amounts("2000 64 300 2 1000 7", 80).plus(dynamicPorts(1)), need.on(0, world.view()));
     }
 
     @Test
@@ -159,7 +160,33 @@ final class NodeAmountsTest {
                 node("n0", 4).toBuilder().equipment(equipment).build().withAmount("mbit", 10));
         region.run(withTask(gpus(service("web", 1, 1), 0, 400), task -> task.withAmount("mbit", 3)));
 
-        assertEquals(amounts("3000 9900 99700 4 1600 7"), NodeAmounts.freeOn(0, region.view()));
+        assertEquals(
+                amounts("3000 9900 99700 4 1600 7").plus(dynamicPorts(Integer.MAX_VALUE)),
+                NodeAmounts.freeOn(0, region.view()));
+    }
+
+    @Test
+    void aNarrowRangeLacksOnlyThePortsThatAreHeldInItAloneOnTheDefaultNetwork() {
+        Equipment narrow = Equipment.PLAIN.toBuilder()
+                .ports(new Equipment.Ports(100, 109, List.of()))
+                .build();
+        String address = narrow.networks().get(0).addresses().get(0).address();
+        List<Held.Port> ports = List.of(
+                new Held.Port("first", 100, 0, address, false),
+                new Held.Port("last", 109, 0, address, false),
+                new Held.Port("outside", 110, 0, address, false),
+                new Held.Port("shared", 101, 0, address, true),
+                new Held.Port("elsewhere", 102, 0, "192.0.2.1", false));
+        Node node = node("n0", 4).toBuilder().equipment(narrow).build();
+
+        assertEquals(
+                8,
+                NodeAmounts.partsOf(node, List.of(Held.NONE.withParts(ports, List.of(), List.of())))
+                        .dynamicPortCount());
+    }
+
+    private static NodeAmounts dynamicPorts(long count) {
+        return new NodeAmounts(0, 0, 0, 0, 0, count, List.of(), NamedAmounts.NONE);
     }
 
     /** Of 4,000 MHz, 10,000 MiB, 100,000 MiB and 100 mbit, 1,000, 9,900, 99,700 and 80 are free. */

@@ -19,7 +19,10 @@ import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.need.GroupNeeds;
+import dev.steppe.model.job.need.NetworkAsk;
 import dev.steppe.model.job.policy.Update;
+import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
@@ -530,6 +533,37 @@ final class ReservationTest {
         world.run(batch("logs", 1, 0.1).withType(JobType.SYSTEM), batch("whole", 1, 8), batch("small", 1, 1));
         assertEquals(Set.of("logs", "small"), world.running());
         assertEquals(Map.of(), world.reservations());
+    }
+
+    @Test
+    void keepsTheDynamicPortsThatComeFreeOneByOne() {
+        world.reserve(AT_ONCE);
+        Equipment.Ports four = new Equipment.Ports(20_000, 20_003, List.of());
+        world.register(node("n", 8).toBuilder()
+                .equipment(Equipment.PLAIN.toBuilder().ports(four).build())
+                .build());
+        Stream.of("a", "b", "c", "d").forEach(id -> world.run(onDynamicPorts(id, 1)));
+        world.run(onDynamicPorts("three", 3));
+        world.run(onDynamicPorts("later", 1), batch("portless", 1, 1));
+
+        world.end(world.live("a").get(0));
+        world.settle();
+        world.end(world.live("b").get(0));
+        world.settle();
+        assertEquals(Set.of("c", "d", "portless"), world.running());
+
+        world.end(world.live("c").get(0));
+        world.settle();
+        assertEquals(Set.of("d", "portless", "three"), world.running());
+    }
+
+    private static Job onDynamicPorts(String id, int count) {
+        List<NetworkAsk.Port> ports = IntStream.range(0, count)
+                .mapToObj(number -> new NetworkAsk.Port("p" + number, 0, 0, "", false))
+                .toList();
+        TaskGroup group = batch(id, 1, 1).groups().get(0);
+        GroupNeeds needs = new GroupNeeds(new NetworkAsk("", ports), List.of(), false, false);
+        return Job.batch(id, group.with(group.preferences(), group.policies(), needs));
     }
 
     @Test

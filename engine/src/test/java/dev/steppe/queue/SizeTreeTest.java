@@ -69,8 +69,8 @@ final class SizeTreeTest {
 
     private static Size randomSize(SplittableRandom random) {
         NamedAmounts named = NamedAmounts.of("mbit", random.nextInt(3));
-        NodeAmounts amounts =
-                new NodeAmounts(random.nextInt(4), random.nextInt(100_000), 0, 0, random.nextInt(2), List.of(), named);
+        NodeAmounts amounts = new NodeAmounts(
+                random.nextInt(4), random.nextInt(100_000), 0, 0, random.nextInt(2), 0, List.of(), named);
         return new Size(
                 amounts, NamedAmounts.of("seat", random.nextInt(2)), random.nextBoolean() ? Size.UNLIMITED : 1_000);
     }
