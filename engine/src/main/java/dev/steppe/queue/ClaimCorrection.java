@@ -103,7 +103,7 @@ final class ClaimCorrection implements JobReservation.Listener {
         }
     }
 
-    /** An account must not be kept for a job that no node will take. */
+    /** A job that no node will take must keep neither an account nor its place among the holders. */
     void followNarrowedNodes() {
         if (narrowed.isEmpty()) {
             return;
@@ -111,6 +111,8 @@ final class ClaimCorrection implements JobReservation.Listener {
         for (Candidate holder : holders.nodeless()) {
             if (!holder.needsPlan && holder.reservation.hasLostDeferred(narrowed, planner.horizonOf(holder, false))) {
                 holders.replan(holder);
+            } else if (!holder.needsPlan && !holder.holdsAnything()) {
+                improvements.add(holder);
             }
         }
         budget.spend(holders.nodeless().size());

@@ -89,6 +89,19 @@ final class NodeOutlook {
         return outlook;
     }
 
+    /** What is free when all allocations have ended that ever do. */
+    NodeAmounts roomAtLast() {
+        return roomAfter(endingCount());
+    }
+
+    private int endingCount() {
+        int count = endings.size();
+        while (count > 0 && endings.get(count - 1).endMs() == Ending.NEVER) {
+            count--;
+        }
+        return count;
+    }
+
     private NodeAmounts roomAfter(int endedCount) {
         for (int i = rooms.size(); i <= endedCount; i++) {
             rooms.add(rooms.get(i - 1).plus(endings.get(i - 1).amounts()));
@@ -121,10 +134,7 @@ final class NodeOutlook {
      * @param isLost whether others may take what the allocation frees
      */
     NodeAmounts awaited(NodeAmounts need, long knownMs, Predicate<Ending> isLost) {
-        int count = endings.size();
-        while (count > 0 && endings.get(count - 1).endMs() == Ending.NEVER) {
-            count--;
-        }
+        int count = endingCount();
         NodeAmounts most = roomAfter(count);
         NodeAmounts sure = NodeAmounts.NONE;
         List<Ending> others = new ArrayList<>();

@@ -44,6 +44,10 @@ final class SlotSearch {
     private @Nullable BitSet onlyNodes;
     private long lastMs = Ending.NEVER;
     private boolean isBehindOthers;
+
+    /** The slots on the nodes of holders ahead if these held nothing, as far as they are needed. */
+    private int reservedCount;
+
     private long units;
     private Margin margin = Margin.NONE;
 
@@ -116,6 +120,8 @@ final class SlotSearch {
             chosen.add(takeNext());
         }
         lastMs = chosen.isEmpty() ? Ending.NEVER : chosen.get(chosen.size() - 1).startMs;
+        boolean needsAll = demand.isAllAtOnce() && !needs.isOnePerNode() && !demand.waiter.replaces();
+        isBehindOthers = reservedCount >= (needsAll ? Math.max(1, count - chosen.size()) : 1);
         boolean startsAtOnce = demand.isAllAtOnce() && demand.waiter.demands.size() == 1;
         if (startsAtOnce && chosen.size() == count && lastMs > horizon.nowMs() && lastMs < Ending.SOME_TIME) {
             int lateCount = 0;
@@ -150,7 +156,7 @@ final class SlotSearch {
         return List.copyOf(ordinals);
     }
 
-    /** Whether reservations of jobs ahead have narrowed the choice. */
+    /** Whether it might have enough {@link #slots} but for the reservations of jobs ahead. */
     boolean isBehindOthers() {
         return isBehindOthers;
     }
@@ -191,6 +197,12 @@ final class SlotSearch {
         return new Offer(ordinal, number, opening.startMs(), opening.afterMs() != 0, lostIndex, isOwn, lack);
     }
 
+    private int slotsAtLast(int ordinal, int countMax) {
+        return horizon.outlook(ordinal)
+                .roomAtLast()
+                .fittingCount(needs.amounts().on(ordinal, parts.view()), countMax);
+    }
+
     private long lackBeside(List<Reservation> ahead, int ordinal) {
         NodeAmounts all = needs.amounts();
         for (Reservation reservation : ahead) {
@@ -222,7 +234,7 @@ final class SlotSearch {
             }
             List<Reservation> ahead = parts.claims().aheadOf(horizon.precedence(), ordinal);
             if (!ahead.isEmpty()) {
-                isBehindOthers = true;
+                reservedCount += reservedCount < count ? slotsAtLast(ordinal, count) : 0;
                 lack = lackBeside(ahead, ordinal);
             }
             if (lack == 0 && parts.calendar().isHeld(ordinal)) {

@@ -535,6 +535,25 @@ final class ReservationTest {
         assertEquals(Map.of(), world.reservations());
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void jobsForWhichNothingCanComeFreeTakeNoPlaceAmongTheHolders(boolean areGangs) {
+        world.reserve(new ReservationConfig(ReservationConfig.NEVER, true));
+        world.register(node("m", 8), node("n", 8));
+        world.run(batch("web", 2, 5).withType(JobType.SERVICE));
+        world.run(batch("running", 2, 2));
+        world.run(batch("first", 1, 3).withPriority(70));
+        for (int i = 0; i < HolderChoice.HOLDERS; i++) {
+            Job hopeless = areGangs ? QueueWorld.gang(batch("hopeless" + i, 4, 3)) : batch("hopeless" + i, 1, 4);
+            world.run(hopeless.withPriority(70));
+        }
+        world.run(batch("second", 1, 3).withPriority(70));
+
+        world.run(batch("small", 1, 1));
+
+        assertEquals(Set.of("web", "running"), world.running());
+    }
+
     @Test
     void keepsTheDynamicPortsThatComeFreeOneByOne() {
         world.reserve(AT_ONCE);
