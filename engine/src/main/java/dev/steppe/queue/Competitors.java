@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,9 @@ final class Competitors {
     final Key key;
     /** Those that have planned, in the order of their last choice. */
     List<Candidate> holders = new ArrayList<>();
+    /** Its part of {@link Holders#withNodes}. */
+    final TreeSet<Candidate> withNodes = new TreeSet<>(Candidate.ORDER);
+
     /** The first candidate that has called for another choice; null while none is due. */
     @Nullable
     Cause unsettledBy;
@@ -83,6 +87,11 @@ final class Competitors {
     Competitors(Key key, long number) {
         this.key = key;
         this.number = number;
+    }
+
+    /** Only while a choice is due. */
+    Cause cause() {
+        return Objects.requireNonNull(unsettledBy);
     }
 
     /** The line of a further waiter, which is no candidate yet. */

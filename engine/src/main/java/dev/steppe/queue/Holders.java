@@ -78,6 +78,7 @@ final class Holders {
         candidate.waiter.hasTurn = false;
         candidate.needsPlan = true;
         withNodes.remove(candidate);
+        candidate.competitors.withNodes.remove(candidate);
         nodeless.remove(candidate);
         displaced.remove(candidate);
         improvements.remove(candidate);
@@ -117,5 +118,10 @@ final class Holders {
         boolean hasNodes = !holder.reservation.nodes().isEmpty();
         (hasNodes ? nodeless : withNodes).remove(holder);
         (hasNodes ? withNodes : nodeless).add(holder);
+        if (hasNodes) {
+            holder.competitors.withNodes.add(holder);
+        } else {
+            holder.competitors.withNodes.remove(holder);
+        }
     }
 }

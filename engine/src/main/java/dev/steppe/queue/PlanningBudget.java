@@ -36,7 +36,14 @@ final class PlanningBudget {
 
     private static final int HOLDERS_MAX = 256;
 
+    /** See {@link #sideHoldersMax}. Each loses its place for a debt of what the busy state earns in this time. */
+    private static final int SIDE_HOLDERS_MAX = 16;
+
+    private static final long SIDE_HOLDER_DEBT_MS = 100;
+
     private int holdersMax = HOLDERS_MAX;
+    private int sideHoldersMax = SIDE_HOLDERS_MAX;
+    private long busyUnits = 1; // earned in a millisecond
     private long credit = CREDIT_MAX;
     private long optionalCredit = OPTIONAL_MAX;
     private long choiceCredit = OPTIONAL_MAX;
@@ -66,7 +73,7 @@ final class PlanningBudget {
     void beginCycle(long nowMs, int nodeCount) {
         long passedMs = Math.min(CREDIT_MAX, Math.max(0, nowMs - lastMs));
         long restMs = Math.min(passedMs, Math.max(0, nowMs - changedMs - REST_MS));
-        long busyUnits = Math.min(UNITS_PER_MS, Math.max(NODES_MIN, nodeCount) / NODES_PER_UNIT);
+        busyUnits = Math.min(UNITS_PER_MS, Math.max(NODES_MIN, nodeCount) / NODES_PER_UNIT);
         credit = Math.min(CREDIT_MAX, credit + restMs * UNITS_PER_MS + (passedMs - restMs) * busyUnits);
         long optionalUnits = passedMs * OPTIONAL_UNITS_PER_MS + (hasEnds ? OPTIONAL_UNITS_PER_END : 0);
         optionalCredit = Math.min(OPTIONAL_MAX, optionalCredit + optionalUnits);
@@ -91,6 +98,13 @@ final class PlanningBudget {
             holdersMax = target;
         }
         return holdersMax;
+    }
+
+    /** How many {@linkplain HolderPlaces side places} there are besides. That too falls only with a change. */
+    int sideHoldersMax(boolean hasChanged) {
+        int target = (int) Math.max(0, SIDE_HOLDERS_MAX + Math.min(0, credit) / (SIDE_HOLDER_DEBT_MS * busyUnits));
+        sideHoldersMax = hasChanged ? target : Math.max(target, sideHoldersMax);
+        return Math.min(sideHoldersMax, HOLDERS_MAX - holdersMax);
     }
 
     /** All reservations may be missing in the next cycle. */

@@ -54,6 +54,7 @@ final class ReservationTracker {
     private final ReservationPlanner planner;
     private final Improvements improvements;
     private final Holders holders;
+    private final HolderPlaces places;
     private final HolderOrder order;
     private final ClaimCorrection claims;
     private final PlanningBudget budget = new PlanningBudget();
@@ -62,8 +63,7 @@ final class ReservationTracker {
     private final TreeSet<Candidate> notYetDue = new TreeSet<>(
             Comparator.comparingLong((Candidate candidate) -> candidate.dueMs).thenComparing(Candidate.ORDER));
     private final TreeSet<Competitors> unsettled =
-            new TreeSet<>(Comparator.comparing((Competitors group) -> Objects.requireNonNull(group.unsettledBy))
-                    .thenComparingLong(group -> group.number));
+            new TreeSet<>(Comparator.comparing(Competitors::cause).thenComparingLong(group -> group.number));
     /** Competitors with many lines, whose choice waits for credit. */
     private final Set<Competitors> postponed = new LinkedHashSet<>();
     /** Unplaceable candidates that amounts alone keep out, which the end of batch work does not change. */
@@ -74,7 +74,6 @@ final class ReservationTracker {
     private final Map<Account, Set<Competitors>> behindAccounts = new HashMap<>(); // look-up only
 
     private int lowestPriority = Integer.MAX_VALUE;
-    private int holdersMax;
     private long lastNumber;
     private long nowMs;
     private boolean haveTurnsChanged;
@@ -87,6 +86,7 @@ final class ReservationTracker {
         planner = new ReservationPlanner(parts, rivals, budget);
         improvements = new Improvements(parts, planner, budget);
         holders = new Holders(planner, improvements, budget);
+        places = new HolderPlaces(holders.withNodes(), budget);
         ReservationParts shared = new ReservationParts(parts, candidates, rivals, planner, budget);
         order = new HolderOrder(shared, holders);
         claims = new ClaimCorrection(shared, holders, improvements, this::onCorrected);
@@ -238,7 +238,7 @@ final class ReservationTracker {
         nowMs = newNowMs;
         budget.beginCycle(nowMs, parts.view().nodeCount());
         planner.at(nowMs);
-        holdersMax = budget.holdersMax(claims.hasOutdatedNodes());
+        places.followBudget(claims.hasOutdatedNodes());
         dropSurplusHolders();
         followTime();
         order.followShares();
@@ -264,6 +264,7 @@ final class ReservationTracker {
         while (budget.allowsMore()
                 && (replanNext()
                         || chooseNext()
+                        || replanAtTheSide()
                         || order.breakCircle()
                         || improvements.find(holders.withNodes())
                         || improveNext()
@@ -309,6 +310,20 @@ final class ReservationTracker {
         if (holder == null || (other != null && other.compareTo(Cause.of(holder)) < 0)) {
             return false;
         }
+        replan(holder);
+        return true;
+    }
+
+    /** The jobs ahead of it that are without a plan have no place. */
+    private boolean replanAtTheSide() {
+        Candidate holder = places.firstAtTheSide(holders.displaced());
+        if (holder != null) {
+            replan(holder);
+        }
+        return holder != null;
+    }
+
+    private void replan(Candidate holder) {
         if (holder.reservation.awaitsAccount()
                 || holder.line.accounts.stream()
                         .anyMatch(account -> account.isAwaitedBefore(holder.reservation.precedence()))) {
@@ -317,7 +332,6 @@ final class ReservationTracker {
         } else {
             planAgain(holder);
         }
-        return true;
     }
 
     /** Other candidates may reserve if it has lost its place, or no longer holds nodes; fewer if it does now. */
@@ -332,20 +346,19 @@ final class ReservationTracker {
 
     /** Chooses the holders of the first unsettled competitors; false if there are none. */
     private boolean chooseNext() {
-        if (unsettled.isEmpty() || !hasRoomFor(Objects.requireNonNull(unsettled.first().unsettledBy))) {
+        Competitors group = unsettled.isEmpty() ? null : places.firstWithPlace(unsettled);
+        if (group == null) {
             return false;
         }
-        Competitors group = Objects.requireNonNull(unsettled.pollFirst());
+        unsettled.remove(group);
         group.unsettledBy = null;
         boolean isWide = group.lines().size() > WIDE_LINES;
         if (isWide && group.firstHolder() != null && !budget.allowsWideChoice()) {
             postponed.add(group);
             return true;
         }
-        int ownCount = (int)
-                group.holders.stream().filter(holders.withNodes()::contains).count();
-        int roomCount = holdersMax - holders.withNodes().size() + ownCount;
-        HolderChoice choice = new HolderChoice(group, rivals, lowestPriority, holdersMax);
+        int roomCount = Math.max(0, places.byOrderMax() - holders.withNodes().size()) + group.withNodes.size();
+        HolderChoice choice = new HolderChoice(group, rivals, lowestPriority, places.byOrderMax());
         Candidate next = choice.next();
         for (; next != null && mayGoOnWith(next, choice.holdingCount() < roomCount); next = choice.next()) {
             if (next.needsPlan) {
@@ -380,7 +393,8 @@ final class ReservationTracker {
     }
 
     private boolean mayGoOnWith(Candidate next, boolean hasRoom) {
-        return !next.needsPlan || (budget.allowsMore() && (hasRoom || hasRoomFor(Cause.of(next))));
+        return !next.needsPlan
+                || (budget.allowsMore() && (hasRoom || places.hasPlaceFor(Cause.of(next), next.competitors)));
     }
 
     /** Lets the first improvable holder plan again; false if there is none, or no credit for it. */
@@ -446,25 +460,20 @@ final class ReservationTracker {
         }
     }
 
-    /** Whether there is room for a further holder at this place, if need be in place of the last one. */
-    private boolean hasRoomFor(Cause cause) {
-        return holders.withNodes().size() < holdersMax
-                || cause.compareTo(Cause.of(holders.withNodes().last())) <= 0;
+    /** The last holders wait for a place again. */
+    private void dropSurplusHolders() {
+        for (Candidate last = places.surplus(); last != null; last = places.surplus()) {
+            drop(last);
+            unsettle(last);
+        }
+        while (holders.nodeless().size() > NODELESS_MAX) {
+            drop(holders.nodeless().last()); // If it were unsettled, it would come back at once.
+        }
     }
 
-    /** The last holders wait for room again. */
-    private void dropSurplusHolders() {
-        while (holders.withNodes().size() > holdersMax || holders.nodeless().size() > NODELESS_MAX) {
-            Candidate last = holders.withNodes().size() > holdersMax
-                    ? holders.withNodes().last()
-                    : holders.nodeless().last();
-            last.competitors.holders.remove(last);
-            boolean hadNodes = holders.withNodes().contains(last);
-            holders.release(last);
-            if (hadNodes) { // Else it would come back at once.
-                unsettle(last);
-            }
-        }
+    private void drop(Candidate holder) {
+        holder.competitors.holders.remove(holder);
+        holders.release(holder);
     }
 
     private void plan(Candidate candidate) {

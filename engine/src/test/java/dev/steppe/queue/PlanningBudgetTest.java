@@ -63,6 +63,20 @@ final class PlanningBudgetTest {
     }
 
     @Test
+    void takesSidePlacesAwayOnlyForADebtAndOnlyWithAChange() {
+        budget.beginCycle(0, 200);
+        assertEquals(0, budget.sideHoldersMax(true), "all places go by order");
+
+        budget.spend(500_000);
+        budget.holdersMax(true);
+        assertEquals(16, budget.sideHoldersMax(true));
+
+        budget.spend(5_000);
+        assertEquals(16, budget.sideHoldersMax(false));
+        assertEquals(6, budget.sideHoldersMax(true));
+    }
+
+    @Test
     void keepsItsLastOptionalCreditForTheFirstHolder() {
         budget.countAsOptional(30_000);
 

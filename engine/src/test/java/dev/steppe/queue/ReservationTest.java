@@ -23,6 +23,7 @@ import dev.steppe.model.job.need.GroupNeeds;
 import dev.steppe.model.job.need.NetworkAsk;
 import dev.steppe.model.job.policy.Update;
 import dev.steppe.model.node.Equipment;
+import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
@@ -552,6 +553,29 @@ final class ReservationTest {
         world.run(batch("small", 1, 1));
 
         assertEquals(Set.of("web", "running"), world.running());
+    }
+
+    @Test
+    void aCrowdThatUsesUpTheBudgetLeavesTheFirstJobOfOtherNodesItsReservation() {
+        world.reserve(AT_ONCE);
+        world.register(IntStream.range(0, 40).mapToObj(i -> node("n" + i, 2)).toArray(Node[]::new));
+        world.register(node("apart", 2).toBuilder().datacenter("dc2").build());
+        world.run(onlyIn("dc1", batch("full", 40, 2)), onlyIn("dc2", batch("half", 1, 1)));
+        IntStream.range(0, 12).forEach(i -> world.run(onlyIn("dc1", QueueWorld.gang(batch("crowd" + i, 40, 2)))));
+        world.run(onlyIn("dc2", batch("lone", 1, 2)));
+
+        for (int i = 0; i < 100; i++) {
+            world.run(onlyIn("dc1", QueueWorld.gang(batch("urgent", 40, 2))).withPriority(90));
+            world.apply(new Command.StopJob(JobKey.of("urgent")));
+            world.settle();
+        }
+        world.run(onlyIn("dc2", batch("small", 1, 1)));
+
+        assertEquals(Set.of("full", "half"), world.running());
+    }
+
+    private static Job onlyIn(String datacenter, Job job) {
+        return job.withDatacenters(List.of(datacenter));
     }
 
     @Test
