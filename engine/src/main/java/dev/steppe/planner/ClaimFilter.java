@@ -198,7 +198,7 @@ final class ClaimFilter {
             boolean isStopped = live.job().equals(job) && proposal.isStopped(live.id());
             long endMs = isStopped ? TimeExtensions.endMs(live, view) : Long.MAX_VALUE;
             if (endMs != Long.MAX_VALUE) {
-                had = had.plus(NodeAmounts.of(live.resources(), live.held()));
+                had = had.plus(NodeAmounts.of(live, view));
                 oldEndMs = Math.min(oldEndMs, endMs);
             }
         }

@@ -5,8 +5,10 @@ import dev.steppe.model.job.need.NetworkAsk;
 import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeNetwork;
+import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Held;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the dynamic ports of a node's default network, so that claims can hold them like any other amount. A count of
@@ -32,9 +34,7 @@ final class DynamicPorts {
     static long capacityOf(Node node) {
         Equipment.Ports range = node.equipment().ports();
         long rangeCount = Math.max(0, range.dynamicMax() - range.dynamicMin() + 1L);
-        return isPlenty(rangeCount)
-                ? Integer.MAX_VALUE
-                : rangeCount * addressesOf(node).size();
+        return isPlenty(rangeCount) ? Integer.MAX_VALUE : rangeCount * addressCount(node, null);
     }
 
     /** Whether a node with this capacity is taken to have it all free. */
@@ -43,26 +43,37 @@ final class DynamicPorts {
     }
 
     static long freeOn(Node node, List<Held> held) {
-        long count = capacityOf(node);
-        if (isPlenty(count)) {
-            return count;
-        }
+        long capacity = capacityOf(node);
+        return isPlenty(capacity)
+                ? capacity
+                : capacity
+                        - held.stream().mapToLong(parts -> among(parts, node)).sum();
+    }
+
+    /** How many of the held ports no other allocation can get as a dynamic one; 0 if the node is gone. */
+    static int among(Held held, @Nullable NodeRow node) {
+        return node == null ? 0 : among(held, node.node());
+    }
+
+    private static int among(Held held, Node node) {
         Equipment.Ports range = node.equipment().ports();
-        List<String> addresses = addressesOf(node);
-        for (Held parts : held) {
-            for (Held.Port port : parts.ports()) {
-                boolean isInRange = port.number() >= range.dynamicMin() && port.number() <= range.dynamicMax();
-                count -= isInRange && !port.shared() && addresses.contains(port.address()) ? 1 : 0;
-            }
+        int count = 0;
+        for (Held.Port port : held.ports()) {
+            boolean isInRange = port.number() >= range.dynamicMin() && port.number() <= range.dynamicMax();
+            count += isInRange && !port.shared() && addressCount(node, port.address()) > 0 ? 1 : 0;
         }
         return count;
     }
 
-    private static List<String> addressesOf(Node node) {
-        return node.equipment().networks().stream()
-                .flatMap(network -> network.addresses().stream())
-                .filter(address -> address.alias().equals(NodeNetwork.DEFAULT_ALIAS))
-                .map(NodeNetwork.Address::address)
-                .toList();
+    /** Of the default network; {@code only}: null = any address. */
+    private static int addressCount(Node node, @Nullable String only) {
+        int count = 0;
+        for (NodeNetwork network : node.equipment().networks()) {
+            for (NodeNetwork.Address each : network.addresses()) {
+                boolean isWanted = only == null || only.equals(each.address());
+                count += isWanted && each.alias().equals(NodeNetwork.DEFAULT_ALIAS) ? 1 : 0;
+            }
+        }
+        return count;
     }
 }

@@ -7,6 +7,7 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.NetworkAsk;
 import dev.steppe.model.node.DeviceGroup;
 import dev.steppe.model.node.Node;
+import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.model.quota.LimitStatus;
@@ -69,8 +70,24 @@ public record NodeAmounts(
                 usage.amounts());
     }
 
-    /** What comes free when an allocation with these resources and parts ends. Any port may be a dynamic one. */
+    /** What the allocation has of its node, and what comes free when it ends. */
+    public static NodeAmounts of(AllocationCursor row, StateView view) {
+        Held held = row.held();
+        return of(
+                row.resources(), held, held.ports().isEmpty() ? 0 : DynamicPorts.among(held, view.node(row.nodeId())));
+    }
+
+    /** Like {@link #of(AllocationCursor, StateView)}. */
+    public static NodeAmounts of(Allocation row, StateView view) {
+        return of(row.resources(), row.held(), DynamicPorts.among(row.held(), view.node(row.nodeId())));
+    }
+
+    /** The same on any node, so that any port may be a dynamic one. */
     public static NodeAmounts of(Resources resources, Held held) {
+        return of(resources, held, held.ports().size());
+    }
+
+    private static NodeAmounts of(Resources resources, Held held, int portCount) {
         long thousandths = 0;
         for (Held.Device device : held.devices()) {
             thousandths += device.thousandths() == 0
@@ -83,7 +100,7 @@ public record NodeAmounts(
                 resources.diskMb(),
                 held.cores().size(),
                 thousandths,
-                held.ports().size(),
+                portCount,
                 List.of(),
                 held.amounts());
     }
@@ -291,19 +308,6 @@ public record NodeAmounts(
                 ? this
                 : new NodeAmounts(
                         cpuMhz, memoryMb, diskMb, coreCount, deviceThousandths, dynamicPortCount, List.of(), named);
-    }
-
-    /** With the static and the dynamic ports of {@code other} in place of its own. */
-    public NodeAmounts withPortsOf(NodeAmounts other) {
-        return new NodeAmounts(
-                cpuMhz,
-                memoryMb,
-                diskMb,
-                coreCount,
-                deviceThousandths,
-                other.dynamicPortCount,
-                other.staticPorts,
-                named);
     }
 
     /** The larger value in each dimension, without ports; neither may be {@link #ALL}. */

@@ -156,7 +156,7 @@ public final class TimeExtensions {
         NodeAmounts left = free.plus(stay.had());
         for (AllocationCursor other = view.liveCursorOn(stay.ordinal()); other.next(); ) {
             if (!other.job().equals(job.key()) && endMs(other, view) < stay.oldEndMs()) {
-                left = left.plus(NodeAmounts.of(other.resources(), other.held()));
+                left = left.plus(NodeAmounts.of(other, view));
             }
         }
         return NodeClaim.spareWithoutEnds(left, claim.reservations(), binds, stay.newEndMs())

@@ -40,7 +40,7 @@ record Ending(
         Held held = live.held();
         int priority = PreemptionSearch.priorityOf(live, view);
         return new Ending(
-                live.id(), live.job(), endMsOf(live, view), priority, resources, held, NodeAmounts.of(resources, held));
+                live.id(), live.job(), endMsOf(live, view), priority, resources, held, NodeAmounts.of(live, view));
     }
 
     private static long endMsOf(AllocationCursor live, StateView view) {

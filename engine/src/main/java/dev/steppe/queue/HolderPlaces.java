@@ -68,19 +68,19 @@ final class HolderPlaces {
         return holders.size() > allMax ? holders.last() : null;
     }
 
-    /** The first holder of a side place that is among {@code wanted}; null if there is none. */
+    /** The first of the holders that has nodes, or a place for some; null if there is none. */
     @Nullable
-    Candidate firstAtTheSide(NavigableSet<Candidate> wanted) {
-        if (holders.size() <= byOrderMax || wanted.isEmpty()) {
-            return null;
+    Candidate firstPlaced(NavigableSet<Candidate> wanted) {
+        for (Candidate holder : wanted) {
+            Cause cause = Cause.of(holder);
+            if (holders.contains(holder) || hasPlaceFor(cause, holder.competitors)) {
+                return holder;
+            }
+            if (!isAmongFirst(allMax, cause)) {
+                break;
+            }
         }
-        Candidate first = null;
-        Iterator<Candidate> fromLast = holders.descendingIterator();
-        for (int count = holders.size(); count > byOrderMax; count--) {
-            Candidate holder = fromLast.next();
-            first = wanted.contains(holder) ? holder : first;
-        }
-        return first;
+        return null;
     }
 
     private static boolean isFirstOf(Competitors group, Cause cause) {

@@ -147,10 +147,12 @@ final class MoveHolds {
         }
         if (move != null && row != null && (move.holdsRoom() || move.phase() == Phase.DONE)) {
             TaskGroup group = job == null ? null : job.group(row.slot().group()).orElse(null);
-            NodeAmounts need = group == null ? NodeAmounts.NONE : NodeAmounts.of(group);
-            NodeAmounts amounts = NodeAmounts.of(row.resources(), row.held()).withPortsOf(need.withoutPorts());
             Item item = new Item(
-                    move, row.nodeId(), amounts, need.staticPorts(), row.slot().job());
+                    move,
+                    row.nodeId(),
+                    NodeAmounts.of(row, current),
+                    group == null ? List.of() : NodeAmounts.of(group).staticPorts(),
+                    row.slot().job());
             items.put(id, item);
             count(item, 1);
         }

@@ -314,9 +314,9 @@ final class ReservationTracker {
         return true;
     }
 
-    /** The jobs ahead of it that are without a plan have no place. */
+    /** Lets a displaced holder plan again that is only behind jobs without a place. */
     private boolean replanAtTheSide() {
-        Candidate holder = places.firstAtTheSide(holders.displaced());
+        Candidate holder = holders.displaced().isEmpty() ? null : places.firstPlaced(holders.displaced());
         if (holder != null) {
             replan(holder);
         }

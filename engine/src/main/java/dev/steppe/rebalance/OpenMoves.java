@@ -45,10 +45,10 @@ final class OpenMoves {
         private long modifyIndex;
         private List<NavigableSet<Item>> lines = List.of();
 
-        private Item(Allocation row, StoredMove move, OfJob job, OfNode source, OfNode target) {
+        private Item(Allocation row, NodeAmounts amounts, StoredMove move, OfJob job, OfNode source, OfNode target) {
             id = row.id();
             position = move.position();
-            amounts = NodeAmounts.of(row.resources(), row.held());
+            this.amounts = amounts;
             this.move = move;
             this.job = job;
             this.source = source;
@@ -183,7 +183,13 @@ final class OpenMoves {
         if (item == null) {
             OfJob job = jobs.computeIfAbsent(row.slot().job(), OfJob::new);
             OfNode source = nodes.computeIfAbsent(row.nodeId(), OfNode::new);
-            item = new Item(row, move, job, source, nodes.computeIfAbsent(move.toNodeId(), OfNode::new));
+            item = new Item(
+                    row,
+                    NodeAmounts.of(row, view),
+                    move,
+                    job,
+                    source,
+                    nodes.computeIfAbsent(move.toNodeId(), OfNode::new));
             byId.put(id, item);
             item.parties().forEach(party -> party.itemCount++);
             count(item, 1);

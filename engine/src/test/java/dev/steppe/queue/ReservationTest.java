@@ -578,21 +578,25 @@ final class ReservationTest {
         return job.withDatacenters(List.of(datacenter));
     }
 
-    @Test
-    void keepsTheDynamicPortsThatComeFreeOneByOne() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void keepsTheDynamicPortsThatComeFreeOneByOne(boolean haveStaticPorts) {
         world.reserve(AT_ONCE);
         Equipment.Ports four = new Equipment.Ports(20_000, 20_003, List.of());
         world.register(node("n", 8).toBuilder()
                 .equipment(Equipment.PLAIN.toBuilder().ports(four).build())
                 .build());
-        Stream.of("a", "b", "c", "d").forEach(id -> world.run(onDynamicPorts(id, 1)));
-        world.run(onDynamicPorts("three", 3));
-        world.run(onDynamicPorts("later", 1), batch("portless", 1, 1));
+        Stream.of("a", "b", "c", "d")
+                .forEach(id ->
+                        world.run(haveStaticPorts ? onPorts(id, 0, id.charAt(0), 100 + id.charAt(0)) : onPorts(id, 0)));
+        world.run(onPorts("three", 0, 0, 0));
+        world.run(onPorts("later", 0));
 
         world.end(world.live("a").get(0));
         world.settle();
         world.end(world.live("b").get(0));
         world.settle();
+        world.run(batch("portless", 1, 1));
         assertEquals(Set.of("c", "d", "portless"), world.running());
 
         world.end(world.live("c").get(0));
@@ -600,9 +604,10 @@ final class ReservationTest {
         assertEquals(Set.of("d", "portless", "three"), world.running());
     }
 
-    private static Job onDynamicPorts(String id, int count) {
-        List<NetworkAsk.Port> ports = IntStream.range(0, count)
-                .mapToObj(number -> new NetworkAsk.Port("p" + number, 0, 0, "", false))
+    /** 0 = a dynamic one. */
+    private static Job onPorts(String id, int... numbers) {
+        List<NetworkAsk.Port> ports = IntStream.range(0, numbers.length)
+                .mapToObj(i -> new NetworkAsk.Port("p" + i, numbers[i], 0, "", false))
                 .toList();
         TaskGroup group = batch(id, 1, 1).groups().get(0);
         GroupNeeds needs = new GroupNeeds(new NetworkAsk("", ports), List.of(), false, false);
