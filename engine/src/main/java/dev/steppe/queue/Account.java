@@ -309,7 +309,10 @@ final class Account {
 
     /** Whether another job has a grant that holds against the waiter. */
     boolean isGrantedBefore(Waiter waiter) {
-        return grants.values().stream().anyMatch(grant -> grant.precedence().binds(waiter.job, waiter.position));
+        boolean isGranted =
+                grants.values().stream().anyMatch(grant -> grant.precedence().binds(waiter.job, waiter.position));
+        hasRefused |= isGranted;
+        return isGranted;
     }
 
     /** Whether it lacks room for some allocations of the waiter, whose last planner saw another usage. */

@@ -200,7 +200,10 @@ final class NodeOffering implements Supply {
     private boolean isNewTo(Waiter waiter) {
         Claims failedUnder = waiter.failedUnder;
         if (failedUnder == null) {
-            return true;
+            // After an attempt without a share in this view, a further grant would spoil the attempt of another job.
+            return waiter.failedIndex() != view.index()
+                    || !waiter.grants.isEmpty()
+                    || !parts.accounts().isContended(waiter);
         }
         boolean mayRetry = !parts.accounts().isContended(waiter);
         return parts.claims().isNewTo(waiter, failedUnder, ordinal, mayRetry)

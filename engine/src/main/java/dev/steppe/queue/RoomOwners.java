@@ -152,6 +152,6 @@ final class RoomOwners {
         Accounts accounts = parts.accounts();
         boolean haveClaimsChanged =
                 entered.contains(waiter) ? accounts.haveChangedSince(attempted) : accounts.hasChanged();
-        return accounts.areNewTo(waiter, attempted, haveClaimsChanged, nowMs);
+        return accounts.areNewTo(waiter, attempted, haveClaimsChanged && !accounts.isContended(waiter), nowMs);
     }
 }

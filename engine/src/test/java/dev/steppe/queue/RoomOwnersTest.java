@@ -7,10 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ChangeMoves.Change;
 import dev.steppe.keyvalue.RegionLimits;
+import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.placement.Allocation;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Races of the job that gets the room of moves with its own planner. */
@@ -42,5 +44,43 @@ final class RoomOwnersTest {
 
             assertEquals(1, world.live("db").size());
         }
+    }
+
+    /** Only a planner sees that one node is too small, so each takes the grants of the others for the cause. */
+    @Test
+    void jobsOnEveryNodeThatShareAnAccountDoNotWakeEachOtherForEver() {
+        try (QueueWorld world = new QueueWorld()) {
+            QueueActions.weigh("one", 1).apply(world);
+            world.apply(RegionLimits.put("seat", 90));
+            world.register(QueueWorld.node("a", 8));
+            world.run(batch("web", 1, 2).withType(JobType.SERVICE));
+            world.register(QueueWorld.node("b", 2), QueueWorld.node("c", 64), QueueWorld.node("full", 0.5));
+            Allocation web = world.live("web").get(0);
+            world.apply(new Command.QueueMoves(List.of(new Change(web.id(), "b")), List.of(), JobKey.of("db")));
+            world.settle();
+
+            world.run(Stream.of("one", "two", "three")
+                    .map(name -> QueueWorld.in(name, QueueWorld.gang(seated(batch(name, 1, 1), 1)))
+                            .withType(JobType.SYSTEM))
+                    .toArray(Job[]::new));
+            assertEquals(3, world.blocked().size());
+
+            for (int rhythm = 0; rhythm < 3 * 3 * 3; rhythm++) {
+                world.apply(RegionLimits.put("seat", 91 + rhythm));
+                workIn(rhythm, 100, world);
+                assertEquals(0, workIn(rhythm, 10, world), "in rhythm " + rhythm);
+            }
+        }
+    }
+
+    /** The leader and two planners take turns; the digits of {@code rhythm} to the base 3 name who steps in between. */
+    private static int workIn(int rhythm, int roundCount, QueueWorld world) {
+        int workCount = 0;
+        for (int round = 0; round < roundCount; round++) {
+            for (int agent : List.of(0, rhythm % 3, 1, rhythm / 3 % 3, 2, rhythm / 9, QueueWorld.COMMIT)) {
+                workCount += world.step(agent);
+            }
+        }
+        return workCount;
     }
 }
