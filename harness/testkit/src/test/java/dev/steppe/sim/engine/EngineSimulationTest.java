@@ -2,6 +2,7 @@ package dev.steppe.sim.engine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.effort.Effort;
 import dev.steppe.sim.SeedOutcome;
@@ -9,6 +10,7 @@ import dev.steppe.sim.Seeds;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -35,7 +37,15 @@ class EngineSimulationTest {
         SortedMap<String, Long> coverage =
                 Seeds.assertClean(EngineSimulation.BASIC, Seeds.fresh(), Effort.times(4), FAULTS_MS);
         assertNotEquals(0L, coverage.getOrDefault("allocation-placed", 0L));
-        assertNotEquals(0L, coverage.getOrDefault("plan-took-shortcut", 0L));
+    }
+
+    /** Only some seeds have such a plan, so a few fresh ones may have none. */
+    @Test
+    @Tag("campaign")
+    void comparesTheShortcutOfApplyWithTheLongWay() {
+        assertTrue(LongStream.rangeClosed(9, 40)
+                .mapToObj(seed -> Seeds.assertClean(EngineSimulation.BASIC, seed, 1, SHORT_FAULTS_MS))
+                .anyMatch(coverage -> coverage.getOrDefault("plan-took-shortcut", 0L) > 0));
     }
 
     /** A mark that stays missing means that a fault or a request is no longer effective. */
