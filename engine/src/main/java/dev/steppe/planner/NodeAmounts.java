@@ -302,7 +302,7 @@ public record NodeAmounts(
                 rounded);
     }
 
-    /** Without the static ones. */
+    /** Without the static ports; the count of dynamic ports stays. */
     public NodeAmounts withoutPorts() {
         return staticPorts.isEmpty()
                 ? this

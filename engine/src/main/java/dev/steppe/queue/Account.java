@@ -307,7 +307,7 @@ final class Account {
                                 || each.emptied().claim.needing(each.need).equals(old));
     }
 
-    /** Whether another job has a grant that holds against the waiter. */
+    /** Whether another job has a grant that holds against the waiter. If so, the account reports its next growth. */
     boolean isGrantedBefore(Waiter waiter) {
         boolean isGranted =
                 grants.values().stream().anyMatch(grant -> grant.precedence().binds(waiter.job, waiter.position));

@@ -247,7 +247,7 @@ final class Calendar {
 
     /** The index outlasts this calendar, but after a change it costs more than the {@link #room} itself. */
     private boolean mayEvictOn(int ordinal, int priority) {
-        return inUse.get(ordinal) || evictions.hasVictimsOn(ordinal, priority, view);
+        return inUse.get(ordinal) || evictions.mayHaveVictimsOn(ordinal, priority, view);
     }
 
     /** What comes free on the node and when, if only batch work ends. Valid for this view. */

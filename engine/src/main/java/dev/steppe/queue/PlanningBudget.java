@@ -36,9 +36,10 @@ final class PlanningBudget {
 
     private static final int HOLDERS_MAX = 256;
 
-    /** See {@link #sideHoldersMax}. Each loses its place for a debt of what the busy state earns in this time. */
+    /** See {@link #sideHoldersMax}. */
     private static final int SIDE_HOLDERS_MAX = 16;
 
+    /** One side place is lost for each debt of what a busy state earns in this time. */
     private static final long SIDE_HOLDER_DEBT_MS = 100;
 
     private int holdersMax = HOLDERS_MAX;

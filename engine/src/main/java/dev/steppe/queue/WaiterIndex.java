@@ -40,8 +40,8 @@ final class WaiterIndex {
      * What the demands of a lane have in common.
      *
      * @param partition the namespace if it has a share or a quota; else empty
-     * @param amountNames the named amounts of a node that they need. A full fleet leaves small jobs waiting that need
-     *     one, and large jobs that need none; together they would seem to fit everywhere
+     * @param amountNames the named amounts of a node that the demands need. A full fleet leaves small jobs waiting that
+     *     need such an amount, and large jobs that need none; together they would seem to fit everywhere
      * @param isGang gangs of small members would make a lane of large jobs seem to fit everywhere
      */
     record LaneKey(

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The nodes by the lowest priority of their live allocations, so that preemption reads no node on which it cannot
- * evict. Each query first catches up with its view, by reading the nodes that changed; after an update in place, which
- * may change a priority and names no node, it compares all nodes. Owned by one thread.
+ * evict. A query for many nodes first catches up with its view, by reading the nodes that changed; after an update in
+ * place, which may change a priority and names no node, it compares all nodes. Owned by one thread.
  */
 public final class EvictionIndex {
     private static final int EMPTY = Integer.MAX_VALUE;
@@ -44,7 +44,7 @@ public final class EvictionIndex {
     public EvictionIndex() {}
 
     /** False only if a job of this priority can evict nothing on the node. Reads no other node. */
-    public boolean hasVictimsOn(int ordinal, int priority, StateView view) {
+    public boolean mayHaveVictimsOn(int ordinal, int priority, StateView view) {
         return view.liveCountOn(ordinal) > 0
                 && on(ordinal, view).priorityAtLeast() <= priority - Preemption.PRIORITY_GAP;
     }
