@@ -65,7 +65,7 @@ final class GroupAllocations extends GroupStep {
     final AllocationClassifier classifier;
     final SpecDifference difference;
     final LostWaits lostWaits;
-    /** Whether there are, or were, allocations of the current version. */
+    /** Whether there are allocations of the current version, stopped ones too: a stop must not change the answer. */
     boolean hasCurrent;
 
     private final BitSet members;
@@ -101,6 +101,7 @@ final class GroupAllocations extends GroupStep {
     void classify() {
         BitSet relevant = new BitSet();
         for (int position = members.nextSetBit(0); position >= 0; position = members.nextSetBit(position + 1)) {
+            hasCurrent = hasCurrent || allocations.origin(position).isOf(job);
             sortOut(position, relevant);
         }
         List<JobMoves.Pair> pairs = input.moves().pairs();
@@ -118,7 +119,6 @@ final class GroupAllocations extends GroupStep {
             sortCanaries(current, context.isFailed(), relevant);
         }
         for (int position = relevant.nextSetBit(0); position >= 0; position = relevant.nextSetBit(position + 1)) {
-            hasCurrent |= allocations.origin(position).isOf(job);
             untainted.set(position, classifier.isSteady(position) || sort(allocations.record(position)));
         }
         if (!reconnecting.isEmpty()) {
