@@ -67,6 +67,16 @@ final class AssignmentCasesTest {
         assertNotNull(world.search().choose(request, ALL));
     }
 
+    @ParameterizedTest(name = "ports up to {0}")
+    @CsvSource({"100, network: no free dynamic port", "30000, cpu"})
+    void aFullNodeLacksPortsOnlyIfItsRangeIsUsedUp(int lastPort, String shortage) {
+        RankWorld world = new RankWorld().node("a", BIG, ports(100, lastPort, NodeNetwork.HOST));
+        world.live("other", "g", "a", 100_000, held("", 100, false));
+        Wish request = world.request(versionOf(Job.of("web", asking(dynamic("http")))));
+        assertEquals(shortage, world.search().shortage(request, 0));
+        assertEquals(shortage, world.search().shortages(request, new int[] {0}).at(0));
+    }
+
     @Test
     void k14TakesTheFirstAddressOfTheAliasWhereAStaticPortIsFree() {
         NodeNetwork two = new NodeNetwork(
