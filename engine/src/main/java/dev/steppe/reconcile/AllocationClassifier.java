@@ -141,8 +141,7 @@ final class AllocationClassifier {
         if (node == null || node.status() == NodeStatus.DOWN) {
             return node == null ? Category.LOST : ofDown(allocation);
         }
-        boolean isTainted = node.eligibility() == NodeRow.Eligibility.DRAINING && node.status() != NodeStatus.READY;
-        return reconnects && !isTainted ? Category.RECONNECTING : Category.UNTAINTED;
+        return reconnects ? Category.RECONNECTING : Category.UNTAINTED;
     }
 
     private Category ofDisconnected(Allocation allocation) {

@@ -296,7 +296,8 @@ final class CaseWorld {
                 stopDescription(line));
         int score = line.number("score", 0) * 10_000;
         History history = history(line);
-        String node = line.anyOf("down", "gone", "disconnected", "draining", "initializing", "draining-down");
+        String node = line.anyOf(
+                "down", "gone", "disconnected", "draining", "initializing", "draining-down", "draining-initializing");
         for (int ordinal : ordinals) {
             AllocationId id = new AllocationId(1, allocations.size() + 1L);
             String nodeId = "n" + id.sequence();
@@ -337,7 +338,7 @@ final class CaseWorld {
         NodeStatus status = switch (state) {
             case "down", "draining-down" -> NodeStatus.DOWN;
             case "disconnected" -> NodeStatus.DISCONNECTED;
-            case "initializing" -> NodeStatus.INITIALIZING;
+            case "initializing", "draining-initializing" -> NodeStatus.INITIALIZING;
             default -> NodeStatus.READY;
         };
         NodeRow.Eligibility eligibility =
