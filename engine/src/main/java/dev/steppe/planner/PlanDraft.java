@@ -467,9 +467,13 @@ final class PlanDraft {
         tallyOf(wanted.group()).unplacedCount += count;
         hasUnplaced = true;
         needsLessThanRequested |= wanted.stop() != null;
-        AllocationId previous = wanted.previous();
-        if (wanted.rescheduled()
-                && previous != null
+        if (wanted.rescheduled()) {
+            markForRetry(wanted.previous());
+        }
+    }
+
+    private void markForRetry(@Nullable AllocationId previous) {
+        if (previous != null
                 && existing(previous).history().tracker().last() != History.Last.FOUND_NO_NODE
                 && sizeBytes + PlanSize.ROW_BYTES <= limits.bytesMax()) {
             sizeBytes += PlanSize.ROW_BYTES;
@@ -553,10 +557,16 @@ final class PlanDraft {
         return true;
     }
 
-    /** Removes all placements and the stops that depend on them, because an all-at-once plan is incomplete. */
+    /**
+     * Removes all placements and the stops that depend on them, because an all-at-once plan is incomplete. Replacements
+     * that had a node are retried together with those that had none.
+     */
     void dropPlaces(List<Plan.Stop> permanentStops) {
         for (int row = 0; placements != null && row < placements.count(); row++) {
             tallyOf(placements.kind(row).group()).droppedCount++;
+            if (placements.places().rescheduled(row)) {
+                markForRetry(placements.places().previous(row));
+            }
         }
         placements = null;
         sizeBytes = 0;

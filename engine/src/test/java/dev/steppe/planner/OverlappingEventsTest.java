@@ -102,6 +102,25 @@ final class OverlappingEventsTest {
     }
 
     @Test
+    void replacesTheUnknownMembersOfAGangTogetherAlthoughOneFoundANodeAtFirst() {
+        fleet.nodes(1, 8, 0);
+        fleet.submit(awaited(batch("gang", 50, 2, 4).withAllAtOnce(true), true));
+        fleet.nodes(1, 8, 0);
+        fleet.submit(batch("other", 50, 1, 4));
+        fleet.setStatus(NodeStatus.DISCONNECTED, "n0");
+        fleet.advance(1_000);
+        assertEquals(List.of("n0", "n0"), nodesOf("gang"));
+
+        fleet.end(fleet.live("other").get(0), ClientStatus.COMPLETE);
+
+        assertEquals(List.of("n0", "n0", "n1", "n1"), nodesOf("gang"));
+    }
+
+    private List<String> nodesOf(String job) {
+        return fleet.live(job).stream().map(Allocation::nodeId).sorted().toList();
+    }
+
+    @Test
     void marksASystemAllocationWhoseFirstReportFindsItsNodeDisconnected() {
         fleet.nodes(1, 8, 0);
         fleet.region.write(
