@@ -25,6 +25,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -106,7 +107,21 @@ final class GangReconciler {
                 view.follows(ApplyRule.GANGS_RESTART_WHOLE) ? StopReason.MEMBER_LOST : StopReason.NOT_NEEDED;
         List<Plan.Stop> stops = new ArrayList<>(wanted.stops());
         stopping.forEach(row -> stops.add(new Plan.Stop(row.id(), false, reason)));
+        if (isDown && !job.spec().type().runsToCompletion()) {
+            failedSurplus(wanted).forEach(row -> stops.add(new Plan.Stop(row.id(), false, StopReason.NOT_NEEDED)));
+        }
         return new Changes(with(wanted, wanted.placements(), stops));
+    }
+
+    /** The failed members that looked lost and get no replacement, as the count is lower now. */
+    private List<Allocation> failedSurplus(ReconcileResult wanted) {
+        Set<AllocationId> replaced = wanted.placements().stream() // look-up only
+                .map(Placement::previous)
+                .filter(Objects::nonNull)
+                .collect(Collectors.toSet());
+        return rows.stream()
+                .filter(row -> hasFailed(row) && awaitsRestart(row, true) && !replaced.contains(row.id()))
+                .toList();
     }
 
     /** A failure before the current version does not keep the gang down: no update could replace that member alone. */

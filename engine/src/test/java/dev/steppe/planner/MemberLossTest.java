@@ -151,6 +151,18 @@ final class MemberLossTest {
         assertChanges("place 0, place 1, place 2");
     }
 
+    @ParameterizedTest
+    @CsvSource({"SERVICE, 'NOT_NEEDED 2, place 0, place 1'", "BATCH, 'place 0, place 1'"})
+    void aGangThatIsDownRestartsWithACountThatLeavesOutTheFailedMember(JobType type, String changes) {
+        Job job = each(RESTARTING.withType(type), group -> group.withReschedule(Reschedule.NEVER));
+        start(job);
+        region.report(members.get(2), ClientStatus.FAILED);
+        assertChanges("MEMBER_LOST 0, MEMBER_LOST 1");
+        region.world.submit(each(job, group -> group.withCount(2)));
+        assertChanges(changes);
+        assertChanges("");
+    }
+
     @Test
     void aDisconnectedMemberThatMustNotBeReplacedIsLeftAlone() {
         start(awaited(RESTARTING, false));
