@@ -17,6 +17,9 @@ final class Candidate {
     /** The allocations on whose ends its plan counts. */
     Horizon.Reach reach = Horizon.Reach.BATCH;
 
+    /** Whether it was unplaceable, and plans next because it was woken. */
+    boolean isRetrying;
+
     /** Whether its plan counts only on the allocations of other namespaces. */
     boolean gainsShare;
 

@@ -111,8 +111,18 @@ final class ReservationTracker {
             } else if (hasProgressed && !known.reservation.awaitsAccount()) {
                 improvements.add(known);
             }
-        } else if (ruledOut.remove(known) || tooLarge.remove(known)) {
-            readmit(known);
+        } else if (ruledOut.contains(known) || tooLarge.contains(known)) {
+            tryAgain(known);
+        }
+    }
+
+    /** An unplaceable job may be woken with every end. Its plans must not use up the credit of the jobs behind it. */
+    private void tryAgain(Candidate candidate) {
+        if (budget.allowsRetry()) {
+            candidate.isRetrying = true;
+            readmit(candidate);
+        } else {
+            (ruledOut.contains(candidate) ? ruledOut : tooLarge).onChange();
         }
     }
 
@@ -477,6 +487,7 @@ final class ReservationTracker {
     }
 
     private void plan(Candidate candidate) {
+        long before = budget.spentUnits();
         if (holders.plan(candidate, lowestPriority)) {
             candidate.waiter.hasTurn = rivals.hasShares();
             order.onPlan();
@@ -484,6 +495,8 @@ final class ReservationTracker {
         } else {
             candidate.line.remove(candidate);
             (parts.reader().isPlain(candidate.waiter) ? tooLarge : ruledOut).add(candidate);
+            budget.countAsRetry(candidate.isRetrying ? budget.spentUnits() - before : 0);
         }
+        candidate.isRetrying = false;
     }
 }

@@ -13,6 +13,10 @@ final class Retries {
         candidates.add(candidate);
     }
 
+    boolean contains(Candidate candidate) {
+        return candidates.contains(candidate);
+    }
+
     /** Returns whether it was there. */
     boolean remove(Candidate candidate) {
         return candidates.remove(candidate);

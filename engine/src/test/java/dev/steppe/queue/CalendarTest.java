@@ -465,6 +465,23 @@ final class CalendarTest {
         assertTrue(unitsOfLong < 2 * units, unitsOfLong + " and " + units + " units");
     }
 
+    @Test
+    void anUnplaceableJobThatIsWokenAgainAndAgainLeavesCreditToTheOthers() {
+        world.reserve(new ReservationConfig(0, true));
+        world.register(20, 4);
+        world.run(batch("huge", 1, 8));
+        Waiter waiter = new Waiter(world.blocked().get(0), world.view(), 0);
+        CapacityMatcher matcher = world.matcher(new ArrayList<>());
+        long nowMs = world.view().logTimeMs();
+
+        for (int i = 0; i < 20_000; i++) {
+            matcher.enter(waiter, nowMs);
+            matcher.match(Integer.MAX_VALUE, nowMs);
+        }
+
+        assertTrue(matcher.planningUnits() < 100_000, matcher.planningUnits() + " units");
+    }
+
     /** Twenty namespaces with weights wait for twenty full nodes. */
     private CapacityMatcher fullFleet(int waitingCount) {
         world.reserve(new ReservationConfig(0, true));
