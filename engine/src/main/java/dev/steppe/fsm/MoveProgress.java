@@ -17,6 +17,7 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.StopCause;
+import dev.steppe.reconcile.DisconnectTimeouts;
 import dev.steppe.state.AllocationEdit;
 import dev.steppe.state.StateTx;
 import java.util.ArrayList;
@@ -83,7 +84,7 @@ final class MoveProgress {
         }
         boolean isPaced = !move.terms().isForced();
         String obstacle = MoveCommands.obstacleOfJob(state, row, isPaced);
-        if (obstacle != null || !isConnected(row)) {
+        if (obstacle != null || !isConnected(row) || DisconnectTimeouts.hasToReconnect(row)) {
             String reason = obstacle == null ? "its node is not ready" : obstacle;
             put(row.id(), isPaced ? move.in(Phase.WAITING, "") : move.in(Phase.SKIPPED, reason));
         } else if (isPaced && !MoveCommands.mayBegin(state, row, move, move.phase() == Phase.PLACING_BESIDE)) {

@@ -156,6 +156,8 @@ public final class DisruptionBudget {
         TaskGroup own = job.spec().group(row.slot().group()).orElse(null);
         if (own == null || active != null || !row.origin().isOf(job)) {
             return "its job is being updated";
+        } else if (DisconnectTimeouts.hasToReconnect(row)) {
+            return "its node was disconnected, and it has not reconnected yet";
         } else if (tallyOf(own.name()).isDrained) {
             return "an allocation of its group is on a draining node";
         }
