@@ -241,7 +241,29 @@ final class ReportCommands {
                 && client != ClientStatus.PENDING
                 && isStartAwaited(row, nodeStatus)) {
             triggers.putIfAbsent(row.job(), Trigger.NODE_UPDATE);
+        } else if (isDecisive(row, before)) {
+            triggers.putIfAbsent(row.job(), Trigger.NODE_UPDATE);
         }
+    }
+
+    /**
+     * Whether the report changes what a planner would choose, although no desired allocation has ended. An update takes
+     * a successor first only until that is healthy, and a system job replaces what an operator has stopped only after
+     * an event that is newer than the row.
+     */
+    private boolean isDecisive(AllocationCursor row, Allocation.Status before) {
+        boolean hasSettled = before.desired() == DesiredStatus.RUN
+                && before.health() != Health.HEALTHY
+                && row.status().health() == Health.HEALTHY
+                && !row.isTerminal()
+                && row.previous() != null;
+        boolean isStoppedByOperator = before.desired() != DesiredStatus.RUN // or evicted on its way
+                && before.cause() != StopCause.DRAINED
+                && row.transition().migrate();
+        JobVersion job = hasSettled || isStoppedByOperator ? entry.state().job(row.job()) : null;
+        return job != null
+                && entry.state().follows(ApplyRule.DECISIVE_REPORTS_ARE_EVALUATED)
+                && (hasSettled ? !row.origin().isOf(job) : job.spec().type() == JobType.SYSTEM);
     }
 
     private boolean isLeftToFollowUp(AllocationEdit row) {

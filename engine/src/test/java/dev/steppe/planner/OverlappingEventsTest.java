@@ -10,7 +10,10 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import dev.steppe.base.OperatingFault;
 import dev.steppe.command.Command;
+import dev.steppe.command.Command.ChangeMoves;
+import dev.steppe.command.Command.ReportAllocations.Report;
 import dev.steppe.keyvalue.Quota;
+import dev.steppe.keyvalue.StoredMove;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.MemberLoss;
@@ -23,6 +26,7 @@ import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.History;
 import dev.steppe.model.quota.QuotaLimit;
 import dev.steppe.reconcile.DisconnectTimeouts;
 import java.util.List;
@@ -104,7 +108,7 @@ final class OverlappingEventsTest {
     @Test
     void replacesTheUnknownMembersOfAGangTogetherAlthoughOneFoundANodeAtFirst() {
         fleet.nodes(1, 8, 0);
-        fleet.submit(awaited(batch("gang", 50, 2, 4).withAllAtOnce(true), true));
+        fleet.submit(awaited(gang(batch("gang", 50, 2, 4)), true));
         fleet.nodes(1, 8, 0);
         fleet.submit(batch("other", 50, 1, 4));
         fleet.setStatus(NodeStatus.DISCONNECTED, "n0");
@@ -114,6 +118,68 @@ final class OverlappingEventsTest {
         fleet.end(fleet.live("other").get(0), ClientStatus.COMPLETE);
 
         assertEquals(List.of("n0", "n0", "n1", "n1"), nodesOf("gang"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void movesNoAllocationThatStillCompetesWithItsReplacement(boolean isForced) {
+        fleet.nodes(1, 8, 0);
+        fleet.submit(awaited(batch("web", 50, 1, 1).withType(JobType.SERVICE), true));
+        Allocation original = fleet.live("web").get(0);
+        fleet.nodes(2, 8, 0);
+        fleet.setStatus(NodeStatus.DISCONNECTED, "n0");
+        fleet.setStatus(NodeStatus.INITIALIZING, "n0");
+        List<ChangeMoves.Change> moves = List.of(new ChangeMoves.Change(original.id(), "n2"));
+
+        fleet.write(
+                isForced
+                        ? new ChangeMoves(ChangeMoves.Step.FORCE, moves)
+                        : new Command.QueueMoves(moves, List.of(original.id()), null));
+        fleet.write(new ChangeMoves(ChangeMoves.Step.BEGIN, moves));
+
+        StoredMove move = Objects.requireNonNull(StoredMove.of(fleet.view(), original.id()));
+        assertEquals(isForced ? StoredMove.Phase.SKIPPED : StoredMove.Phase.WAITING, move.phase());
+        assertEquals(isForced ? "its node is not ready" : "", move.reason());
+    }
+
+    @Test
+    void goesOnWithAnUpdateOnceTheSuccessorThatBlockedItIsHealthy() {
+        fleet.nodes(1, 2, 0);
+        fleet.submit(batch("web", 50, 2, 1).withType(JobType.SERVICE));
+        fleet.nodes(1, 1, 0);
+        fleet.write(new Command.DrainNodes(List.of("n0"), DrainSpec.atOnce()));
+        fleet.nodes(1, 2, 0);
+        assertEquals(List.of("n1", "n2"), nodesOf("web"));
+        Update oneByOne = Update.DEFAULT.toBuilder().maxParallel(1).build();
+        fleet.submit(each(batch("web", 50, 2, 2).withType(JobType.SERVICE), group -> group.withUpdate(oneByOne)));
+        assertEquals(List.of(0L, 0L), versionsOf("web"));
+        Allocation first = fleet.live("web").get(0);
+
+        fleet.write(new Command.ReportAllocations(
+                first.nodeId(), List.of(new Report(first.id(), ClientStatus.RUNNING, Allocation.Health.HEALTHY))));
+
+        assertEquals(List.of(0L, 1L), versionsOf("web"));
+    }
+
+    @Test
+    void evaluatesASystemJobWhenAnAllocationEndsThatAnOperatorHasStopped() {
+        fleet.nodes(1, 8, 0);
+        Job job = batch("agent", 50, 1, 1).withType(JobType.SYSTEM);
+        fleet.submit(job);
+        Allocation agent = fleet.live("agent").get(0);
+        History.Transition migrate = new History.Transition(true, false, false, false);
+        fleet.write(new Command.MarkAllocations(List.of(agent.id()), migrate, Evaluation.Trigger.ALLOC_STOP));
+        int evaluationCount = fleet.view().evaluationsOfJob(job.key()).size();
+
+        fleet.end(agent, ClientStatus.COMPLETE);
+
+        assertEquals(
+                evaluationCount + 1, fleet.view().evaluationsOfJob(job.key()).size());
+        assertEquals(List.of(), fleet.live("agent"));
+    }
+
+    private List<Long> versionsOf(String job) {
+        return fleet.live(job).stream().map(row -> row.origin().jobVersion()).toList();
     }
 
     private List<String> nodesOf(String job) {

@@ -426,7 +426,12 @@ public enum ApplyRule {
      * An allocation that ends after its node has returned evaluates its job, also if no planner has accepted it again
      * by then. Before, the canceled timeout of the disconnection counts as its follow-up.
      */
-    RETURNED_ENDS_ARE_EVALUATED(4);
+    RETURNED_ENDS_ARE_EVALUATED(4),
+    /**
+     * Two more reports evaluate their job: that an outdated allocation with a predecessor is healthy, and any on a
+     * system allocation that an operator has stopped. Before, only the sweep finds what they change.
+     */
+    DECISIVE_REPORTS_ARE_EVALUATED(4);
 
     /** The newest level that this build supports; its leader raises the region to it. */
     public static final int NEWEST_LEVEL = 4;
