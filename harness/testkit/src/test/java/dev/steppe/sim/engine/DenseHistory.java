@@ -23,8 +23,11 @@ import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
+import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.History;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
+import dev.steppe.model.rollout.StatusReason;
 import dev.steppe.planner.Claims;
 import dev.steppe.planner.JobInspection;
 import dev.steppe.planner.Planner;
@@ -59,6 +62,7 @@ final class DenseHistory implements ServerWatch, AutoCloseable {
     private final JobType type;
     private final int countPerNode; // of a system or sysbatch job
     private final boolean isGang;
+    private final boolean hasSecondGroup; // in most versions
     private final List<String> steps = new ArrayList<>();
     private @Nullable String violation;
 
@@ -67,7 +71,8 @@ final class DenseHistory implements ServerWatch, AutoCloseable {
         countPerNode = seed % 5 == 0 ? 2 : 1;
         SeededRandom random = new SeededRandom(seed);
         type = random.of(TYPES);
-        isGang = type == JobType.BATCH && random.hits(400);
+        isGang = !type.isOnEveryNode() && random.hits(type == JobType.BATCH ? 400 : 200);
+        hasSecondGroup = seed % 3 == 0;
         SchedulerConfig.Preemption all = new SchedulerConfig.Preemption(true, true, true, true);
         region.write(new Command.SetSchedulerConfig(
                 new SchedulerConfig(SchedulerConfig.Algorithm.BINPACK, all, false, false, false)));
@@ -106,6 +111,8 @@ final class DenseHistory implements ServerWatch, AutoCloseable {
             reportAny(node.get(0), random);
         } else if (dice < 42) {
             write(new Command.SetNodeStatus(node, random.hits(650) ? NodeStatus.DISCONNECTED : NodeStatus.DOWN));
+        } else if (dice < 45) {
+            write(new Command.SetNodeStatus(node, NodeStatus.INITIALIZING));
         } else if (dice < 54) {
             write(new Command.SetNodeStatus(random.hits(500) ? NODES : node, NodeStatus.READY));
         } else if (dice < 60) {
@@ -123,7 +130,9 @@ final class DenseHistory implements ServerWatch, AutoCloseable {
         } else if (dice < 81) {
             steps.add("collect");
             var unused = region.request(GatewayMessage.Collect::new);
-        } else if (job == null || dice < 85) {
+        } else if (dice < 83) {
+            stopAny(node.get(0), random);
+        } else if (job == null || dice < 87) {
             submit(draw(random));
         } else {
             change(job, random);
@@ -131,17 +140,27 @@ final class DenseHistory implements ServerWatch, AutoCloseable {
     }
 
     private Job draw(SeededRandom random) {
+        List<TaskGroup> groups = new ArrayList<>(List.of(drawGroup("g", random)));
+        if (hasSecondGroup && random.hits(800)) {
+            groups.add(drawGroup("h", random));
+        }
+        Job job = Job.of(KEY.id(), groups.get(0))
+                .withGroups(groups)
+                .withType(type)
+                .withAllAtOnce(isGang);
+        return isGang && random.hits(500) ? job.withMemberLoss(MemberLoss.RESTART) : job;
+    }
+
+    private TaskGroup drawGroup(String name, SeededRandom random) {
         RandomJobs jobs = new RandomJobs(random);
         Update update = jobs.update(type);
         if (type == JobType.SYSTEM && !update.isNone() && random.hits(400)) {
             update = update.withCanary((int) random.between(10, 100), false);
         }
         GroupPolicies policies = jobs.policies(type);
-        TaskGroup group = TaskGroup.of("g", type.isOnEveryNode() ? countPerNode : 1 + random.below(3), task(random))
+        return TaskGroup.of(name, type.isOnEveryNode() ? countPerNode : 1 + random.below(3), task(random))
                 .withUpdate(update)
                 .withPolicies(random.hits(600) ? policies.withDisconnect(jobs.disconnect(type)) : policies);
-        Job job = Job.of(KEY.id(), group).withType(type).withAllAtOnce(isGang);
-        return isGang && random.hits(500) ? job.withMemberLoss(MemberLoss.RESTART) : job;
     }
 
     private static Task task(SeededRandom random) {
@@ -168,7 +187,7 @@ final class DenseHistory implements ServerWatch, AutoCloseable {
     private void change(JobVersion job, SeededRandom random) {
         Deployment deployment = region.view().activeDeployment(job);
         Job spec = job.spec();
-        switch (random.below(deployment == null ? 9 : 13)) {
+        switch (random.below(deployment == null ? 9 : 14)) {
             case 0 -> write(random.hits(500) ? new Command.StopJob(KEY) : new Command.PurgeJob(KEY, 0));
             case 1 -> write(new Command.RevertJob(KEY, random.below((int) job.version() + 1), Command.ANY_INDEX, 0));
             case 2 -> write(new Command.EvaluateJob(KEY, random.hits(500)));
@@ -176,10 +195,25 @@ final class DenseHistory implements ServerWatch, AutoCloseable {
                 write(new Command.ScaleGroup(
                         KEY, "g", random.below(type.isOnEveryNode() ? 2 : 4), Command.ANY_INDEX, 0));
             case 5 -> submit(spec.withPriority(40 + random.below(20)));
-            case 6, 7, 8 -> submit(spec.withGroups(List.of(spec.groups().get(0).withTasks(List.of(task(random))))));
+            case 6, 7, 8 -> {
+                List<TaskGroup> groups = new ArrayList<>(spec.groups());
+                int index = random.below(groups.size());
+                groups.set(index, groups.get(index).withTasks(List.of(task(random))));
+                submit(spec.withGroups(groups));
+            }
             case 9 ->
                 write(new Command.PauseDeployment(deployment.id(), deployment.status() != DeploymentStatus.PAUSED));
+            case 10 -> write(new Command.FailDeployment(deployment.id(), StatusReason.OPERATOR, ""));
             default -> write(new Command.PromoteDeployment(deployment.id(), List.of()));
+        }
+    }
+
+    /** As {@code alloc stop} does. */
+    private void stopAny(String nodeId, SeededRandom random) {
+        List<Allocation> rows = unendedOn(nodeId);
+        if (!rows.isEmpty()) {
+            History.Transition migrate = new History.Transition(true, false, false, false);
+            write(new Command.MarkAllocations(List.of(random.of(rows).id()), migrate, Evaluation.Trigger.ALLOC_STOP));
         }
     }
 
@@ -193,8 +227,10 @@ final class DenseHistory implements ServerWatch, AutoCloseable {
     /** A connected client starts and stops what it should. */
     private void reportDue(String nodeId, boolean isHealthy) {
         NodeRow node = region.view().node(nodeId);
-        for (Allocation row :
-                node != null && node.status() == NodeStatus.READY ? unendedOn(nodeId) : List.<Allocation>of()) {
+        if (node == null || node.status() == NodeStatus.DOWN || node.status() == NodeStatus.DISCONNECTED) {
+            return;
+        }
+        for (Allocation row : unendedOn(nodeId)) {
             boolean judges = isHealthy && row.status().health() == Health.UNKNOWN;
             report(
                     row,
@@ -208,12 +244,14 @@ final class DenseHistory implements ServerWatch, AutoCloseable {
         List<Allocation> rows = unendedOn(nodeId);
         ClientStatus end = type.runsToCompletion() && random.hits(500) ? ClientStatus.COMPLETE : ClientStatus.FAILED;
         if (!rows.isEmpty()) {
-            report(random.of(rows), random.hits(750) ? end : ClientStatus.RUNNING, Health.UNKNOWN);
+            ClientStatus status = random.hits(750) ? end : ClientStatus.RUNNING;
+            boolean isUnhealthy = status != ClientStatus.COMPLETE && random.hits(300);
+            report(random.of(rows), status, isUnhealthy ? Health.UNHEALTHY : Health.UNKNOWN);
         }
     }
 
     private void report(Allocation row, ClientStatus status, Health health) {
-        steps.add(row.slot().name() + " on " + row.nodeId() + " is " + status);
+        steps.add(row.slot().name() + " on " + row.nodeId() + " is " + status + ", health " + health);
         region.append(new Command.ReportAllocations(row.nodeId(), List.of(new Report(row.id(), status, health))));
     }
 
