@@ -257,13 +257,18 @@ final class ReportCommands {
                 && row.status().health() == Health.HEALTHY
                 && !row.isTerminal()
                 && row.previous() != null;
-        boolean isStoppedByOperator = before.desired() != DesiredStatus.RUN // or evicted on its way
-                && before.cause() != StopCause.DRAINED
-                && row.transition().migrate();
+        boolean isStoppedByOperator =
+                before.desired() != DesiredStatus.RUN && row.transition().migrate() && isOnOpenNode(row);
         JobVersion job = hasSettled || isStoppedByOperator ? entry.state().job(row.job()) : null;
         return job != null
                 && entry.state().follows(ApplyRule.DECISIVE_REPORTS_ARE_EVALUATED)
                 && (hasSettled ? !row.origin().isOf(job) : job.spec().type() == JobType.SYSTEM);
+    }
+
+    /** False during a drain, which marks allocations as an operator does. */
+    private boolean isOnOpenNode(AllocationCursor row) {
+        NodeRow node = entry.state().node(row.nodeId());
+        return node != null && node.isReady();
     }
 
     private boolean isLeftToFollowUp(AllocationEdit row) {
