@@ -84,12 +84,19 @@ final class MoveProgress {
         }
         boolean isPaced = !move.terms().isForced();
         String obstacle = MoveCommands.obstacleOfJob(state, row, isPaced);
-        if (obstacle != null || !isConnected(row) || DisconnectTimeouts.hasToReconnect(row)) {
-            String reason = obstacle == null ? "its node is not ready" : obstacle;
+        String reason = obstacle == null ? obstacleOfNode(row) : obstacle;
+        if (reason != null) {
             put(row.id(), isPaced ? move.in(Phase.WAITING, "") : move.in(Phase.SKIPPED, reason));
         } else if (isPaced && !MoveCommands.mayBegin(state, row, move, move.phase() == Phase.PLACING_BESIDE)) {
             put(row.id(), move.in(Phase.WAITING, ""));
         }
+    }
+
+    private @Nullable String obstacleOfNode(Allocation row) {
+        if (!isConnected(row)) {
+            return "its node is not ready";
+        }
+        return DisconnectTimeouts.hasToReconnect(row) ? "it has not reconnected yet" : null;
     }
 
     private void settlePair(Allocation row, StoredMove move) {

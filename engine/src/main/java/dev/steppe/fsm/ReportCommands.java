@@ -248,8 +248,8 @@ final class ReportCommands {
 
     /**
      * Whether the report changes what a planner would choose, although no desired allocation has ended. An update takes
-     * a successor first only until that is healthy, and a system job replaces what an operator has stopped only after
-     * an event that is newer than the row.
+     * a successor first only while the successor is not healthy. A system job replaces an allocation that an operator
+     * has stopped only after an event that is newer than the row.
      */
     private boolean isDecisive(AllocationCursor row, Allocation.Status before) {
         boolean hasSettled = before.desired() == DesiredStatus.RUN

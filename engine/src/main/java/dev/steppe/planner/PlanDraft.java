@@ -559,7 +559,7 @@ final class PlanDraft {
 
     /**
      * Removes all placements and the stops that depend on them, because an all-at-once plan is incomplete. Replacements
-     * that had a node are retried together with those that had none.
+     * that had a node are retried together with the replacements that had none.
      */
     void dropPlaces(List<Plan.Stop> permanentStops) {
         for (int row = 0; placements != null && row < placements.count(); row++) {

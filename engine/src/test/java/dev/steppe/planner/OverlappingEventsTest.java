@@ -139,7 +139,7 @@ final class OverlappingEventsTest {
 
         StoredMove move = Objects.requireNonNull(StoredMove.of(fleet.view(), original.id()));
         assertEquals(isForced ? StoredMove.Phase.SKIPPED : StoredMove.Phase.WAITING, move.phase());
-        assertEquals(isForced ? "its node is not ready" : "", move.reason());
+        assertEquals(isForced ? "it has not reconnected yet" : "", move.reason());
     }
 
     @Test
