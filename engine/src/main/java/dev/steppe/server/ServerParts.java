@@ -35,6 +35,7 @@ record ServerParts(
         Supplier<List<Planner>> planners,
         List<Agent> agents) {
     private static final long SNAPSHOT_WAIT_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long HAND_OVER_MAX_MS = 5_000;
 
     /** Lets a requested snapshot finish; a program that runs only briefly would otherwise never get one. */
     void awaitRequestedSnapshot(AgentHost host) {
@@ -48,7 +49,7 @@ record ServerParts(
     /** Hands the leadership over, and then works on for {@code linger}; does nothing on a follower. */
     void stepDown(AgentHost host, AgentHost.Limit linger) {
         long term = raft.status().term();
-        raft.handOver(host);
+        raft.handOver(host, HAND_OVER_MAX_MS);
         if (raft.status().term() > term) {
             host.workUntil(() -> false, () -> {}, linger);
         }

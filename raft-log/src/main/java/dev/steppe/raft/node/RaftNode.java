@@ -52,6 +52,7 @@ import java.util.function.BooleanSupplier;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.EpochClock;
+import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -66,6 +67,8 @@ import org.jspecify.annotations.Nullable;
  */
 @Api
 public final class RaftNode<R> implements RaftServer<R> {
+    private static final long TRANSFER_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(50);
+
     private static final int CLOSES_SESSIONS_SINCE = 1;
 
     private final RaftConfig config;
@@ -534,6 +537,34 @@ public final class RaftNode<R> implements RaftServer<R> {
                         || (isFollowerSince(term) && requestQueues.proposals().isIdle()),
                 () -> request(new OperatorRequest.ToTransfer(0, new Refusal(isRefused))),
                 new AgentHost.Limit(world.clock(), limitNs));
+    }
+
+    /**
+     * As {@link #handOver(AgentHost)}, but repeats a transfer that was refused or has failed, for about
+     * {@code limitMs}, while enough voters are connected to elect a successor. A follower that pauses for three
+     * heartbeats is enough to refuse one.
+     */
+    @Internal
+    public void handOver(AgentHost agentHost, long limitMs) {
+        NanoClock clock = world.clock();
+        long startNs = clock.nanoTime();
+        long waitedNs = 0;
+        handOver(agentHost);
+        while (publisher.leads() && hasConnectedSuccessor() && waitedNs < TimeUnit.MILLISECONDS.toNanos(limitMs)) {
+            agentHost.workUntil(() -> false, () -> {}, new AgentHost.Limit(clock, TRANSFER_RETRY_NS));
+            handOver(agentHost);
+            waitedNs = Math.max(waitedNs + TRANSFER_RETRY_NS, clock.nanoTime() - startNs);
+        }
+    }
+
+    /** Whether another voter is connected, and a majority if this member is counted. */
+    private boolean hasConnectedSuccessor() {
+        Membership membership = publisher.status().group().membership();
+        int otherCount = 0;
+        for (int i = 0; i < membership.voterCount(); i++) {
+            otherCount += mailboxes.links.get(membership.memberId(i)) == null ? 0 : 1;
+        }
+        return otherCount > 0 && otherCount + 1 >= membership.majorityCount();
     }
 
     /** Whether this member follows the leader of a later term. */

@@ -8,6 +8,7 @@ import dev.steppe.raft.api.RaftConfig;
 import dev.steppe.raft.node.InvokedGroup.Server;
 import dev.steppe.raft.node.ProposalRecord.Outcome;
 import dev.steppe.raft.storage.memory.PowerLossModel;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,6 +60,41 @@ class ClosedLeaderTest {
                 .forEach(server -> server.crash(PowerLossModel.LOSE_ALL));
         long startNs = group.clock.nanoTime();
         leader.stopAmongOthers();
+        assertTrue(group.clock.nanoTime() - startNs < ELECTION_MIN_NS / 10);
+    }
+
+    @Test
+    void repeatsARefusedTransferUntilPausedFollowersReply() {
+        InvokedGroup group = new InvokedGroup(3, 405);
+        group.commit(10);
+        Server leader = group.leader();
+        long term = leader.node.status().term();
+        List<Server> followers =
+                group.servers.stream().filter(server -> server != leader).toList();
+        followers.forEach(follower -> group.network.cut(follower.identity(), leader.identity()));
+        for (int round = 0; round < 400; round++) {
+            group.round();
+        }
+        long healNs = group.clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(200);
+        leader.handOverAmongOthers(5_000, () -> {
+            if (group.clock.nanoTime() >= healNs) {
+                followers.forEach(follower -> group.network.heal(follower.identity(), leader.identity()));
+            }
+        });
+        assertTrue(followers.stream().anyMatch(Server::leads));
+        assertEquals(term + 1, leader.node.status().term());
+    }
+
+    @Test
+    void doesNotRepeatTheTransferWithoutAConnectedMajority() {
+        InvokedGroup group = new InvokedGroup(3, 406);
+        group.commit(10);
+        Server leader = group.leader();
+        group.servers.stream()
+                .filter(server -> server != leader)
+                .forEach(server -> server.crash(PowerLossModel.LOSE_ALL));
+        long startNs = group.clock.nanoTime();
+        leader.handOverAmongOthers(5_000, () -> {});
         assertTrue(group.clock.nanoTime() - startNs < ELECTION_MIN_NS / 10);
     }
 

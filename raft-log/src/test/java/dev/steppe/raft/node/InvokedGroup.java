@@ -12,6 +12,7 @@ import dev.steppe.raft.node.ProposalRecord.Outcome;
 import dev.steppe.raft.node.flight.EntryWatch;
 import dev.steppe.raft.storage.memory.MemoryDisk;
 import dev.steppe.raft.storage.memory.PowerLossModel;
+import dev.steppe.runtime.AgentHost;
 import dev.steppe.runtime.FailStop;
 import dev.steppe.runtime.HaltSwitch;
 import dev.steppe.runtime.IdleChoice;
@@ -85,6 +86,8 @@ final class InvokedGroup {
 
         private boolean isStopping;
 
+        private Runnable whileStopping = () -> {};
+
         private long clusterId = CLUSTER_ID;
 
         private @Nullable Transport transport;
@@ -120,9 +123,20 @@ final class InvokedGroup {
             end();
         }
 
+        /** Hands over as an agent does; the other members and {@code eachRound} run whenever it reads the clock. */
+        void handOverAmongOthers(long limitMs, Runnable eachRound) {
+            AgentHost host = AgentHost.start("owner", ThreadLayout.INVOKED, IdleChoice.YIELD, failStop, node.agents());
+            host.doWork();
+            whileStopping = eachRound;
+            isStopping = true;
+            node.handOver(host, limitMs);
+            isStopping = false;
+        }
+
         private long nowNs() {
             if (isStopping) {
                 isStopping = false;
+                whileStopping.run();
                 roundBeside(this);
                 isStopping = true;
             }
