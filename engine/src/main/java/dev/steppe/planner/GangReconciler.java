@@ -107,10 +107,20 @@ final class GangReconciler {
                 view.follows(ApplyRule.GANGS_RESTART_WHOLE) ? StopReason.MEMBER_LOST : StopReason.NOT_NEEDED;
         List<Plan.Stop> stops = new ArrayList<>(wanted.stops());
         stopping.forEach(row -> stops.add(new Plan.Stop(row.id(), false, reason)));
+        List<Placement> placements = wanted.placements();
         if (isDown && !job.spec().type().runsToCompletion()) {
             failedSurplus(wanted).forEach(row -> stops.add(new Plan.Stop(row.id(), false, StopReason.NOT_NEEDED)));
+            placements = placements.stream().map(this::stoppingFailedMember).toList();
         }
-        return new Changes(with(wanted, wanted.placements(), stops));
+        return new Changes(with(wanted, placements, stops));
+    }
+
+    /** A failed member that looked lost is stopped when it is replaced, as in any update of a service. */
+    private Placement stoppingFailedMember(Placement placement) {
+        Allocation previous = placement.previous() == null ? null : view.allocation(placement.previous());
+        return previous != null && hasFailed(previous) && awaitsRestart(previous, true)
+                ? placement.with(new Plan.Stop(previous.id(), false, StopReason.UPDATED), placement.rescheduled())
+                : placement;
     }
 
     /** The failed members that looked lost and get no replacement, as the count is lower now. */
@@ -126,8 +136,9 @@ final class GangReconciler {
 
     /** A failure before the current version does not keep the gang down: no update could replace that member alone. */
     private boolean awaitsRestart(Allocation row, boolean isDown) {
-        boolean isOutdated = row.origin().jobVersion() != job.version()
-                && row.createIndex() < job.indexes().jobModifyIndex();
+        boolean isOutdated = !row.origin().isOf(job)
+                && row.createIndex() < job.indexes().jobModifyIndex()
+                && job.spec().group(row.slot().group()).isPresent();
         // An eviction may have stopped a member before its drain did, and the reconciler leaves drained work undone.
         boolean isDrained = row.isServerTerminal()
                 && row.origin().isOf(job)
@@ -347,19 +358,7 @@ final class GangReconciler {
             Plan.Stop stop = id == null ? null : stops.get(id);
             boolean isRestarted = (stop != null && stop.reason() == StopReason.MEMBER_LOST)
                     || (previous != null && wasStoppedForRestart(previous));
-            return isRestarted
-                    ? new Placement(
-                            placement.group(),
-                            placement.ordinal(),
-                            placement.version(),
-                            placement.inDeployment(),
-                            id,
-                            placement.stop(),
-                            placement.canary(),
-                            true,
-                            placement.onlyNodeId(),
-                            1)
-                    : placement;
+            return isRestarted ? placement.with(placement.stop(), true) : placement;
         }
     }
 }

@@ -69,5 +69,11 @@ public record ReconcileResult(
             boolean canary,
             boolean rescheduled,
             String onlyNodeId,
-            int count) {}
+            int count) {
+        /** The same with another stop of its predecessor, and as an attempt or not. */
+        public Placement with(Plan.@Nullable Stop newStop, boolean isRescheduled) {
+            return new Placement(
+                    group, ordinal, version, inDeployment, previous, newStop, canary, isRescheduled, onlyNodeId, count);
+        }
+    }
 }

@@ -140,15 +140,46 @@ final class MemberLossTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"SERVICE", "BATCH"})
-    void aFailureForGoodKeepsAllDownUntilTheNextVersion(JobType type) {
+    @CsvSource({"SERVICE, 'UPDATED 2, place 0, place 1, place 2'", "BATCH, 'place 0, place 1, place 2'"})
+    void aFailureForGoodKeepsAllDownUntilTheNextVersion(JobType type, String changes) {
         Job job = each(RESTARTING.withType(type), group -> group.withReschedule(Reschedule.NEVER));
         start(job);
         region.report(members.get(2), ClientStatus.FAILED);
         assertChanges("MEMBER_LOST 0, MEMBER_LOST 1");
         assertChanges("");
         region.world.submit(job.withPriority(60));
-        assertChanges("place 0, place 1, place 2");
+        assertChanges(changes);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SERVICE", "BATCH"})
+    void aFailureOfAPurgedJobDoesNotKeepItsNamesakeDown(JobType type) {
+        Job job = each(RESTARTING.withType(type), group -> group.withReschedule(Reschedule.NEVER));
+        start(job);
+        region.report(members.get(2), ClientStatus.FAILED);
+        assertChanges("MEMBER_LOST 0, MEMBER_LOST 1");
+        region.write(new Command.PurgeJob(job.key(), 0));
+        region.world.submit(each(
+                job,
+                group -> group.withDiskMb(500).withUpdate(JobFixture.rolling(1).withCanary(1, false))));
+        region.commit(region.attemptAgain(job));
+        assertEquals(3, region.live(job).size());
+        assertChanges("");
+    }
+
+    @Test
+    void aFailedMemberOfAGroupThatIsGoneNeedsNoSecondPlan() {
+        Job job = RESTARTING.withType(JobType.BATCH);
+        start(job);
+        region.world.submit(job.withPriority(60));
+        assertChanges("");
+        region.report(members.get(2), ClientStatus.FAILED);
+        region.write(new Command.PurgeJob(job.key(), 0));
+        region.settle();
+        region.world.submit(job.withGroups(List.of(SteppedFleet.group("other", 2, 2))));
+        region.commit(region.attemptAgain(job));
+        assertEquals(2, region.live(job).size());
+        assertChanges("");
     }
 
     @ParameterizedTest
