@@ -64,7 +64,7 @@ final class ServingVersion extends GroupStep {
 
     /**
      * The version to place as a replacement of {@code previous}, or as a new allocation if that is null: the newest
-     * version that was promoted or needed no canaries, or the current version if no such version is known. See
+     * kept version that was promoted or needed no canaries, or the current version if no such version is known. See
      * {@code engine/docs/jobs/deployments.md}, Canaries.
      */
     JobVersion versionFor(@Nullable Allocation previous) {
@@ -90,7 +90,8 @@ final class ServingVersion extends GroupStep {
         for (Deployment deployment : input.deployments()) {
             boolean mayServe = (current == null || deployment.id() != current.id())
                     && deployment.version().jobCreateIndex() == job.indexes().createIndex()
-                    && deployment.version().jobVersion() <= job.version();
+                    && deployment.version().jobVersion() <= job.version()
+                    && isKept(deployment.version().jobVersion());
             if (mayServe && !isGivenUp(deployment.version().jobVersion()) && isReleased(deployment)) {
                 found = Math.max(found, deployment.version().jobVersion());
             }
@@ -114,15 +115,15 @@ final class ServingVersion extends GroupStep {
             }
             if (other == version) {
                 isFailed = hasFailed;
-            } else if (isUnproven && hasFailed && other > version && other < job.version() && hasRun(other)) {
+            } else if (isUnproven && hasFailed && other > version && other < job.version() && isKept(other)) {
                 return true;
             }
         }
         return isFailed;
     }
 
-    /** Whether the version was current at some time; one that was only staged has no row. */
-    private boolean hasRun(long version) {
+    /** False for a version that was only staged, or that newer versions have pushed out of the history. */
+    private boolean isKept(long version) {
         return input.versions().version(version) != null;
     }
 
