@@ -163,10 +163,18 @@ final class DeploymentCommands {
                 .forEach(
                         group -> groups.add(DeploymentTransitions.rearmed(entry, deployment, group, group.canaries())));
         DeploymentTransitions.move(entry, deployment.withGroups(groups, entry.index()), to, StatusReason.NONE, "");
-        if (!command.paused()) {
+        if (!command.paused() || isOfWaitingGang(entry, deployment)) {
             createEvaluation(entry, deployment);
         }
         return entry.doneForDeployment(deployment);
+    }
+
+    private static boolean isOfWaitingGang(EntryTx entry, Deployment deployment) {
+        JobVersion job = entry.state().job(deployment.job());
+        return job != null
+                && job.spec().isGang()
+                && entry.state().follows(ApplyRule.PAUSED_GANGS_ARE_EVALUATED)
+                && entry.state().blockedEvaluationOf(job.key()) != null;
     }
 
     private static boolean isWaiting(Deployment deployment) {

@@ -247,9 +247,9 @@ final class ReportCommands {
     }
 
     /**
-     * Whether the report changes what a planner would choose, although no desired allocation has ended. An update takes
-     * a successor first only while the successor is not healthy. A system job replaces an allocation that an operator
-     * has stopped only after an event that is newer than the row.
+     * Whether the report changes what a planner would choose, although nothing has to be replaced. An update takes a
+     * successor first only while the successor is not healthy. A system job replaces an allocation that an operator has
+     * stopped only after an event that is newer than the row, and its deployment awaits none on a closed node.
      */
     private boolean isDecisive(AllocationCursor row, Allocation.Status before) {
         boolean hasSettled = before.desired() == DesiredStatus.RUN
@@ -259,10 +259,17 @@ final class ReportCommands {
                 && row.previous() != null;
         boolean isStoppedByOperator =
                 before.desired() != DesiredStatus.RUN && row.transition().migrate() && isOnOpenNode(row);
-        JobVersion job = hasSettled || isStoppedByOperator ? entry.state().job(row.job()) : null;
+        boolean lowersGoal = before.desired() == DesiredStatus.RUN
+                && !before.client().isTerminal()
+                && row.isTerminal()
+                && row.origin().deploymentId() != 0
+                && !isOnOpenNode(row);
+        JobVersion job =
+                hasSettled || isStoppedByOperator || lowersGoal ? entry.state().job(row.job()) : null;
         return job != null
                 && entry.state().follows(ApplyRule.DECISIVE_REPORTS_ARE_EVALUATED)
-                && (hasSettled ? !row.origin().isOf(job) : job.spec().type() == JobType.SYSTEM);
+                && (hasSettled ? !row.origin().isOf(job) : job.spec().type() == JobType.SYSTEM)
+                && (!lowersGoal || entry.state().activeDeployment(job) != null);
     }
 
     /** False during a drain, which marks allocations as an operator does. */

@@ -178,6 +178,64 @@ final class OverlappingEventsTest {
         assertEquals(List.of(), fleet.live("agent"));
     }
 
+    @Test
+    void lowersTheGoalOfASystemJobWhoseUnhealthyAllocationEndsOnAClosedNode() {
+        fleet.nodes(2, 8, 0);
+        Job job = each(batch("agent", 50, 1, 1).withType(JobType.SYSTEM), group -> group.withUpdate(Update.DEFAULT));
+        fleet.submit(job);
+        fleet.view().forEachOpenDeployment(open -> fleet.write(new Command.PauseDeployment(open.id(), true)));
+        Allocation agent = fleet.live("agent").get(0);
+        fleet.setStatus(NodeStatus.INITIALIZING, agent.nodeId());
+        fleet.write(new Command.ReportAllocations(
+                agent.nodeId(), List.of(new Report(agent.id(), ClientStatus.RUNNING, Allocation.Health.UNHEALTHY))));
+
+        fleet.end(agent, ClientStatus.FAILED);
+
+        assertEquals(
+                1,
+                fleet.view().deploymentsOfJob(job.key()).get(0).groups().get(0).desiredTotal());
+    }
+
+    @Test
+    void restoresAGangOnceAPauseLeavesOutTheCanaryThatDoesNotFit() {
+        fleet.nodes(1, 8, 0);
+        fleet.submit(gang(batch("gang", 50, 2, 1).withType(JobType.SERVICE)));
+        Update withCanary = Update.DEFAULT.withCanary(1, false);
+        fleet.submit(
+                gang(each(batch("gang", 50, 2, 6).withType(JobType.SERVICE), group -> group.withUpdate(withCanary))));
+        fleet.submit(batch("high", 90, 1, 6));
+        fleet.finishShutdowns();
+        assertEquals(List.of(), fleet.live("gang"));
+
+        fleet.view().forEachOpenDeployment(open -> fleet.write(new Command.PauseDeployment(open.id(), true)));
+
+        assertEquals(List.of(0L, 0L), versionsOf("gang"));
+    }
+
+    @Test
+    void servesWithTheStableVersionIfTheLastReleasedOneHasLeftTheHistory() {
+        fleet.nodes(1, 16, 0);
+        Job job = each(batch("web", 50, 1, 1).withType(JobType.SERVICE), group -> group.withUpdate(Update.DEFAULT));
+        fleet.submit(job);
+        Allocation stable = fleet.live("web").get(0);
+        fleet.write(new Command.ReportAllocations(
+                "n0", List.of(new Report(stable.id(), ClientStatus.RUNNING, Allocation.Health.HEALTHY))));
+        fleet.submit(each(
+                job, group -> group.withTasks(SteppedFleet.group("g", 1, 32).tasks())));
+        Update withCanary = Update.DEFAULT.withCanary(1, false);
+        for (int version = 2; version <= 8; version++) {
+            int diskMb = 400 + version;
+            fleet.submit(each(job, group -> group.withUpdate(withCanary).withDiskMb(diskMb)));
+        }
+        assertEquals(List.of(0L, 8L), versionsOf("web"));
+        fleet.finishShutdowns();
+
+        fleet.submit(batch("high", 90, 1, 16));
+        fleet.nodes(1, 16, 0);
+
+        assertEquals(List.of(0L, 8L), versionsOf("web").stream().sorted().toList());
+    }
+
     private List<Long> versionsOf(String job) {
         return fleet.live(job).stream().map(row -> row.origin().jobVersion()).toList();
     }

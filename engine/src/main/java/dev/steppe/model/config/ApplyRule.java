@@ -428,10 +428,16 @@ public enum ApplyRule {
      */
     RETURNED_ENDS_ARE_EVALUATED(4),
     /**
-     * Two more reports evaluate their job: that an outdated allocation with a predecessor is healthy, and any on a
-     * system allocation that an operator has stopped. Before, only the sweep finds what they change.
+     * Three more reports evaluate their job: that an outdated allocation with a predecessor is healthy, any on a system
+     * allocation that an operator has stopped, and the end of one on a closed node during a deployment. Before, only
+     * the sweep finds what they change.
      */
-    DECISIVE_REPORTS_ARE_EVALUATED(4);
+    DECISIVE_REPORTS_ARE_EVALUATED(4),
+    /**
+     * Pausing the deployment of a gang that waits evaluates it, since the rest may fit without the new version's
+     * allocations. Before, only resuming does.
+     */
+    PAUSED_GANGS_ARE_EVALUATED(4);
 
     /** The newest level that this build supports; its leader raises the region to it. */
     public static final int NEWEST_LEVEL = 4;
