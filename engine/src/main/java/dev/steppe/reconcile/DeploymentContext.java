@@ -19,9 +19,15 @@ import org.jspecify.annotations.Nullable;
  * @param isHalted whether the version was given up in a multiregion rollout: it gets no new allocations, and lost ones
  *     are replaced with the newest stable version
  * @param isDeployed whether the version has, or had, a deployment
+ * @param isStable whether the version has proven itself, so that a further deployment only catches up with it
  */
 record DeploymentContext(
-        @Nullable Deployment current, List<Deployment> others, long cancelId, boolean isHalted, boolean isDeployed) {
+        @Nullable Deployment current,
+        List<Deployment> others,
+        long cancelId,
+        boolean isHalted,
+        boolean isDeployed,
+        boolean isStable) {
 
     /** {@code job}: null if it was purged. */
     static DeploymentContext of(@Nullable JobVersion job, List<Deployment> deployments) {
@@ -37,10 +43,10 @@ record DeploymentContext(
             }
         }
         if (job == null || latest == null || latest.status() == DeploymentStatus.SUCCESSFUL) {
-            return new DeploymentContext(null, others, cancelId, false, latest != null);
+            return new DeploymentContext(null, others, cancelId, false, latest != null, job != null && job.stable());
         }
         boolean isHalted = job.spec().multiregion() != null && latest.status().isAbsorbed();
-        return new DeploymentContext(latest, others, cancelId, isHalted, true);
+        return new DeploymentContext(latest, others, cancelId, isHalted, true, job.stable());
     }
 
     /** The deployment of the current version if it is active, else null. */
@@ -76,7 +82,7 @@ record DeploymentContext(
         Deployment.GroupState state = groupState(group.name());
         return state == null
                 ? (current == null ? !isDeployed : active() == null || isPaused())
-                : !state.canaries().promoted();
+                : state.canaries().isWaiting() || !(isStable || state.canaries().promoted());
     }
 
     /** The state of a group in the deployment of the current version; null if that does not include it. */

@@ -388,10 +388,24 @@ final class GroupReconciler extends GroupStep {
     }
 
     /** Whether an earlier plan stopped it as lost or migrating. A node that is lost afterwards changes nothing. */
-    private static boolean isLeftUnreplaced(Allocation allocation) {
+    private boolean isLeftUnreplaced(Allocation allocation) {
         Allocation.Status status = allocation.status();
-        return allocation.isServerTerminal()
-                && (status.endedAs(Allocation.Outcome.LOST) || status.cause().movesWork());
+        return (allocation.isServerTerminal()
+                        && (status.endedAs(Allocation.Outcome.LOST)
+                                || status.cause().movesWork()))
+                || (update.isPausedOrFailed() && hasFailedWhileAway(allocation) && !isOfFailedDeployment(allocation));
+    }
+
+    /** A {@link Reconnection} only stops such an allocation, and a paused or failed version fills no free name. */
+    private boolean hasFailedWhileAway(Allocation allocation) {
+        return allocation.status().client() == ClientStatus.FAILED
+                && DisconnectTimeouts.hasToReconnect(allocation)
+                && (allocation.status().cause() == StopCause.RESCHEDULED || draft.isStopped(allocation.id()));
+    }
+
+    private boolean isOfFailedDeployment(Allocation allocation) {
+        Deployment current = context.current();
+        return context.isFailed() && current != null && allocation.origin().deploymentId() == current.id();
     }
 
     /**
@@ -472,11 +486,10 @@ final class GroupReconciler extends GroupStep {
      */
     private boolean isRepair(Item item) {
         Allocation previous = item.previous();
-        Deployment current = context.current();
         if (previous == null || item.cause() != Cause.RESCHEDULED) {
             return item.cause() == Cause.LOST || item.isServing();
         }
-        return !context.isFailed() || current == null || previous.origin().deploymentId() != current.id();
+        return !isOfFailedDeployment(previous);
     }
 
     private void place(Item item) {

@@ -73,7 +73,7 @@ final class ServingVersion extends GroupStep {
                 origin != null && origin.jobCreateIndex() == job.indexes().createIndex();
         long leastVersion = origin != null && isOwn && !isGivenUp(origin.jobVersion()) ? origin.jobVersion() : 0;
         if (released == Long.MIN_VALUE) {
-            released = Math.max(lastDeployed(), lastWithoutDeployments());
+            released = Math.max(lastStable(), Math.max(lastDeployed(), lastWithoutDeployments()));
         }
         JobVersion version = released < leastVersion ? null : input.versions().version(released);
         return version != null && version.spec().group(group.name()).isPresent() ? version : job;
@@ -82,6 +82,12 @@ final class ServingVersion extends GroupStep {
     /** Whether {@link #versionFor} returns another version than the current one. */
     boolean hasVersionFor(@Nullable Allocation previous) {
         return versionFor(previous).version() != job.version();
+    }
+
+    /** The deployment that made it stable is collected if the version has had another. */
+    private long lastStable() {
+        JobVersion stable = input.stable();
+        return stable == null || groupIn(stable).isEmpty() || isGivenUp(stable.version()) ? -1 : stable.version();
     }
 
     private long lastDeployed() {
