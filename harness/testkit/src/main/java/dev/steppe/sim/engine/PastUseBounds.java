@@ -25,7 +25,7 @@ import java.util.TreeSet;
  * The leader notices a change a little later than its entry. So a rise lowers the lower bound, and a fall raises the
  * upper bound, by the most that this lag can change. With another half-life, the leader goes on from the stored rows.
  * So do the bounds, which have checked these rows before. An election loses changes, so the bounds then begin again at
- * 0 and 1.
+ * 0 and 1. The same lag applies there, as a leader begins its work only after the first entries of its term.
  *
  * <p>For example, with a half-life of 10 s, a namespace takes a whole idle pool. Its bounds are -0.035 and 0 at once,
  * and 0.482 and 0.5 after 10 s.
@@ -120,7 +120,9 @@ final class PastUseBounds {
             if (halfLifeMs == 0) {
                 course.add(new Point(nowMs, 0, 0, Range.ZERO));
             } else if (isElected) {
-                course.add(new Point(nowMs, halfLifeMs, present, new Range(0, 1)));
+                Point fromIdle = new Point(nowMs, halfLifeMs, 0, Range.ZERO).changedTo(present, nowMs, lagMs);
+                Point fromFull = new Point(nowMs, halfLifeMs, 1, new Range(1, 1)).changedTo(present, nowMs, lagMs);
+                course.add(fromIdle.and(fromFull.past));
             } else {
                 course.add(storedIn(before, key).changedTo(present, nowMs, lagMs));
             }

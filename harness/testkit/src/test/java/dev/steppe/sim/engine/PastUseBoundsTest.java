@@ -43,6 +43,8 @@ class PastUseBoundsTest {
     private final SteppedRegion region =
             SteppedRegion.builder().planners(0).heartbeatMs(600_000).open();
 
+    private int electionCount;
+
     PastUseBoundsTest() throws OperatingFault {
         QueuePolicy policy = QueuePolicy.builder()
                 .shareHalfLife(Duration.ofMillis(HALF_LIFE_MS))
@@ -60,10 +62,24 @@ class PastUseBoundsTest {
     @ParameterizedTest
     @CsvSource({"0.47, true", "0.5, false", "0.52, true"})
     void acceptsOnlyAStoredUseThatFollowsFromTheAllocations(double past, boolean isViolation) {
+        store(past);
+        assertEquals(isViolation, findings.hasViolation());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.47, true", "0.49, false"})
+    void allowsANewLeaderToBeginAfterTheFirstEntryOfItsTerm(double past, boolean isViolation) {
+        electionCount++;
+        apply(new Command.EvaluateJob(FIRST, false));
+        region.advance(HALF_LIFE_MS);
+        store(past);
+        assertEquals(isViolation, findings.hasViolation());
+    }
+
+    private void store(double past) {
         StoredUse.OfPool use = new StoredUse.OfPool(StoredUse.WHOLE, Math.round(past * StoredUse.WHOLE));
         StoredUse row = new StoredUse(region.nowMs(), new TreeMap<>(Map.of(Job.DEFAULT_POOL, use)));
         apply(new Command.WriteKeyValues(List.of(StoredUse.TABLE.put("shop", row, Command.ANY_INDEX))));
-        assertEquals(isViolation, findings.hasViolation());
     }
 
     @Test
@@ -97,6 +113,6 @@ class PastUseBoundsTest {
     private void apply(Command command) {
         StateView before = region.view();
         CommandOutcome outcome = region.write(command);
-        history.follow(new AppliedEntry(region.term(), command, outcome, before, region.view()));
+        history.follow(new AppliedEntry(region.term() + electionCount, command, outcome, before, region.view()));
     }
 }
