@@ -288,6 +288,11 @@ final class Evictions {
             row.terms.feasibility().use(proposal, request.ordinal());
             // The withdrawal of the row has made the search forget its refusals.
             choice = search.chooseWithoutVictims(request, row.terms);
+            ClaimFilter claims = row.terms.claims();
+            if (choice == null && claims != null && claims.widen()) { // Jobs behind give way before any victim.
+                search.forgetRefusals();
+                choice = search.chooseWithoutVictims(request, row.terms);
+            }
         }
         boolean isAllowed = choice != null
                 && (row.terms.accounts() == null || accounts.allows(Charge.of(choice.resources(), choice.held())));

@@ -83,6 +83,23 @@ final class SparedVictimsTest {
         assertEquals(List.of("large 0"), victimsOf(planner.attempt(evaluation, region.view())));
     }
 
+    @Test
+    void takesWhatIsGrantedToAJobBehindBeforeAFurtherVictim() {
+        region.nodes(2);
+        run(SMALL);
+        region.nodes(2, 4);
+        run(batch("gang", 20, 3, 2).withAllAtOnce(true));
+        QueuePosition behind = new QueuePosition(50, 1);
+        NodeClaim.Grant grant = new NodeClaim.Grant(JobKey.of("behind"), behind, 1, NodeAmounts.of(2_000, 0, 0));
+        NodeClaim[] byOrdinal = {null, null, new NodeClaim(List.of(grant), List.of())};
+        Claims claims = new Claims(0, 0, byOrdinal, false, List.of());
+
+        PlanAttempt attempt =
+                region.planner.attempt(region.world.submit(HIGH), region.view(), claims, new QueuePosition(90, 2));
+
+        assertEquals(List.of("gang 0", "gang 0", "gang 0"), victimsOf(attempt));
+    }
+
     private static Job mounting(Job job) {
         VolumeAsk data = new VolumeAsk("data", VolumeAsk.Kind.HOST, "data", false, "", "", false, false);
         GroupNeeds needs = new GroupNeeds(NetworkAsk.NONE, List.of(data), false, false);
