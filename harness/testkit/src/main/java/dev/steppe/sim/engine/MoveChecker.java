@@ -237,7 +237,7 @@ final class MoveChecker {
             checkNoSurplus(view, row);
         }
         if (move.phase() == Phase.DONE) {
-            checkDone(view, row, request);
+            checkDone(entry, row, request);
             provenNodeIds.add(request.toNodeId());
         } else if (move.phase() == Phase.FAILED && !request.isForced()) {
             failed.add(id);
@@ -308,7 +308,8 @@ final class MoveChecker {
     }
 
     /** Nobody judges the health of work that runs to completion. */
-    private void checkDone(StateView view, Allocation row, Request request) {
+    private void checkDone(AppliedEntry entry, Allocation row, Request request) {
+        StateView view = entry.after();
         Allocation successor = successorOf(view, row);
         JobVersion job = view.job(row.slot().job());
         boolean isBatch = job != null && job.spec().type().runsToCompletion();
@@ -316,8 +317,20 @@ final class MoveChecker {
                 && successor.nodeId().equals(request.toNodeId())
                 && (isBatch
                         ? successor.status().client() == ClientStatus.RUNNING || successor.hasSucceeded()
-                        : JobBudget.isHealthy(successor));
+                        : JobBudget.isHealthy(successor) || hasMovedOnHealthy(entry, successor));
         findings.check(works && row.isServerTerminal(), "PL33", "is done without a healthy successor", row);
+    }
+
+    /** One entry may report the successors of two moves in a row as healthy, and so end both moves. */
+    private static boolean hasMovedOnHealthy(AppliedEntry entry, Allocation successor) {
+        Allocation old = entry.before().allocation(successor.id());
+        StoredMove move = StoredMove.of(entry.after(), successor.id());
+        return old != null
+                && !old.isTerminal()
+                && successor.status().client() == ClientStatus.RUNNING
+                && successor.status().health() == Allocation.Health.HEALTHY
+                && move != null
+                && move.phase() == Phase.DONE;
     }
 
     /** What is wrong with the moves if the region is at rest; empty if nothing (PL34). */
