@@ -84,10 +84,17 @@ final class ServingVersion extends GroupStep {
         return versionFor(previous).version() != job.version();
     }
 
-    /** The deployment that made it stable is collected if the version has had another. */
+    /**
+     * The deployment that made it stable is collected if the version has had another. An operator who marks the current
+     * version as stable does not promote its canaries.
+     */
     private long lastStable() {
         JobVersion stable = input.stable();
-        return stable == null || groupIn(stable).isEmpty() || isGivenUp(stable.version()) ? -1 : stable.version();
+        Deployment.GroupState state = context.groupState(group.name());
+        boolean isUnpromoted = job.stable() && state != null && state.canaries().isWaiting();
+        return stable == null || isUnpromoted || groupIn(stable).isEmpty() || isGivenUp(stable.version())
+                ? -1
+                : stable.version();
     }
 
     private long lastDeployed() {
