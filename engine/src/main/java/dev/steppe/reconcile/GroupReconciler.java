@@ -387,7 +387,10 @@ final class GroupReconciler extends GroupStep {
         return lost.size();
     }
 
-    /** Whether an earlier plan stopped it as lost or migrating. A node that is lost afterwards changes nothing. */
+    /**
+     * Whether an earlier plan stopped the allocation as lost or migrating; a node that is lost afterwards changes
+     * nothing. While the version is paused or has failed, an allocation that failed on a disconnected node counts too.
+     */
     private boolean isLeftUnreplaced(Allocation allocation) {
         Allocation.Status status = allocation.status();
         return (allocation.isServerTerminal()

@@ -85,8 +85,8 @@ final class ServingVersion extends GroupStep {
     }
 
     /**
-     * The deployment that made it stable is collected if the version has had another. An operator who marks the current
-     * version as stable does not promote its canaries.
+     * The newest stable version, or -1. Its successful deployment is collected once the version has a later deployment.
+     * An operator who marks the current version as stable does not promote its canaries.
      */
     private long lastStable() {
         JobVersion stable = input.stable();

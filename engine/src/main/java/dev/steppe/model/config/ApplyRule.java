@@ -429,8 +429,8 @@ public enum ApplyRule {
     RETURNED_ENDS_ARE_EVALUATED(4),
     /**
      * Three more reports evaluate their job: that an outdated allocation with a predecessor is healthy, any on a system
-     * allocation that an operator has stopped, and the end of one on a closed node during a deployment. Before, only
-     * the sweep finds what they change.
+     * allocation that an operator has stopped, and the end of a system allocation on a closed node during a deployment.
+     * Before, only the sweep finds what these reports change.
      */
     DECISIVE_REPORTS_ARE_EVALUATED(4),
     /**

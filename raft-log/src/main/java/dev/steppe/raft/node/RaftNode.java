@@ -542,7 +542,7 @@ public final class RaftNode<R> implements RaftServer<R> {
     /**
      * As {@link #handOver(AgentHost)}, but repeats a transfer that was refused or has failed, for about
      * {@code limitMs}, while enough voters are connected to elect a successor. A follower that pauses for three
-     * heartbeats is enough to refuse one.
+     * heartbeats is enough to have a transfer refused.
      */
     @Internal
     public void handOver(AgentHost agentHost, long limitMs) {
