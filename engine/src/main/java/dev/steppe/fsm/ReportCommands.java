@@ -29,6 +29,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Client reports and requested transitions of allocations. A client status only moves forward (pending, running,
@@ -246,30 +247,42 @@ final class ReportCommands {
         }
     }
 
-    /**
-     * Whether the report changes what a planner would choose, although nothing has to be replaced. An update takes a
-     * successor first only while the successor is not healthy. A system job replaces an allocation that an operator has
-     * stopped only after an event that is newer than the row, and its deployment awaits none on a closed node.
-     */
+    /** Whether the report changes what a planner would choose, although nothing has to be replaced. */
     private boolean isDecisive(AllocationCursor row, Allocation.Status before) {
-        boolean hasSettled = before.desired() == DesiredStatus.RUN
-                && before.health() != Health.HEALTHY
+        return entry.state().follows(ApplyRule.DECISIVE_REPORTS_ARE_EVALUATED)
+                && (before.desired() == DesiredStatus.RUN
+                        ? settlesOldSuccessor(row, before) || lowersSystemGoal(row, before)
+                        : followsSystemStop(row));
+    }
+
+    /** An update takes a successor first only while the successor is not healthy. */
+    private boolean settlesOldSuccessor(AllocationCursor row, Allocation.Status before) {
+        boolean hasSettled = before.health() != Health.HEALTHY
                 && row.status().health() == Health.HEALTHY
                 && !row.isTerminal()
                 && row.previous() != null;
-        boolean isStoppedByOperator =
-                before.desired() != DesiredStatus.RUN && row.transition().migrate() && isOnOpenNode(row);
-        boolean lowersGoal = before.desired() == DesiredStatus.RUN
-                && !before.client().isTerminal()
+        JobVersion job = hasSettled ? entry.state().job(row.job()) : null;
+        return job != null && !row.origin().isOf(job);
+    }
+
+    /** The deployment of a system job awaits no allocation on a closed node. */
+    private boolean lowersSystemGoal(AllocationCursor row, Allocation.Status before) {
+        boolean hasEndedOnClosedNode = !before.client().isTerminal()
                 && row.isTerminal()
                 && row.origin().deploymentId() != 0
                 && !isOnOpenNode(row);
-        JobVersion job =
-                hasSettled || isStoppedByOperator || lowersGoal ? entry.state().job(row.job()) : null;
-        return job != null
-                && entry.state().follows(ApplyRule.DECISIVE_REPORTS_ARE_EVALUATED)
-                && (hasSettled ? !row.origin().isOf(job) : job.spec().type() == JobType.SYSTEM)
-                && (!lowersGoal || entry.state().activeDeployment(job) != null);
+        JobVersion job = hasEndedOnClosedNode ? systemJobOf(row) : null;
+        return job != null && entry.state().activeDeployment(job) != null;
+    }
+
+    /** A system job replaces what an operator has stopped only after an event that is newer than the row. */
+    private boolean followsSystemStop(AllocationCursor row) {
+        return row.transition().migrate() && isOnOpenNode(row) && systemJobOf(row) != null;
+    }
+
+    private @Nullable JobVersion systemJobOf(AllocationCursor row) {
+        JobVersion job = entry.state().job(row.job());
+        return job != null && job.spec().type() == JobType.SYSTEM ? job : null;
     }
 
     /** False during a drain, which marks allocations as an operator does. */
