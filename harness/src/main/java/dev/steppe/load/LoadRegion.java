@@ -104,15 +104,16 @@ final class LoadRegion implements AutoCloseable {
                 ? SimulatedNodes.silent(nodeClient, nodes)
                 : SimulatedNodes.live(nodeClient, NAME, nodes, world, options.kind());
         GatewayClient owner = federation.client(NAME, "owner", TIMEOUT_MS);
-        SubmissionChannel channel =
-                options.via() == LoadOptions.Via.HTTP ? connections.to(serveApi(leader())) : new ProtocolChannel(owner);
+        SubmissionChannel channel = options.via() == LoadOptions.Via.HTTP
+                ? connections.to(serveApi(leader()))
+                : new ProtocolChannel(owner, world.wallClock());
         JobSubmitter submitter = new JobSubmitter(channel, tracker, world.clock());
         List<Agent> agents = new ArrayList<>(machines.agents());
         agents.add(owner);
         agents.add(submitter);
         AgentHost host =
                 AgentHost.start("clients", ThreadLayout.SHARED, IdleChoice.BACK_OFF, world.haltSwitch(), agents);
-        clients = new Clients(host, machines, new ProtocolChannel(nodeClient), channel, submitter);
+        clients = new Clients(host, machines, new ProtocolChannel(nodeClient, world.wallClock()), channel, submitter);
         await(machines::areRegistered, "every machine to register");
     }
 

@@ -4,12 +4,14 @@ import dev.steppe.client.link.GatewayClient;
 import dev.steppe.gateway.GatewayMessage;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import org.agrona.concurrent.EpochClock;
 
 /** Sends requests in the servers' own protocol. Owned by the thread that runs its client. */
-record ProtocolChannel(GatewayClient client) implements SubmissionChannel {
+record ProtocolChannel(GatewayClient client, EpochClock wallClock) implements SubmissionChannel {
     @Override
     public void send(Submission submission, Consumer<String> onResponse) {
-        send(submission::request, onResponse);
+        long submitTimeMs = wallClock.time();
+        send(requestId -> submission.request(requestId, submitTimeMs), onResponse);
     }
 
     /** The same for any request that may be repeated. */

@@ -22,8 +22,12 @@ sealed interface Submission {
     /** Its allocations. */
     int count();
 
-    /** The request in the servers' own protocol. Like the other form, it may be repeated. */
-    GatewayMessage.Ask request(long requestId);
+    /**
+     * The request in the servers' own protocol. Like the other form, it may be repeated.
+     *
+     * @param submitTimeMs Unix time, from which a new leader counts the launches of a periodic job
+     */
+    GatewayMessage.Ask request(long requestId, long submitTimeMs);
 
     /** Path and query of the request to the HTTP API. */
     String path();
@@ -44,8 +48,8 @@ sealed interface Submission {
         }
 
         @Override
-        public GatewayMessage.Ask request(long requestId) {
-            return new GatewayMessage.Submit(requestId, job, Command.ANY_INDEX, 0);
+        public GatewayMessage.Ask request(long requestId, long submitTimeMs) {
+            return new GatewayMessage.Submit(requestId, job, Command.ANY_INDEX, submitTimeMs);
         }
 
         @Override
@@ -76,18 +80,18 @@ sealed interface Submission {
 
         @Override
         public JobKey key() {
-            return command().child();
+            return command(0).child(); // The name does not depend on the time.
         }
 
         @Override
-        public GatewayMessage.Ask request(long requestId) {
-            return new GatewayMessage.Propose(requestId, command());
+        public GatewayMessage.Ask request(long requestId, long submitTimeMs) {
+            return new GatewayMessage.Propose(requestId, command(submitTimeMs));
         }
 
         /** Names the child as the HTTP API does for a token. */
-        private Command.DispatchNamed command() {
+        private Command.DispatchNamed command(long submitTimeMs) {
             return new Command.DispatchNamed(
-                    new Command.DispatchJob(parent, new TreeMap<>(Map.of(META_KEY, item)), Opaque.NONE, 0),
+                    new Command.DispatchJob(parent, new TreeMap<>(Map.of(META_KEY, item)), Opaque.NONE, submitTimeMs),
                     UUID.nameUUIDFromBytes(item.getBytes(StandardCharsets.UTF_8))
                             .toString());
         }

@@ -21,7 +21,7 @@ final class JobSubmitterTest {
     private final Transport transport =
             new MemoryNetwork(1 << 20, 1 << 20).join(new PeerIdentity(1, "load", PeerRole.CLIENT, 1, 1));
     private final JobSubmitter submitter = new JobSubmitter(
-            new ProtocolChannel(GatewayClient.of("owner", List.of("server:1"), transport, clock, 1_000)),
+            new ProtocolChannel(GatewayClient.of("owner", List.of("server:1"), transport, clock, 1_000), () -> 0),
             new StageRecorder(),
             clock);
     private final BatchJobGenerator jobs = new BatchJobGenerator("job", 1);
