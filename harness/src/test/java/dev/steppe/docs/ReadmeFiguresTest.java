@@ -52,6 +52,10 @@ final class ReadmeFiguresTest {
                         .format(new BigDecimal(number.group().replace(",", "")).round(TWO_DIGITS)));
     }
 
+    private static List<String> quotes(String readme) {
+        return QUOTE.matcher(readme).results().map(MatchResult::group).toList();
+    }
+
     private static List<String> numbers(String text) {
         return NUMBER.matcher(text).results().map(MatchResult::group).toList();
     }
@@ -65,9 +69,7 @@ final class ReadmeFiguresTest {
             Files.writeString(README, expected);
         }
         assertEquals(
-                section(expected, "speed"),
-                section(Files.readString(README), "speed"),
-                "run this test with -Dsteppe.figures.update=true");
+                quotes(expected), quotes(Files.readString(README)), "run this test with -Dsteppe.figures.update=true");
     }
 
     @Test
