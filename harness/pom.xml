@@ -382,7 +382,8 @@
       <properties>
         <!-- jdeps cannot see jdk.crypto.ec, which TLS needs. jdk.jcmd is for whoever looks into a fault. -->
         <!-- Chronicle Map compiles a class against the jar when it opens its first map: jdk.compiler, jdk.zipfs. -->
-        <steppe.dist.modules>java.base,java.instrument,java.logging,java.management,java.naming,java.net.http,java.xml,jdk.compiler,jdk.crypto.ec,jdk.jcmd,jdk.jfr,jdk.management,jdk.management.agent,jdk.unsupported,jdk.zipfs</steppe.dist.modules>
+        <!-- The comparison with other logs runs on this runtime, and MicroRaft stores through JDBC: java.sql. -->
+        <steppe.dist.modules>java.base,java.instrument,java.logging,java.management,java.naming,java.net.http,java.sql,java.xml,jdk.compiler,jdk.crypto.ec,jdk.jcmd,jdk.jfr,jdk.management,jdk.management.agent,jdk.unsupported,jdk.zipfs</steppe.dist.modules>
         <steppe.dist.name>steppe-${project.version}</steppe.dist.name>
         <steppe.dist.root>${project.build.directory}/dist/${steppe.dist.name}</steppe.dist.root>
         <steppe.dist.programs>bin/*,runtime/bin/*,runtime/lib/jspawnhelper,runtime/lib/jexec</steppe.dist.programs>
