@@ -116,6 +116,12 @@ final class ForwarderTest {
             readiness = new CompletableFuture<>();
             return received;
         }
+
+        /** Falls silent first: a server that is closing may still answer a probe, and get the next attempt. */
+        void die() {
+            readiness = new CompletableFuture<>();
+            server.close();
+        }
     }
 
     @AfterEach
@@ -161,7 +167,7 @@ final class ForwarderTest {
         Agent live = agent();
         Agent leaderless = agent().become(LEADERLESS);
         Destination west = region("west", dead, agent(), leaderless, live);
-        dead.server.close();
+        dead.die();
 
         CompletableFuture<String> response = forward(west, WRITE);
         leaderless.probes.acquire();
@@ -206,7 +212,7 @@ final class ForwarderTest {
     void usesAServerWithoutALeaderWhenThereIsNoOther() throws Exception {
         Agent leaderless = agent().become(LEADERLESS);
         Agent dead = agent();
-        dead.server.close();
+        dead.die();
         CompletableFuture<String> response = forward(region("west", dead, leaderless), READ);
         leaderless.take().respond("stale");
         assertEquals("200 stale", response.get());
@@ -237,7 +243,7 @@ final class ForwarderTest {
         CompletableFuture<String> unknown = forward(region("west", first, second), WRITE);
         first.take();
         second.become(CURRENT);
-        first.server.close();
+        first.die();
         second.take().exchange().respond(busy);
         second.take().exchange().respond(busy);
         assertTrue(unknown.get().startsWith("502 the outcome is not known"), unknown.get());
@@ -262,7 +268,7 @@ final class ForwarderTest {
         first.take().exchange().respond(Provenance.noReceipt());
         first.take();
         second.become(CURRENT);
-        first.server.close();
+        first.die();
         assertTrue(unknown.get().startsWith("502 the outcome is not known"), unknown.get());
         assertEquals(0, second.requests.size());
     }
@@ -274,7 +280,7 @@ final class ForwarderTest {
         CompletableFuture<String> response = forward(region("west", first, second), WRITE);
         String writeId = first.take().request().provenance().writeId();
         second.become(CURRENT);
-        first.server.close();
+        first.die();
         for (int i = 0; i < 2; i++) {
             Received repeated = second.take();
             assertEquals(writeId, repeated.request().provenance().writeId());
@@ -290,7 +296,7 @@ final class ForwarderTest {
         CompletableFuture<String> response = forward(region("west", first, second), WRITE);
         first.take();
         second.become(CURRENT);
-        first.server.close();
+        first.die();
         second.take().exchange().respond(Provenance.asOutcome(Response.text(404, "job not found")));
         assertEquals("404 job not found", response.get());
     }
@@ -377,7 +383,7 @@ final class ForwarderTest {
             first.take();
 
             second.become(builds.get(1));
-            first.server.close();
+            first.die();
             assertTrue(write.get().startsWith("502 the outcome is not known: region west cannot be"), write.get());
             second.take().respond("read");
             assertEquals("200 read", read.get());
