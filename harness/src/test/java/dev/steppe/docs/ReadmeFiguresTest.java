@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * The README quotes a figure as a link to its section of the page of figures, with the label of its row as the title.
- * {@code -Dsteppe.figures.update} rewrites the quoted values.
+ * Headlines are rounded; comparisons are not, as that would hide small differences. {@code -Dsteppe.figures.update}
+ * rewrites the quoted values.
  */
 final class ReadmeFiguresTest {
     private static final Path README = Path.of("../README.md");
@@ -38,16 +39,19 @@ final class ReadmeFiguresTest {
                 .orElseThrow(() -> new AssertionError("the page has no section " + anchor));
     }
 
-    /** The first value of the quoted row, rounded, with its unit. */
+    /** The first value of the quoted row, with its unit. */
     private static String figure(String page, MatchResult quote) {
         String start = "| " + quote.group(4) + " | ";
-        String cell = section(page, quote.group(3))
+        return section(page, quote.group(3))
                 .lines()
                 .filter(line -> line.startsWith(start))
                 .map(line -> line.substring(start.length(), line.indexOf(" |", start.length())))
                 .findFirst()
                 .orElseThrow(() -> new AssertionError("section " + quote.group(3) + " has no row " + quote.group(4)));
-        return NUMBER.matcher(cell)
+    }
+
+    private static String rounded(String figure) {
+        return NUMBER.matcher(figure)
                 .replaceFirst(number -> NumberFormat.getInstance(Locale.US)
                         .format(new BigDecimal(number.group().replace(",", "")).round(TWO_DIGITS)));
     }
@@ -61,10 +65,14 @@ final class ReadmeFiguresTest {
     }
 
     @Test
-    void eachQuotedFigureIsThatOfThePageRoundedToTwoDigits() throws IOException {
+    void eachQuotedFigureIsThatOfThePage() throws IOException {
         String page = Files.readString(PAGE);
         String readme = Files.readString(README);
-        String expected = QUOTE.matcher(readme).replaceAll(quote -> "[" + figure(page, quote) + "$2");
+        String headlines = section(readme, "speed");
+        String expected = QUOTE.matcher(readme).replaceAll(quote -> {
+            String figure = figure(page, quote);
+            return "[" + (headlines.contains(quote.group()) ? rounded(figure) : figure) + "$2";
+        });
         if (System.getProperty("steppe.figures.update") != null) {
             Files.writeString(README, expected);
         }
