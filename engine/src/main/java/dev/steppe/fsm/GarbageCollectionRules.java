@@ -107,8 +107,9 @@ public final class GarbageCollectionRules {
                     || (state.follows(ApplyRule.ONLY_CHANGED_WORK_REPEATS)
                             && runOf(job).isRecorded());
         }
-        boolean isDone =
-                runsToCompletion ? isObsolete(row, job) : isNeverRescheduled(row, group) && !isCountedCanary(row, job);
+        boolean isDone = runsToCompletion
+                ? isObsolete(row, job)
+                : isNeverRescheduled(row, group) && !isCountedCanary(row, job) && !hasUnsettledSuccessor(row);
         boolean isCounted = state.follows(ApplyRule.COUNTED_FAILURES_STAY) && isCountedFailure(row);
         if (!isDone || isCounted || Losses.isGivenUp(job, row) || awaitsReplacement(row) || hasLeftData(row)) {
             return false;
@@ -141,6 +142,19 @@ public final class GarbageCollectionRules {
                 ? null
                 : state.evaluation(history.followUpEvalId());
         return followUp != null && !followUp.status().isTerminal();
+    }
+
+    /**
+     * Whether it has left by a drain or a move, and its successor is live but not healthy. Only this row shows that the
+     * successor counts against the job's budget for disruption.
+     */
+    private boolean hasUnsettledSuccessor(Allocation row) {
+        AllocationId nextId = row.history().next();
+        if (nextId == null || !row.status().cause().movesWork() || !state.follows(ApplyRule.MOVES_SECURE_SUCCESSORS)) {
+            return false;
+        }
+        Allocation next = state.allocation(nextId);
+        return next != null && !next.isTerminal() && next.status().health() != Allocation.Health.HEALTHY;
     }
 
     /**

@@ -127,10 +127,12 @@ public final class DisruptionBudget {
             return false;
         }
         AllocationId previousId = row.previous();
-        Allocation previous = previousId == null ? null : state.allocation(previousId);
-        return previous != null
-                && (previous.status().cause() == StopCause.MOVED
-                        || (active != null && row.origin().deploymentId() == active.id()));
+        if (previousId == null) {
+            return false;
+        }
+        Allocation previous = state.allocation(previousId);
+        return (previous != null && previous.status().cause() == StopCause.MOVED)
+                || (active != null && row.origin().deploymentId() == active.id());
     }
 
     /** Its client is back, and a planner is about to stop either it or its replacement: the two count as one. */
@@ -205,15 +207,15 @@ public final class DisruptionBudget {
     }
 
     /**
-     * Whether the outdated allocation has come by a drain or a move, or may have as its predecessor is collected, and
-     * is not healthy. An update replaces such allocations first, which counts them against its limit without waiting
-     * for them.
+     * Whether the outdated allocation has come by a drain or a move, and is not healthy. An update replaces such
+     * allocations first, which counts them against its limit without waiting for them. Garbage collection keeps their
+     * predecessors.
      */
     static boolean isUnsettledSuccessor(AllocationColumns allocations, int position) {
         AllocationId previousId = allocations.status(position).health() == Health.HEALTHY
                 ? null
                 : allocations.row(position).previous();
         Allocation previous = previousId == null ? null : allocations.find(previousId);
-        return previous == null ? previousId != null : previous.status().cause().movesWork();
+        return previous != null && previous.status().cause().movesWork();
     }
 }

@@ -101,24 +101,66 @@ final class MoveBudgetTest extends MoveScene {
         assertEquals(4, on("d").size());
     }
 
-    @Test
-    void replacesAnUnhealthySuccessorFirstAlsoWhenItsPredecessorIsCollected() {
-        adopt(rolling(100, 1), "a", "a", "a", "b");
-        Allocation predecessor = live("web", 3);
-        manual.must(engine().move(predecessor.id(), "d"));
-        manual.report(
-                List.of(predecessor),
-                id -> new AllocationReport(id, Allocation.ClientStatus.COMPLETE, Allocation.Health.UNKNOWN));
-        manual.report(
-                on("d"), id -> new AllocationReport(id, Allocation.ClientStatus.RUNNING, Allocation.Health.UNHEALTHY));
+    private void report(Allocation row, Allocation.ClientStatus status, Allocation.Health health) {
+        manual.report(List.of(row), id -> new AllocationReport(id, status, health));
+    }
+
+    private void collectLater() {
         idle(Duration.ofHours(2));
         assertTrue(engine().collect());
         idle(Duration.ofSeconds(5));
-        assertNull(engine().view().allocation(predecessor.id()).orElse(null));
+    }
+
+    /** Returns the predecessor, which has ended. */
+    private Allocation moveToAnUnhealthySuccessor(int ordinal) {
+        Allocation predecessor = live("web", ordinal);
+        manual.must(engine().move(predecessor.id(), "d"));
+        report(predecessor, Allocation.ClientStatus.COMPLETE, Allocation.Health.UNKNOWN);
+        report(live("web", ordinal), Allocation.ClientStatus.RUNNING, Allocation.Health.UNHEALTHY);
+        return predecessor;
+    }
+
+    @Test
+    void replacesAnUnhealthySuccessorFirstAlsoAfterACollection() {
+        adopt(rolling(100, 1), "a", "a", "a", "b");
+        Allocation predecessor = moveToAnUnhealthySuccessor(3);
+        collectLater();
 
         manual.submit(rolling(200, 1));
 
         assertEquals(3, healthyCount());
+        collectLater();
+        assertNull(engine().view().allocation(predecessor.id()).orElse(null));
+    }
+
+    @Test
+    void doesNotTakeARescheduledAllocationForASuccessorAfterACollection() {
+        adopt(rolling(100, 1), "a", "a", "a", "b");
+        moveToAnUnhealthySuccessor(3);
+        Allocation failed = live("web", 0);
+        report(failed, Allocation.ClientStatus.FAILED, Allocation.Health.UNKNOWN);
+        idle(Duration.ofMinutes(5));
+        Allocation rescheduled = live("web", 0);
+        report(rescheduled, Allocation.ClientStatus.RUNNING, Allocation.Health.UNKNOWN);
+        collectLater();
+        assertNull(engine().view().allocation(failed.id()).orElse(null));
+
+        manual.submit(rolling(200, 1));
+
+        assertEquals(rescheduled.id(), live("web", 0).id());
+        assertEquals(200, live("web", 3).resources().cpuMhz());
+    }
+
+    @Test
+    void letsADrainWaitForAnUnhealthySuccessorAlsoAfterACollection() {
+        adopt(single("web", 2, task()), "a", "b");
+        moveToAnUnhealthySuccessor(0);
+        collectLater();
+
+        manual.must(engine().drain("b", DrainSpec.withoutDeadline()));
+        idle(Duration.ofSeconds(20));
+
+        assertEquals(1, on("b").size());
     }
 
     @Test
