@@ -232,7 +232,7 @@ final class CapacityMatcher {
         }
         reservations.onAllocation(now, ordinal, isNew, hasFreed);
         Waiter waiter = isNew ? waiters.get(now.job()) : null;
-        ClaimTable.Grant grant = waiter == null ? null : claims.consume(waiter, ordinal, now.group());
+        ClaimTable.Grant grant = waiter == null ? null : claims.consume(waiter, ordinal, now);
         if (grant != null) {
             offers.count(grant.demand, ordinal, -1); // The view counts the allocation from now on.
         }

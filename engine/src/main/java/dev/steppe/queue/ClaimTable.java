@@ -8,6 +8,7 @@ import dev.steppe.planner.NodeClaim.Reservation;
 import dev.steppe.planner.Precedence;
 import dev.steppe.planner.Promise;
 import dev.steppe.planner.QueuePosition;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -112,7 +113,7 @@ final class ClaimTable {
     /**
      * Whether the node may have more than the waiter's planner found; through ended claims only if {@code mayRetry}.
      */
-    boolean isNewTo(Waiter waiter, Claims failedUnder, int ordinal, boolean mayRetry) {
+    boolean isNewTo(Waiter waiter, Claims failedUnder, int ordinal, boolean mayRetry, StateView view) {
         if (freedIndex(ordinal) > failedUnder.viewIndex()) {
             return true;
         }
@@ -122,8 +123,7 @@ final class ClaimTable {
         }
         // While the jobs ahead have all that they had, another attempt would fail as the last one did.
         for (NodeClaim.Grant earlier : then.grants()) {
-            if (earlier.position().isBefore(waiter.position)
-                    && grantedTo(earlier.job(), ordinal) < then.grantedTo(earlier.job())) {
+            if (earlier.position().isBefore(waiter.position) && !isStillGranted(earlier.job(), then, ordinal, view)) {
                 return true;
             }
         }
@@ -168,10 +168,21 @@ final class ClaimTable {
         return isEqual;
     }
 
-    private int grantedTo(JobKey job, int ordinal) {
-        return grantsOn(ordinal).stream()
-                .mapToInt(grant -> grant.demand.waiter.job.equals(job) ? grant.count : 0)
-                .sum();
+    /** The count alone does not tell: the job may now have grants for a smaller group or version. */
+    private boolean isStillGranted(JobKey job, NodeClaim then, int ordinal, StateView view) {
+        int count = 0;
+        NodeAmounts amounts = NodeAmounts.NONE;
+        for (Grant grant : grantsOn(ordinal)) {
+            if (grant.demand.waiter.job.equals(job)) {
+                count += grant.count;
+                amounts = amounts.plus(grant.amounts(view));
+            }
+        }
+        NodeAmounts earlier = NodeAmounts.NONE;
+        for (NodeClaim.Grant grant : then.grants()) {
+            earlier = grant.job().equals(job) ? earlier.plus(grant.amounts()) : earlier;
+        }
+        return count >= then.grantedTo(job) && amounts.includes(earlier);
     }
 
     List<Grant> grantsOn(int ordinal) {
@@ -192,15 +203,18 @@ final class ClaimTable {
 
     /** An allocation of the waiter was placed on the node; returns the grant that it has used up, if any. */
     @Nullable
-    Grant consume(Waiter waiter, int ordinal, String group) {
+    Grant consume(Waiter waiter, int ordinal, AllocationCursor placed) {
         for (Grant grant : grantsOn(ordinal)) {
             Demand.Needs needs = grant.demand.needs;
             if (grant.demand.waiter.equals(waiter)
                     && grant.count > 0
                     && needs != null
-                    && needs.group().name().equals(group)) {
+                    && needs.group().name().equals(placed.group())) {
                 grant.count--;
                 changed.set(ordinal);
+                if (!placed.origin().isOf(needs.version())) {
+                    offered.set(ordinal); // Another version of the job may need less than was granted.
+                }
                 return grant;
             }
         }

@@ -206,7 +206,7 @@ final class NodeOffering implements Supply {
                     || !parts.accounts().isContended(waiter);
         }
         boolean mayRetry = !parts.accounts().isContended(waiter);
-        return parts.claims().isNewTo(waiter, failedUnder, ordinal, mayRetry)
+        return parts.claims().isNewTo(waiter, failedUnder, ordinal, mayRetry, view)
                 || parts.accounts().areNewTo(waiter, failedUnder, mayRetry, nowMs);
     }
 

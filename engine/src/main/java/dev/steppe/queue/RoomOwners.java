@@ -106,7 +106,7 @@ final class RoomOwners {
     /** These jobs need no grant, so an attempt without a share counts too. */
     private boolean isNewTo(Waiter waiter, int ordinal) {
         Claims attempted = waiter.attemptedUnder;
-        return attempted == null || parts.claims().isNewTo(waiter, attempted, ordinal, true);
+        return attempted == null || parts.claims().isNewTo(waiter, attempted, ordinal, true, parts.view());
     }
 
     /** Whether a job that runs on every node is missing on this one, and its amounts fit if moves hold nothing. */

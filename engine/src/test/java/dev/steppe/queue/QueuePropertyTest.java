@@ -4,6 +4,7 @@ import static dev.steppe.queue.QueueActions.assign;
 import static dev.steppe.queue.QueueActions.event;
 import static dev.steppe.queue.QueueActions.limit;
 import static dev.steppe.queue.QueueActions.preempt;
+import static dev.steppe.queue.QueueActions.race;
 import static dev.steppe.queue.QueueActions.register;
 import static dev.steppe.queue.QueueActions.reserve;
 import static dev.steppe.queue.QueueActions.setEligible;
@@ -161,6 +162,18 @@ final class QueuePropertyTest {
                 register("n1", 6, "r1", 0),
                 step(1, 2, 0),
                 reserve(9_999, false));
+    }
+
+    @Example
+    void wakesAJobForWhatASmallerVersionLeavesOfAGrant() {
+        play(
+                race(register("n0", 3, "r0", 0)),
+                submit("a", "j7", 30, false, 0, plain(2, 3)),
+                REST,
+                submit("a", "j6", 30, false, 0, plain(1, 1), plain(1, 1)),
+                submit("a", "j7", 30, false, 0, plain(1, 1), plain(1, 1)),
+                step(0, 1),
+                race(endOf("j7")));
     }
 
     @Example

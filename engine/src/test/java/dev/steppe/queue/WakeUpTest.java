@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ReportAllocations.Report;
+import dev.steppe.feasible.PluginChecks;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.Job;
@@ -19,9 +20,12 @@ import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
+import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.volume.Volume;
+import dev.steppe.planner.Claims;
 import dev.steppe.planner.EngineWorld;
 import dev.steppe.reconcile.JobFixture;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
@@ -89,6 +93,29 @@ final class WakeUpTest {
         world.apply(new Command.StopJob(other.key()));
         respondToAll();
         assertEquals(1, world.live(larger.key().id()).get(0).origin().jobVersion());
+    }
+
+    @Test
+    void wakesAJobThatFailedBehindAGrantWhichHasShrunkSince() {
+        world.register(QueueWorld.node("n1", 3));
+        world.run(QueueWorld.batch("old", 1, 3), QueueWorld.batch("ahead", 1, 3), QueueWorld.batch("behind", 1, 1));
+        Evaluation ahead = world.blocked().get(0);
+        Evaluation behind = world.blocked().get(1);
+        world.end(world.live("old").get(0));
+        List<Long> woken = new ArrayList<>();
+        JobQueue queue = new JobQueue(woken::add, PluginChecks.installed());
+        queue.reset(world.view());
+        queue.add(ahead, null, null, 0);
+        Claims wholeNode = queue.dispatch(0).claims();
+        world.submit(QueueWorld.batch("ahead", 1, 1));
+        queue.onView(world.view());
+        queue.add(ahead, null, null, 0);
+        queue.dispatch(0);
+
+        queue.add(behind, null, wholeNode, 0);
+        queue.dispatch(0);
+
+        assertEquals(List.of(ahead.id(), ahead.id(), behind.id()), woken);
     }
 
     private static TaskGroup withCpu(int cpuMhz) {
