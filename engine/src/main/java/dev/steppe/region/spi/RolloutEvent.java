@@ -61,7 +61,8 @@ public sealed interface RolloutEvent {
     /**
      * A deployment of a rollout changed in the own region. After a start this event also comes for each open
      * deployment, and for each that is its job's newest and failed or was stopped: other regions may still have to
-     * react to it. The view is committed and applied.
+     * react to it. The view is committed and applied. A job can have two open deployments, one running and one pending,
+     * and each has its own events.
      */
     record Changed(RegionView view) implements RolloutEvent {}
 

@@ -69,10 +69,10 @@ final class AllAtOnceWatcher implements RolloutWatcher {
     private final ArrayDeque<RolloutIntent> waiting = new ArrayDeque<>();
     /** Registrations by the request that they wait for. */
     private final TreeMap<Long, Registration> registrations = new TreeMap<>();
-    /** Open deployments of this region by job. */
-    private final TreeMap<String, Deployment> own = new TreeMap<>();
-    /** Jobs by the look that shows whether another region has started. */
-    private final TreeMap<Long, String> looks = new TreeMap<>();
+    /** Open deployments of this region by id. A job has two while a version waits behind one that still deploys. */
+    private final TreeMap<Long, Deployment> own = new TreeMap<>();
+    /** Ids of deployments by the look that shows whether another region has started. */
+    private final TreeMap<Long, Long> looks = new TreeMap<>();
 
     private String region = "";
     private long term;
@@ -129,9 +129,9 @@ final class AllAtOnceWatcher implements RolloutWatcher {
     }
 
     private void looked(Looked looked) {
-        String job = looks.remove(looked.requestId());
-        if (job != null) {
-            follow(own.get(job), looked);
+        Long deploymentId = looks.remove(looked.requestId());
+        if (deploymentId != null) {
+            follow(own.get(deploymentId), looked);
             return;
         }
         Registration registration = registrations.remove(looked.requestId());
@@ -226,11 +226,15 @@ final class AllAtOnceWatcher implements RolloutWatcher {
 
     private void changed(RegionView view) {
         Deployment deployment = view.deployment();
-        if (deployment == null || deployment.status().isTerminal()) {
-            own.remove(view.job().toString());
+        if (deployment == null) {
+            own.values().removeIf(open -> open.job().equals(view.job()));
             return;
         }
-        own.put(view.job().toString(), deployment);
+        if (deployment.status().isTerminal()) {
+            own.remove(deployment.id());
+            return;
+        }
+        own.put(deployment.id(), deployment);
         if (deployment.status() == DeploymentStatus.BLOCKED) {
             move(deployment, RolloutVerb.UNBLOCK, StatusReason.NONE);
         }
@@ -272,10 +276,10 @@ final class AllAtOnceWatcher implements RolloutWatcher {
     public void onTime(long nowMs, IntentSink intents) {
         if (nowMs >= nextMs) {
             nextMs = nowMs + REPEAT_MS;
-            own.forEach((job, deployment) -> {
+            own.forEach((deploymentId, deployment) -> {
                 RolloutMembership rollout = deployment.membership();
                 if (deployment.status() == DeploymentStatus.PENDING && rollout != null) {
-                    looks.put(++lastId, job);
+                    looks.put(++lastId, deploymentId);
                     waiting.add(
                             new RolloutIntent.Look(lastId, deployment.job(), rollout.rolloutId(), rollout.regions()));
                 } else if (deployment.status() == DeploymentStatus.BLOCKED) {
