@@ -33,6 +33,8 @@ final class FaultInjector {
     private final int callsAfterCount;
     private final List<PartitionShape> shapes;
     private int partitionCount;
+    /** The network during the current strike. */
+    private Impairment network = Impairment.NONE;
 
     /** The kinds of faults. */
     enum Strike {
@@ -91,11 +93,12 @@ final class FaultInjector {
         while (!left.isEmpty()) {
             Strike strike = left.remove(random.below(left.size()));
             if (random.hits(300)) {
-                Impairment bad = new Impairment(millis(0, 15), 0, random.between(30_000, 300_000), -1, End.CLOSE);
-                group.proxies().forEach(proxy -> proxy.impose(new Impairments(bad, bad)));
+                network = new Impairment(millis(0, 15), 0, random.between(30_000, 300_000), -1, End.CLOSE);
+                group.proxies().forEach(proxy -> proxy.impose(new Impairments(network, network)));
                 group.tally().met("struck over a bad network");
             }
             carryOut(strike);
+            network = Impairment.NONE;
             group.proxies().forEach(FaultProxy::heal);
             group.tally().met(strike.name());
             awaitResponses(strike);
@@ -377,7 +380,7 @@ final class FaultInjector {
                 return false;
             });
         } catch (ConditionTimeoutException | AssertionError failure) {
-            throw new AssertionError("waited in vain for " + what + states(), failure);
+            throw new AssertionError("waited in vain for " + what + " over " + network + states(), failure);
         }
     }
 

@@ -283,6 +283,13 @@ final class Progress {
         return streaming && hasLost && nowNs - progressNs >= stallNs;
     }
 
+    /** Lets the transfer of a snapshot conclude from the timed round, if it is confirmed, that its chunk was lost. */
+    void detectLostChunk(long nowNs, long stallNs) {
+        if (timedRoundId != 0 && confirmedRoundId >= timedRoundId) {
+            transfer.roundConfirmed(timedNs, nowNs, stallNs);
+        }
+    }
+
     /**
      * Whether the follower counts and has stored everything that was committed when the latest round that it confirmed
      * in time started.

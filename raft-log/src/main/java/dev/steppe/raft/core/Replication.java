@@ -35,6 +35,7 @@ final class Replication {
         if (progress.isStalled(nowNs, stallNs())) {
             progress.probeFrom(progress.matchIndex() + 1, nowNs);
         }
+        progress.detectLostChunk(nowNs, stallNs());
         // Uses the prefix known to match, so that the follower accepts it whatever is still in flight.
         long prevIndex = progress.isStreaming() ? progress.matchIndex() : progress.nextIndex() - 1;
         newRequest(progress, prevIndex, output).round(roundId);

@@ -8,6 +8,10 @@ package dev.steppe.raft.core;
  *
  * <p>The time-out for a reply adapts to the link: at least twice what the previous chunk took, and doubled after each
  * repetition. Otherwise the repetitions would saturate a link that needs longer than the time-out for one chunk.
+ *
+ * <p>A chunk that was lost also took long, so time alone would double the time-out with each loss. But a link keeps the
+ * order of its messages: once the follower confirms a later round, the chunk is no longer on the link, and the time of
+ * the previous chunk stops delaying its repetition.
  */
 final class SnapshotTransfer {
     private static final int WAIT_MAX_STALLS = 8;
@@ -30,6 +34,8 @@ final class SnapshotTransfer {
     private long lastReplyNs;
     /** When the follower last advanced, or the transfer began. */
     private long advancedNs;
+    /** From when the chunk in flight counts as lost, since a later round has arrived; otherwise unreachable. */
+    private long lostNs = Long.MAX_VALUE;
 
     SnapshotTransfer copy() {
         SnapshotTransfer copy = new SnapshotTransfer();
@@ -44,6 +50,7 @@ final class SnapshotTransfer {
         copy.firstSentNs = firstSentNs;
         copy.lastReplyNs = lastReplyNs;
         copy.advancedNs = advancedNs;
+        copy.lostNs = lostNs;
         return copy;
     }
 
@@ -91,6 +98,7 @@ final class SnapshotTransfer {
         firstSentNs = 0;
         lastReplyNs = 0;
         advancedNs = 0;
+        lostNs = Long.MAX_VALUE;
     }
 
     /** Whether the follower has accepted chunks of it, in this incarnation or the one before. */
@@ -126,11 +134,22 @@ final class SnapshotTransfer {
     /**
      * Whether a chunk may be sent: none is in flight, or the last one has not been answered within this link's
      * time-out, which is between {@code stallNs} and {@value #WAIT_MAX_STALLS} times that, or up to
-     * {@value #SILENCE_STALLS} times if the previous chunk was as slow.
+     * {@value #SILENCE_STALLS} times if the previous chunk was as slow and this one may still be on the link.
      */
     boolean isDue(long nowNs, long stallNs) {
         long backOffNs = Math.min(Math.max(stallNs, sentNs - firstSentNs), WAIT_MAX_STALLS * stallNs);
-        return inFlightBytes == 0 || nowNs - sentNs >= Math.max(backOffNs, expectedReplyNs(stallNs));
+        long timeoutNs = nowNs >= lostNs ? backOffNs : Math.max(backOffNs, expectedReplyNs(stallNs));
+        return inFlightBytes == 0 || nowNs - sentNs >= timeoutNs;
+    }
+
+    /**
+     * The follower has confirmed a round that was sent at {@code roundSentNs}. A round may overtake a chunk that the
+     * leader still reads or the follower still stores, so each of the two disks is allowed one stall.
+     */
+    void roundConfirmed(long roundSentNs, long nowNs, long stallNs) {
+        if (inFlightBytes != 0 && roundSentNs - sentNs >= stallNs) {
+            lostNs = Math.min(lostNs, nowNs + stallNs);
+        }
     }
 
     /**
@@ -151,6 +170,7 @@ final class SnapshotTransfer {
         firstSentNs = isRepeated ? firstSentNs : nowNs;
         inFlightBytes = (int) Math.min(chunkMaxBytes, totalBytes - offsetBytes);
         sentNs = nowNs;
+        lostNs = Long.MAX_VALUE;
     }
 
     /** The follower has requested offset {@code nextOffsetBytes}; an implausible offset changes nothing. */
@@ -175,6 +195,7 @@ final class SnapshotTransfer {
         folded = StateHash.fold(StateHash.fold(folded, totalBytes), offsetBytes);
         folded = StateHash.fold(StateHash.fold(folded, inFlightBytes), sentNs);
         folded = StateHash.fold(StateHash.fold(folded, firstSentNs), lastReplyNs);
-        return StateHash.fold(StateHash.fold(folded, advancedNs), (isRepeated ? 1 : 0) + (isWanted ? 2 : 0));
+        folded = StateHash.fold(StateHash.fold(folded, advancedNs), lostNs);
+        return StateHash.fold(folded, (isRepeated ? 1 : 0) + (isWanted ? 2 : 0));
     }
 }

@@ -263,6 +263,7 @@ public final class CoreFields {
                     "SnapshotTransfer.advancedNs",
                     "SnapshotTransfer.sentNs" -> NOW_NS;
             case "SnapshotTransfer.lastReplyNs" -> 0;
+            case "SnapshotTransfer.lostNs" -> Long.MAX_VALUE;
             default -> throw new IllegalStateException(name + " is new: decide in CoreFields what it is without time");
         };
         field.setLong(object, canonicalNs);
