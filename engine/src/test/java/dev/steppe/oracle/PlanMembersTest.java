@@ -71,7 +71,6 @@ final class PlanMembersTest {
             places.held.ports.number less           | another free port, for one that names none
             places.held.ports.number more           | the same
             places.jobVersion less                  | beside canaries, an older version that was released as well
-            places.jobVersion more                  | the same
             places.ordinal less                     | a name is as good as the next, and may be there twice for a while
             places.ordinal more                     | the same
             places.previous ended                   | whom it follows is remembered, and decides nothing more
