@@ -15,7 +15,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
-import java.util.stream.Collectors;
+import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -123,18 +124,9 @@ final class GroupDiskTest {
         children.get(awaitLeader(-1)).awaitAcks(100);
         for (ServerChild child : children) {
             child.pause();
+            Eventually.holdsOnSlowSystem("its last commands", () -> Boolean.parseBoolean(child.statusUnchecked()[7]));
         }
-        Eventually.holdsOnSlowSystem(
-                "all members to hold the same",
-                () -> children.stream()
-                                .map(child -> {
-                                    String[] status = child.statusUnchecked();
-                                    assertFalse(child.words().contains("steppe halts"), child::words);
-                                    return status[3] + " " + status[5] + " " + status[6];
-                                })
-                                .collect(Collectors.toSet())
-                                .size()
-                        == 1);
+        Eventually.holdsOnSlowSystem("all members to apply the same log", this::haveAppliedTheSameLog);
         List<NavigableMap<Long, Long>> windows = new ArrayList<>();
         for (ServerChild child : children) {
             windows.add(child.stop());
@@ -145,6 +137,19 @@ final class GroupDiskTest {
             acknowledged.verify(window);
         }
         SystemTools.print(acknowledged.count() + " acknowledged commands, none lost on any of three members");
+    }
+
+    /** Members are also equal while all await one commit, which the first to be stopped would miss. */
+    private boolean haveAppliedTheSameLog() {
+        Set<String> indexes = new TreeSet<>();
+        Set<String> hashes = new TreeSet<>();
+        for (ServerChild child : children) {
+            String[] status = child.statusUnchecked();
+            assertFalse(child.words().contains("steppe halts"), child::words);
+            indexes.addAll(List.of(status[3], status[5]));
+            hashes.add(status[6]);
+        }
+        return indexes.size() == 1 && hashes.size() == 1;
     }
 
     /** strace that holds a process which runs already; it lets go of it when it is closed. */

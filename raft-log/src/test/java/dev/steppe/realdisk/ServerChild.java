@@ -176,7 +176,7 @@ public final class ServerChild implements AutoCloseable {
         return ackCount.get() >= count;
     }
 
-    /** Words 1 and on: role, term, last, forced and applied index, hash. */
+    /** Words 1 and on: role, term, last, forced and applied index, hash, whether its load has come to rest. */
     public String[] status() throws InterruptedException {
         return request("status");
     }

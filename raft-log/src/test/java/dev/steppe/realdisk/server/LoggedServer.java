@@ -45,10 +45,10 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <p>It says {@code forced INDEX} when its own log has been forced so far, {@code ack INDEX HASH} for each command,
  * from within the call that acknowledges it; {@code full} when a leader refuses a command, {@code space} when one is
  * taken again; {@code read INDEX} for a read while it is full; {@code done} at the end of a script. Under load it hears
- * {@code status}, which it answers with {@code status ROLE TERM LAST FORCED APPLIED HASH}, {@code pause}, which ends
- * the load and is answered alike, {@code stop}, which closes the server and is answered with {@code entry INDEX HASH}
- * for the last commands, and {@code heard} after each {@link #HEARD_STEP} acknowledgements, so that never many of them
- * lie in the pipe unread.
+ * {@code status}, which it answers with {@code status ROLE TERM LAST FORCED APPLIED HASH IDLE}, {@code pause}, which
+ * ends the load and is answered alike, {@code stop}, which closes the server and is answered with {@code entry INDEX
+ * HASH} for the last commands, and {@code heard} after each {@link #HEARD_STEP} acknowledgements, so that never many of
+ * them lie in the pipe unread.
  */
 public final class LoggedServer {
     /** Most commands under way. */
@@ -74,6 +74,9 @@ public final class LoggedServer {
     private final HashedCommands state;
     private final AtomicInteger unheardCount = new AtomicInteger();
     private volatile boolean isPaused;
+    /** The load is paused, and each of its commands has its result. */
+    private volatile boolean isIdle;
+
     private boolean isFull;
 
     private LoggedServer(RaftNode<Long> node, HashedCommands state, int payloadBytes) {
@@ -167,6 +170,7 @@ public final class LoggedServer {
             // A log that was full before it knew accepts no more commands; one more shows whether it is refused.
             boolean isProbeDue = timeout > TIMEOUT && underWay.get() < 2 * WINDOW;
             if (isPaused || unheardCount.get() >= UNHEARD_MAX || (underWay.get() >= WINDOW && !isProbeDue)) {
+                isIdle = isPaused && underWay.get() == 0;
                 timeout++;
                 LockSupport.parkNanos(20_000);
             } else {
@@ -240,7 +244,7 @@ public final class LoggedServer {
         RaftStatus status = node.status();
         RaftStatus.Indexes indexes = status.indexes();
         print("status " + status.role() + " " + status.term() + " " + indexes.lastIndex() + " " + indexes.forcedIndex()
-                + " " + indexes.appliedIndex() + " " + status.stateHash());
+                + " " + indexes.appliedIndex() + " " + status.stateHash() + " " + isIdle);
     }
 
     /** One line, in one write, so that two threads never share one and a death never leaves half of one. */
