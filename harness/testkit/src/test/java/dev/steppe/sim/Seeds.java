@@ -9,9 +9,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 import dev.steppe.sim.SeedOutcome.Failure;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /** Plays seeds of a world. */
 public final class Seeds {
@@ -60,21 +58,6 @@ public final class Seeds {
             }
         }
         return "";
-    }
-
-    /**
-     * Plays seeds until one violates {@code rule}, and returns that rule; otherwise the list of the rules that were
-     * violated. A mistake may break several rules, and which comes first changes with the histories of the seeds.
-     */
-    public static String searchViolation(World<?> world, String rule, long lastSeed, long faultsMs) {
-        SortedSet<String> violated = new TreeSet<>();
-        for (long seed = 1; seed <= lastSeed && !violated.contains(rule); seed++) {
-            Failure failure = world.play(seed, faultsMs).failure();
-            if (failure != null) {
-                violated.add(failure.invariant());
-            }
-        }
-        return violated.contains(rule) ? rule : violated.toString();
     }
 
     /** {@code scene} was read from its text. */

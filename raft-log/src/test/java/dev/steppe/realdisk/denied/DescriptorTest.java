@@ -23,9 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 @StartsProcesses
 final class DescriptorTest {
     private static final String WHY = "Too many open files";
-    /** At one limit, the last descriptor goes to a jar, and the JDK cannot finish its own initialization. */
-    private static final String JDK_CANNOT_START = "InternalError: Error loading java.security file";
-
     private static final int ENOUGH = 400;
 
     private final AcknowledgedEntries acknowledged = new AcknowledgedEntries();
@@ -63,9 +60,7 @@ final class DescriptorTest {
                     ExitMessages.verifyNamed(child);
                     refusedCount += child.words().contains("cannot start: ") ? 1 : 0;
                 }
-                if (child.ackCount() > 0 || !child.words().contains(JDK_CANNOT_START)) {
-                    child.verifyWords();
-                }
+                child.verifyWords();
             }
         }
         assertTrue(refusedCount > 0 && startedCount > 0, refusedCount + " refused, " + startedCount + " started");

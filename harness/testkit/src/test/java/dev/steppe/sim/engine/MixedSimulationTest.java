@@ -64,14 +64,14 @@ class MixedSimulationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"QM1, PL16", "QM2, PL17", "QM3, PL18", "QM4, PL23"})
+    @CsvSource({"QM1, PL16", "QM2, PL17", "QM3, PL18", "QM4, PL13"})
     @Tag("extended")
     void findsKnownMistakes(String mutant, String rule) throws Exception {
-        assertEquals(rule, Mutants.violatedRule(mutant, MixedSimulationTest.class, rule));
+        assertEquals(rule, Mutants.violatedRule(mutant, MixedSimulationTest.class, "100"));
     }
 
-    /** Runs in the program of a mutant. */
-    static String violatedRule(String rule) {
-        return Seeds.searchViolation(EngineSimulation.MIXED, rule, 100, FAULTS_MS);
+    /** The first violation up to this seed. Runs in the program of a mutant. */
+    static String violatedRule(String lastSeed) {
+        return Seeds.firstViolatedRule(List.of(EngineSimulation.MIXED), Long.parseLong(lastSeed), FAULTS_MS);
     }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import dev.steppe.effort.Effort;
 import dev.steppe.sim.Mutants;
 import dev.steppe.sim.Seeds;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -49,11 +50,11 @@ final class PipelineSimulationTest {
     @CsvSource({"WM1, W1", "WM2, W9", "WM3, W9", "WM4, W3", "WM5, W2"})
     @Tag("extended")
     void findsKnownMistakes(String mutant, String rule) throws Exception {
-        assertEquals(rule, Mutants.violatedRule(mutant, PipelineSimulationTest.class, rule));
+        assertEquals(rule, Mutants.violatedRule(mutant, PipelineSimulationTest.class, "300"));
     }
 
-    /** Runs in the program of a mutant. */
-    static String violatedRule(String rule) {
-        return Seeds.searchViolation(PipelineSimulation.WORLD, rule, 300, FAULTS_MS);
+    /** The first violation up to this seed. Runs in the program of a mutant. */
+    static String violatedRule(String lastSeed) {
+        return Seeds.firstViolatedRule(List.of(PipelineSimulation.WORLD), Long.parseLong(lastSeed), FAULTS_MS);
     }
 }
