@@ -157,6 +157,12 @@ final class GangReconciler {
         return row.status().client() == ClientStatus.FAILED && !row.isServerTerminal();
     }
 
+    private static boolean isBeyondCount(Allocation row, JobVersion version) {
+        Allocation.Slot slot = row.slot();
+        return slot.ordinal()
+                >= version.spec().group(slot.group()).map(TaskGroup::count).orElse(0);
+    }
+
     private static boolean hangs(Allocation row) {
         return row.status().overdue() && row.status().cause() == StopCause.HUNG;
     }
@@ -227,10 +233,7 @@ final class GangReconciler {
                 return false;
             }
             // The reconciler stops a surplus, but only ignores what has ended beyond the count of a batch job.
-            int count =
-                    job.spec().group(row.slot().group()).map(TaskGroup::count).orElse(0);
-            return row.slot().ordinal() < count
-                    || !(isGivenUp || job.spec().type().runsToCompletion());
+            return !isBeyondCount(row, job) || !(isGivenUp || job.spec().type().runsToCompletion());
         }
 
         /** Whether it hangs or has been lost too often, or will be by these changes. */
@@ -313,7 +316,18 @@ final class GangReconciler {
                     || (isUnplanned
                             && ended.modifyIndex() > oldest.createIndex()
                             && ended.equals(holders.get(ended.slot()))
-                            && placedNames.contains(ended.slot()));
+                            && placedNames.contains(ended.slot())
+                            && !wasPlacedWithout(oldest, ended));
+        }
+
+        /**
+         * Whether the gang has started again since {@code ended} was placed, in a version without that name. The row's
+         * last change does not show this, as a client may report the end of an evicted member at any time.
+         */
+        private boolean wasPlacedWithout(Allocation oldest, Allocation ended) {
+            Allocation.Origin origin = oldest.origin();
+            JobVersion version = view.jobVersion(job.key(), origin.jobCreateIndex(), origin.jobVersion());
+            return version != null && oldest.createIndex() > ended.createIndex() && isBeyondCount(ended, version);
         }
 
         /** Lost members are stopped as such, and a disconnected one that must not be replaced is left alone. */

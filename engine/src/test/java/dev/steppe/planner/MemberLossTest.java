@@ -282,4 +282,23 @@ final class MemberLossTest {
         region.nodes(16);
         assertChanges("place 0, place 1, place 2");
     }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SERVICE", "BATCH"})
+    void aLateEndOfAnEvictedMemberDoesNotRestartTheGangThatGrowsAgain(JobType type) {
+        Job whole = RESTARTING.withType(type);
+        region.allowPreemption();
+        region.nodes(2, 2, 2);
+        members = region.run(whole);
+        region.run(batch("urgent", 90, 3, 2));
+        region.nodes(2);
+        region.world.submit(each(whole, group -> group.withCount(1)));
+        assertChanges("place 0");
+        region.world.submit(whole);
+        assertChanges("");
+        region.report(members.get(1), ClientStatus.FAILED);
+        assertChanges("");
+        region.nodes(16);
+        assertChanges("place 1, place 2");
+    }
 }
