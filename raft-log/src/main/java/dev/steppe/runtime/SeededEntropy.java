@@ -2,6 +2,8 @@ package dev.steppe.runtime;
 
 import dev.steppe.base.Api;
 import dev.steppe.base.Entropy;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.security.SecureRandom;
 import java.util.SplittableRandom;
 
@@ -19,9 +21,20 @@ public final class SeededEntropy implements Entropy {
         this.random = random;
     }
 
-    /** Seeded from the platform's secure source. For jitter and identities, not for secrets. */
+    /**
+     * Seeded from the platform's secure source. For jitter and identities, not for secrets.
+     *
+     * @throws UncheckedIOException if the JDK cannot read the files of that source, as when no descriptor is left
+     */
     public static SeededEntropy fromSystem() {
-        return new SeededEntropy(new SecureRandom().nextLong());
+        try {
+            return new SeededEntropy(new SecureRandom().nextLong());
+        } catch (InternalError unreadable) {
+            // This is how the JDK reports a file that it cannot open; the JVM itself is intact.
+            String message = "cannot seed random numbers (" + unreadable.getMessage() + "): raise the limit of open"
+                    + " files, or check the JDK in " + System.getProperty("java.home");
+            throw new UncheckedIOException(message, new IOException(message, unreadable.getCause()));
+        }
     }
 
     @Override
