@@ -30,13 +30,18 @@ import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** All members of a Steppe group in this process: TCP over loopback, real files, and a client at the leader. */
+/**
+ * All members of a Steppe group in this process: TCP over loopback, real files, and a client at the leader. After an
+ * election the client proposes its unanswered commands again, so the election counts in their latencies.
+ */
 public final class SteppeGroup implements GroupUnderLoad {
     private static final long ELECTION_MAX_NS = TimeUnit.SECONDS.toNanos(30);
     private static final RaftConfig.Limits LIMITS = new RaftConfig.Limits(64 << 20, 64 << 10, 4 << 20, 8 << 20);
@@ -50,13 +55,15 @@ public final class SteppeGroup implements GroupUnderLoad {
     private final List<TcpLoops> loops = new ArrayList<>();
     private final HaltSwitch haltSwitch = HaltSwitch.process();
     private final Waiting[] waiting = new Waiting[ClosedLoop.IN_FLIGHT_MAX];
+    private final Queue<Waiting> unanswered = new ConcurrentLinkedQueue<>();
     private final String description;
     private RaftNode<Boolean> leader;
 
     /** A proposal in flight; reused when its sequence number comes round. */
-    private static final class Waiting implements ProposalListener<Boolean> {
+    private final class Waiting implements ProposalListener<Boolean> {
         private final Acks acks;
         private long sequence;
+        private int lengthBytes;
 
         Waiting(Acks acks) {
             this.acks = acks;
@@ -69,12 +76,12 @@ public final class SteppeGroup implements GroupUnderLoad {
 
         @Override
         public void onLost(String reason) {
-            throw new IllegalStateException("a command was lost under load: " + reason);
+            unanswered.add(this);
         }
 
         @Override
         public void onUnknown(String reason) {
-            // At the end of the run, when the client no longer waits.
+            unanswered.add(this);
         }
     }
 
@@ -178,11 +185,28 @@ public final class SteppeGroup implements GroupUnderLoad {
         long sequence = buffer.getLong(offset, ByteOrder.LITTLE_ENDIAN);
         Waiting listener = waiting[(int) (sequence & MASK)];
         listener.sequence = sequence;
+        listener.lengthBytes = lengthBytes;
         ProposeVerdict verdict = leader.propose(buffer, offset, lengthBytes, listener);
         if (verdict == ProposeVerdict.NOT_LEADER) {
             leader = awaitLeader();
         }
         return verdict == ProposeVerdict.ACCEPTED;
+    }
+
+    /** Proposes an unanswered command again, with zeros after its sequence number. */
+    @Override
+    public int poll() {
+        Waiting proposal = unanswered.peek();
+        if (proposal == null) {
+            return 0;
+        }
+        UnsafeBuffer command = new UnsafeBuffer(new byte[proposal.lengthBytes]);
+        command.putLong(0, proposal.sequence, ByteOrder.LITTLE_ENDIAN);
+        if (!offer(command, 0, command.capacity())) {
+            return 0;
+        }
+        unanswered.remove();
+        return 1;
     }
 
     @Override
@@ -199,6 +223,13 @@ public final class SteppeGroup implements GroupUnderLoad {
     public void close() {
         nodes.forEach(RaftNode::close);
         loops.forEach(TcpLoops::close);
+    }
+
+    /** Counts a leader that has not yet learnt of its successor too. */
+    long leaderCount() {
+        return nodes.stream()
+                .filter(node -> node.status().role() == RaftStatus.Role.LEADER)
+                .count();
     }
 
     private RaftNode<Boolean> awaitLeader() {
