@@ -9,7 +9,8 @@ import java.util.concurrent.locks.LockSupport;
 /**
  * Lets a server stop without leaving the outcome of a write in doubt. It first fails the probes of other agents, which
  * then choose another server. It next begins no further request, and waits for the responses to the writes that it has
- * begun. Reads are not awaited, since their senders can repeat them. Any thread.
+ * begun. The sender of a read can repeat it until it has relayed a part of the response, so a read is awaited only if
+ * its response comes in parts and has begun. Any thread.
  */
 public final class RequestDrain {
     /** A write that cannot be repeated follows its probe at once; this is the time for it to arrive. */
@@ -18,6 +19,8 @@ public final class RequestDrain {
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(2);
 
     private final AtomicInteger openWriteCount = new AtomicInteger();
+    private final AtomicInteger openStreamCount = new AtomicInteger();
+    private volatile long lastStreamNs;
     private volatile long lastProbeNs = System.nanoTime() - AFTER_PROBE_NS;
     private volatile boolean acceptsProbes = true;
     private volatile boolean acceptsRequests = true;
@@ -39,15 +42,33 @@ public final class RequestDrain {
         return acceptsRequests;
     }
 
-    /** Blocks until the server can close; begun writes get {@code writesMaxMs}. An interrupt ends the wait. */
-    public void await(long writesMaxMs) {
+    /** Whether an open response may begin to be sent in parts. If not, the caller closes its connection. */
+    boolean admitsStream(HttpServerRequest request) {
+        if (!request.method().equals(HttpMethod.GET)) {
+            return true; // Awaited as a write.
+        }
+        lastStreamNs = System.nanoTime();
+        openStreamCount.incrementAndGet();
+        request.response().endHandler(ended -> openStreamCount.decrementAndGet());
+        return acceptsRequests;
+    }
+
+    /**
+     * Blocks until the server can close. An interrupt ends the wait.
+     *
+     * @param writesMaxMs the time for begun writes, from now on
+     * @param streamsMaxMs the time for responses in parts, from the start of the latest; some never end
+     */
+    public void await(long writesMaxMs, long streamsMaxMs) {
         acceptsProbes = false;
         while (isBefore(lastProbeNs + AFTER_PROBE_NS)) {
             LockSupport.parkNanos(POLL_NS);
         }
         acceptsRequests = false;
         long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(writesMaxMs);
-        while (openWriteCount.get() > 0 && isBefore(deadlineNs)) {
+        long streamsMaxNs = TimeUnit.MILLISECONDS.toNanos(streamsMaxMs);
+        while ((openWriteCount.get() > 0 && isBefore(deadlineNs))
+                || (openStreamCount.get() > 0 && isBefore(lastStreamNs + streamsMaxNs))) {
             LockSupport.parkNanos(POLL_NS);
         }
     }

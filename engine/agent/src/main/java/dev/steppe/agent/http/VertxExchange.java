@@ -50,6 +50,7 @@ final class VertxExchange implements Exchange, Stream {
     private final Context context;
     private final MemoryBudget budget;
     private final HttpMeter meter;
+    private final RequestDrain drain;
     private final long startNs = System.nanoTime();
     private final AtomicBoolean answered = new AtomicBoolean();
     private final AtomicBoolean isClosed = new AtomicBoolean();
@@ -61,8 +62,9 @@ final class VertxExchange implements Exchange, Stream {
     private volatile @Nullable Upload upload;
     private volatile @Nullable Principal client;
 
-    VertxExchange(HttpServerRequest request, Context context, MemoryBudget budget, HttpMeter meter) {
-        this.meter = meter;
+    VertxExchange(HttpServerRequest request, Context context, MemoryBudget budget, OpenConnections connections) {
+        meter = connections.meter();
+        drain = connections.drain();
         this.request = request;
         response = request.response();
         this.context = context;
@@ -165,6 +167,11 @@ final class VertxExchange implements Exchange, Stream {
             // Only a large one: small leases of responses can always be revoked, so there is room for the refusal.
             deliver(Response.text(
                     UNAVAILABLE, "the server has no memory for this response while it sends others: try again"));
+            return;
+        }
+        if (isLarge && !drain.admitsStream(request)) {
+            lease.release();
+            disconnect();
             return;
         }
         HttpMeter.Kind kind = HttpMeter.Kind.of(request.method().name(), request.query());
@@ -288,12 +295,14 @@ final class VertxExchange implements Exchange, Stream {
         answered.set(true);
         meter.onResponse(HttpMeter.Kind.STREAM, HttpStatus.OK, 0);
         onLoop(() -> {
-            if (isOpen()) {
+            if (!isOpen()) {
+                releaseRequest();
+            } else if (drain.admitsStream(request)) {
                 headers.forEach(response::putHeader);
                 response.setChunked(!response.headers().contains("Content-Length"))
                         .putHeader("Content-Type", contentType);
             } else {
-                releaseRequest();
+                disconnect();
             }
         });
         return this;

@@ -187,7 +187,7 @@ public final class VertxHttpServer implements HttpServer {
                 return;
             }
             VertxExchange exchange =
-                    new VertxExchange(request, loops.getOrCreateContext(), binding.responses(), connections.meter());
+                    new VertxExchange(request, loops.getOrCreateContext(), binding.responses(), connections);
             if (refused.contains(request.connection())) {
                 exchange.respondAndClose(TOO_MANY_REQUESTS, connections.message() + ": close one, and try again");
                 return;

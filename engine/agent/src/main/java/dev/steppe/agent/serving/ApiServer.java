@@ -90,6 +90,9 @@ public final class ApiServer implements AutoCloseable {
     private static final int HELD_MAX = 20_000;
     private static final long STOP_WAIT_MAX_MS = 5_000;
 
+    /** Enough for a file or a long list. Short, since a followed log uses it up. */
+    private static final long STREAM_WAIT_MAX_MS = 1_000;
+
     private static final long PROBLEM_LOG_SECONDS = 5;
 
     private final FeedExecutor feeds = new FeedExecutor();
@@ -296,7 +299,7 @@ public final class ApiServer implements AutoCloseable {
     /** Finishes the writes that have begun, and ends every connection, blocking query and thread. */
     @Override
     public void close() {
-        connections.drain().await(STOP_WAIT_MAX_MS);
+        connections.drain().await(STOP_WAIT_MAX_MS, STREAM_WAIT_MAX_MS);
         servers.values().forEach(HttpServer::close);
         VertxHttpServer.close(loops);
         identities.close();

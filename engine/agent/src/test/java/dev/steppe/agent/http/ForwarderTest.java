@@ -11,6 +11,7 @@ import dev.steppe.agent.http.Forwarder.Terms;
 import dev.steppe.agent.http.HttpServer.Exchange;
 import dev.steppe.agent.http.HttpServer.Request;
 import dev.steppe.agent.http.HttpServer.Response;
+import dev.steppe.agent.http.HttpServer.Stream;
 import dev.steppe.agent.tls.CertificateAuthority;
 import dev.steppe.agent.tls.ClientCertificates;
 import dev.steppe.base.OperatingFault;
@@ -48,6 +49,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A forwarder whose time the test advances, before HTTP servers whose responses the test gives. */
 @Timeout(120)
@@ -74,6 +76,13 @@ final class ForwarderTest {
     private record Received(Request request, Exchange exchange) {
         void respond(String text) {
             exchange.respond(Response.text(200, text));
+        }
+
+        /** Returns when the first part is sent. */
+        Stream stream(String part) {
+            Stream stream = exchange.stream("text/plain", Map.of());
+            stream.send(Content.of(part)).toCompletableFuture().join();
+            return stream;
         }
     }
 
@@ -115,6 +124,13 @@ final class ForwarderTest {
             Received received = take();
             readiness = new CompletableFuture<>();
             return received;
+        }
+
+        CompletableFuture<Void> stop(long streamsMaxMs) {
+            return CompletableFuture.runAsync(() -> {
+                connections.drain().await(120_000, streamsMaxMs);
+                server.close();
+            });
         }
 
         /** Falls silent first: a server that is closing may still answer a probe, and get the next attempt. */
@@ -184,19 +200,8 @@ final class ForwarderTest {
         Agent stopping = agent().become(CURRENT);
         CompletableFuture<String> begun = forward(region("west", stopping), once);
         Received received = stopping.take();
-        CompletableFuture<Void> stopped = CompletableFuture.runAsync(() -> {
-            stopping.connections.drain().await(120_000);
-            stopping.server.close();
-        });
-        Eventually.value(
-                () -> {
-                    CompletableFuture<String> later = forward(region("west", stopping), once);
-                    while (!later.isDone()) {
-                        Optional.ofNullable(stopping.requests.poll()).ifPresent(early -> early.respond("early"));
-                    }
-                    return later.get();
-                },
-                outcome -> outcome.startsWith("502 region west cannot be reached"));
+        CompletableFuture<Void> stopped = stopping.stop(120_000);
+        awaitRefusal(stopping, once);
 
         Agent other = agent().become(CURRENT);
         CompletableFuture<String> moved = forward(region("west", stopping, other), once);
@@ -206,6 +211,63 @@ final class ForwarderTest {
         assertEquals("200 moved", moved.get());
         assertEquals("200 finished", begun.get());
         stopped.get();
+    }
+
+    @Test
+    void aServerThatStopsFinishesAResponseThatItHasBegun() throws Exception {
+        Agent stopping = agent().become(CURRENT);
+        CompletableFuture<String> begun = forward(region("west", stopping), READ);
+        Stream stream = stopping.take().stream("begun");
+        CompletableFuture<Void> stopped = stopping.stop(120_000);
+        awaitRefusal(stopping, READ);
+
+        stream.send(Content.of(" and finished"));
+        stream.end();
+
+        assertEquals("200 begun and finished", begun.get());
+        stopped.get();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aServerThatStopsLeavesAResponseInPartsToAnother(boolean hasLength) throws Exception {
+        Agent stopping = agent().become(CURRENT);
+        Agent other = agent();
+        CompletableFuture<String> response = forward(region("west", stopping, other), READ);
+        Received received = stopping.take();
+        stopping.connections.drain().await(0, 0);
+
+        if (hasLength) {
+            received.respond("x".repeat(100_000));
+        } else {
+            received.exchange().stream("text/plain", Map.of()).send(Content.of("part"));
+        }
+        other.become(CURRENT).take().respond("moved");
+
+        assertEquals("200 moved", response.get());
+    }
+
+    @Test
+    void aStreamWithoutEndDoesNotKeepAServerFromStopping() throws Exception {
+        Agent stopping = agent().become(CURRENT);
+        CompletableFuture<String> endless = forward(region("west", stopping), READ);
+        stopping.take().stream("begun");
+
+        stopping.stop(1).get();
+
+        assertTrue(endless.get().startsWith("502 "), endless.get());
+    }
+
+    private void awaitRefusal(Agent stopping, Terms terms) {
+        Eventually.value(
+                () -> {
+                    CompletableFuture<String> later = forward(region("west", stopping), terms);
+                    while (!later.isDone()) {
+                        Optional.ofNullable(stopping.requests.poll()).ifPresent(early -> early.respond("early"));
+                    }
+                    return later.get();
+                },
+                outcome -> outcome.startsWith("502 region west cannot be reached"));
     }
 
     @Test
