@@ -128,6 +128,7 @@ final class UpkeepUnderLoadTest {
                       members              = { "1" = "%1$s1", "2" = "%1$s2", "3" = "%1$s3" }
                       variables_key_file   = "%3$s.key"
                       authoritative_region = "east"
+                      heartbeat_grace      = "80s" # The restart of a client is a step too.
                       server_join { retry_join = ["127.0.1.1", "127.0.2.1"] }
                     }
                     """ : """
