@@ -70,6 +70,14 @@ class CiScriptsTest {
     }
 
     @Test
+    void propertiesThatOnlyAnotherTestRunsAreNoLongTest() throws Exception {
+        String names = run("../.ci/long", "--list", "effort:").output();
+
+        assertTrue(names.contains(":FixedPointTest"), names);
+        assertFalse(names.contains(":ScaledTriesTest"), names);
+    }
+
+    @Test
     void theLongTestThatPassedLongestAgoComesFirst() throws Exception {
         List<String> names = run("../.ci/long", "--list")
                 .output()
