@@ -4,15 +4,16 @@ import dev.steppe.command.Command;
 import dev.steppe.command.sbe.CommitPlansDecoder;
 import dev.steppe.command.sbe.CompactPlansDecoder;
 import dev.steppe.command.sbe.SubmitJobsDecoder;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * The binary form of every command ({@code command-schema.xml}). Equal commands have equal bytes: what {@link #decode}
- * accepts, {@link #encode} writes again byte for byte; all other bytes are refused before memory is allocated for them.
- * Owned by one thread.
+ * The binary form of every command ({@code command-schema.xml}). A command is written for a level: that of the region
+ * for its log, and that of the peer for a link. Equal commands have equal bytes at one level. Bytes that no release has
+ * written are refused before memory is allocated for them. Owned by one thread.
  */
 public final class CommandCodec {
     private final PlanCodec plans = new PlanCodec();
@@ -26,14 +27,19 @@ public final class CommandCodec {
     private final WireWriter scratchWriter = new WireWriter(scratch);
 
     /** The binary form of a job without its key and name; equal for jobs that are {@linkplain Job#isLike alike}. */
-    public byte[] bodyOf(Job job) {
-        encoder.putRest(job, scratchWriter.begin(scratch, 0));
+    public byte[] bodyOf(Job job, int level) {
+        encoder.putRest(job, scratchWriter.forLevel(level).begin(scratch, 0));
         return scratchWriter.writtenSince(0);
     }
 
     /** The next submission of this very object is encoded with a copy of {@code body}, a result of {@link #bodyOf}. */
-    public void keep(Job job, byte[] body) {
-        encoder.keep(job, body);
+    public void keep(Job job, byte[] body, int level) {
+        encoder.keep(job, body, level);
+    }
+
+    /** Writes {@code command} for the newest level. */
+    public int encode(Command command, MutableDirectBuffer buffer, int offset) {
+        return encode(command, ApplyRule.NEWEST_LEVEL, buffer, offset);
     }
 
     /**
@@ -41,8 +47,12 @@ public final class CommandCodec {
      * expand. More than 65,534 rows of one kind (nodes, plans, placements of a plan, strings of an entry) or a node id
      * or group name beyond 65,534 bytes in a plan are a broken invariant: {@code JobRules} and the batching of the
      * proposers prevent them.
+     *
+     * @param level of the readers. Nothing is dropped for them: a command that they cannot state gets a newer form,
+     *     which they refuse as unsupported.
      */
-    public int encode(Command command, MutableDirectBuffer buffer, int offset) {
+    public int encode(Command command, int level, MutableDirectBuffer buffer, int offset) {
+        writer.forLevel(level);
         return CommandFormats.of(command).encode(writer, command, buffer, offset) - offset;
     }
 

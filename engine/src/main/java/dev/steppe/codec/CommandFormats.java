@@ -612,9 +612,7 @@ public final class CommandFormats {
 
     private static <C extends Command> CommandFormat<C> rare(
             int code, Class<C> type, ValueCodec.Putter<C> putter, ValueCodec.Taker<C> taker) {
-        if (RARE_BY_CODE.put(code, taker) != null) {
-            throw Invariant.broken("two commands have the code", code);
-        }
+        read(code, taker);
         if (Command.Combinable.class.isAssignableFrom(type)) {
             COMBINABLE_CODES.add(code);
         }
@@ -623,6 +621,13 @@ public final class CommandFormats {
             putter.put(type.cast(command), out);
         });
         return format(type, CommandWriter::rare);
+    }
+
+    /** Lets {@code taker} read the {@code RareCommand} of this code, which may be an old form of its command. */
+    private static void read(int code, ValueCodec.Taker<? extends Command> taker) {
+        if (RARE_BY_CODE.put(code, taker) != null) {
+            throw Invariant.broken("two commands have the code", code);
+        }
     }
 
     private static void putRare(Command command, ValueWriter out) {

@@ -59,6 +59,19 @@ final class CommandWriter {
         this.submissions = submissions;
     }
 
+    /** Writes for readers of {@code level} from now on. */
+    void forLevel(int level) {
+        values.forLevel(level);
+        plans.forLevel(level);
+        compactPlans.forLevel(level);
+        submissions.forLevel(level);
+    }
+
+    /** The level of the readers, by which an encoder chooses among the forms of its command. */
+    int level() {
+        return values.level();
+    }
+
     int commitPlans(CommitPlans command, MutableDirectBuffer buffer, int offset) {
         return offset
                 + (CompactPlanCodec.isFor(command)
@@ -81,6 +94,14 @@ final class CommandWriter {
     int rare(Command command, MutableDirectBuffer buffer, int offset) {
         RareCommandEncoder message = new RareCommandEncoder().wrapAndApplyHeader(buffer, offset, header);
         message.putCommand(nested, 0, nest(CommandFormats.RARE, command));
+        return message.limit();
+    }
+
+    /** A {@code RareCommand} in one of several forms of a command. */
+    <T> int rare(int code, ValueCodec.Putter<T> form, T command, MutableDirectBuffer buffer, int offset) {
+        RareCommandEncoder message = new RareCommandEncoder().wrapAndApplyHeader(buffer, offset, header);
+        form.put(command, values.begin(nested, 0).var(code));
+        message.putCommand(nested, 0, values.offset());
         return message.limit();
     }
 

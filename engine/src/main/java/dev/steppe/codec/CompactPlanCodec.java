@@ -65,6 +65,10 @@ final class CompactPlanCodec {
         reader = new WireReader(placeholder);
     }
 
+    void forLevel(int level) {
+        writer.forLevel(level);
+    }
+
     /** Whether the entry has this form: at level 0, no plan concludes anything. */
     static boolean isFor(CommitPlans command) {
         for (int i = 0; i < command.plans().size(); i++) {

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class JobCodec {
     private final ExpandableArrayBuffer hashed = new ExpandableArrayBuffer();
     private final WireWriter writer = new WireWriter(hashed);
+    private final WireWriter output = new WireWriter(hashed);
     private final WireReader reader = new WireReader(hashed);
     private final JobTemplates templates = new JobTemplates(64 << 10); // There is a codec for each connection.
     private final JobEncoder encoder = new JobEncoder();
@@ -30,8 +31,13 @@ public final class JobCodec {
      * Writes {@code job} at {@code offset}; returns the number of bytes. {@code buffer} must be large enough or expand.
      */
     public int encode(Job job, MutableDirectBuffer buffer, int offset) {
-        JobCodecs.JOB.put(job, writer.begin(buffer, offset));
-        return writer.offset() - offset;
+        return encode(job, ValueWriter.UNTAGGED_LEVEL, buffer, offset);
+    }
+
+    /** The same for a reader of {@code level}. */
+    public int encode(Job job, int level, MutableDirectBuffer buffer, int offset) {
+        JobCodecs.JOB.put(job, output.forLevel(level).begin(buffer, offset));
+        return output.offset() - offset;
     }
 
     /** Reads the job that fills exactly {@code length} bytes; keeps no reference to {@code buffer}. */

@@ -16,9 +16,12 @@ final class JobEncoder {
     private final JobTemplateCache<byte[]> encodedGroups = new JobTemplateCache<>();
     private final IdentityHashMap<Job, byte[]> kept = new IdentityHashMap<>(); // look-up only
     private int keptBytes;
+    /** The level for which all remembered bytes were written. */
+    private int level = ValueWriter.UNTAGGED_LEVEL;
 
-    /** The next {@link #putRest} of this very object copies {@code rest}. */
-    void keep(Job job, byte[] rest) {
+    /** The next {@link #putRest} of this very object copies {@code rest}, if it writes for {@code restLevel} too. */
+    void keep(Job job, byte[] rest, int restLevel) {
+        useLevel(restLevel);
         if (keptBytes > KEPT_MAX_BYTES) {
             kept.clear();
             keptBytes = 0;
@@ -34,6 +37,7 @@ final class JobEncoder {
 
     /** Writes what follows key and name. */
     void putRest(Job job, WireWriter out) {
+        useLevel(out.level());
         byte[] rest = kept.isEmpty() ? null : kept.remove(job);
         if (rest != null) {
             keptBytes -= rest.length;
@@ -53,5 +57,14 @@ final class JobEncoder {
             }
         }
         JobCodecs.putAfterGroups(job, out);
+    }
+
+    private void useLevel(int nextLevel) {
+        if (nextLevel != level) {
+            level = nextLevel;
+            encodedGroups.clear();
+            kept.clear();
+            keptBytes = 0;
+        }
     }
 }

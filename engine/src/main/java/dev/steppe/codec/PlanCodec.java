@@ -55,6 +55,10 @@ final class PlanCodec {
     private final ExpandableArrayBuffer nested = new ExpandableArrayBuffer();
     private final WireWriter values = new WireWriter(nested);
 
+    void forLevel(int level) {
+        values.forLevel(level);
+    }
+
     /** Writes {@code command}; returns the number of bytes. */
     int encode(CommitPlans command, MutableDirectBuffer buffer, int offset) {
         words.clear();

@@ -51,6 +51,11 @@ final class SubmissionsCodec {
         this.encoder = encoder;
     }
 
+    void forLevel(int level) {
+        writer.forLevel(level);
+        jobWriter.forLevel(level);
+    }
+
     private void begin() {
         names.clear();
         lengthBefore = 0;

@@ -7,6 +7,17 @@ import dev.steppe.model.job.JobKey;
  * fields that not every writer of rows writes in the same way; {@link WireReader} has their counterparts.
  */
 public interface ValueWriter {
+    /** The last level whose values have no tagged fields. The hash of a specification is that of this form. */
+    int UNTAGGED_LEVEL = 4;
+
+    /**
+     * The level whose readers must be able to decode the values: that of the region for its log, and that of the peer
+     * for a link.
+     */
+    default int level() {
+        return UNTAGGED_LEVEL;
+    }
+
     /** A number; small ones take few bytes. */
     ValueWriter var(long value);
 

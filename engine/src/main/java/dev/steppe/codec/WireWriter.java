@@ -13,6 +13,7 @@ public class WireWriter implements ValueWriter {
 
     private MutableDirectBuffer buffer;
     private int atOffset;
+    private int level = UNTAGGED_LEVEL;
 
     /** Call {@code begin} before anything else; {@code buffer} is only a placeholder. */
     public WireWriter(MutableDirectBuffer buffer) {
@@ -24,6 +25,17 @@ public class WireWriter implements ValueWriter {
         buffer = target;
         atOffset = offset;
         return this;
+    }
+
+    /** Writes for readers of {@code readerLevel} from now on, also after another {@link #begin}. */
+    public WireWriter forLevel(int readerLevel) {
+        level = readerLevel;
+        return this;
+    }
+
+    @Override
+    public int level() {
+        return level;
     }
 
     /** The position of the next value. */

@@ -15,10 +15,12 @@ final class EncodedJobs {
 
     private static final class Entry {
         private final Job job;
+        private final int level;
         private final byte[] bytes;
 
-        private Entry(Job job, byte[] bytes) {
+        private Entry(Job job, int level, byte[] bytes) {
             this.job = job;
+            this.level = level;
             this.bytes = bytes;
         }
     }
@@ -29,18 +31,18 @@ final class EncodedJobs {
 
     /** Does what {@link JobCodec#encode} does; {@code specHash} only chooses the slot. */
     @SuppressWarnings("ReferenceEquality") // An equal job only costs its encoding.
-    int put(Job job, long specHash, MutableDirectBuffer buffer, int offset) {
+    int put(Job job, long specHash, int level, MutableDirectBuffer buffer, int offset) {
         int slot = (int) specHash & (SLOT_COUNT - 1);
         Entry known = slots[slot];
-        if (known != null && known.job == job) {
+        if (known != null && known.job == job && known.level == level) {
             buffer.putBytes(offset, known.bytes);
             return known.bytes.length;
         }
-        int lengthBytes = codec.encode(job, buffer, offset);
+        int lengthBytes = codec.encode(job, level, buffer, offset);
         if (lengthBytes <= JOB_MAX_BYTES) {
             byte[] bytes = new byte[lengthBytes];
             buffer.getBytes(offset, bytes);
-            slots[slot] = new Entry(job, bytes);
+            slots[slot] = new Entry(job, level, bytes);
         }
         return lengthBytes;
     }

@@ -48,6 +48,7 @@ import dev.steppe.gateway.GatewayMessage.Sync;
 import dev.steppe.gateway.GatewayMessage.Unknown;
 import dev.steppe.gateway.GatewayMessage.Variables;
 import dev.steppe.gateway.GatewayMessage.Watch;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Opaque;
@@ -149,18 +150,26 @@ public final class GatewayCodec {
      * expand.
      */
     public int encode(GatewayMessage message, MutableDirectBuffer buffer, int offset) {
-        writer.begin(buffer, offset).u8(VERSION);
+        return encode(message, ApplyRule.NEWEST_LEVEL, buffer, offset);
+    }
+
+    /** The same in a form that a peer can read which has announced {@code peerLevel}. */
+    public int encode(GatewayMessage message, int peerLevel, MutableDirectBuffer buffer, int offset) {
+        writer.forLevel(peerLevel).begin(buffer, offset).u8(VERSION);
         if (message instanceof Ask request) {
             encodeRequest(request, buffer);
         } else if (message instanceof Answer response) {
-            encodeResponse(response, buffer);
+            encodeResponse(OlderPeers.readable(response, peerLevel), buffer);
         }
         return writer.offset() - offset;
     }
 
-    /** The same in a form that a peer can read which has announced {@code peerLevel}. */
-    public int encode(Answer response, int peerLevel, MutableDirectBuffer buffer, int offset) {
-        return encode(OlderPeers.readable(response, peerLevel), buffer, offset);
+    private void putCommand(Command command, MutableDirectBuffer buffer) {
+        writer.nested(commands.encode(command, writer.level(), buffer, writer.offset() + Integer.BYTES));
+    }
+
+    private void putJob(Job job, MutableDirectBuffer buffer) {
+        writer.nested(jobs.encode(job, writer.level(), buffer, writer.offset() + Integer.BYTES));
     }
 
     private void encodeRefusal(long requestId, Refusal refusal) {
@@ -192,13 +201,13 @@ public final class GatewayCodec {
     private void encodeRequest(Ask request, MutableDirectBuffer buffer) {
         if (request instanceof Propose propose) {
             writer.u8(PROPOSE).i64(propose.requestId());
-            writer.nested(commands.encode(propose.command(), buffer, writer.offset() + Integer.BYTES));
+            putCommand(propose.command(), buffer);
         } else if (request instanceof Submit submit) {
             writer.u8(submit.source().lengthBytes() == 0 ? SUBMIT : SUBMIT_WITH_SOURCE)
                     .i64(submit.requestId())
                     .i64(submit.checkIndex())
                     .i64(submit.submitTimeMs());
-            writer.nested(jobs.encode(submit.job(), buffer, writer.offset() + Integer.BYTES));
+            putJob(submit.job(), buffer);
             putSource(submit.source());
         } else if (request instanceof SubmitRollout submit) {
             writer.u8(submit.source().lengthBytes() == 0 ? SUBMIT_ROLLOUT : SUBMIT_ROLLOUT_WITH_SOURCE)
@@ -206,7 +215,7 @@ public final class GatewayCodec {
                     .i64(submit.submitTimeMs())
                     .flag(submit.isForced());
             RolloutCodecs.CHECK_INDEXES.put(submit.checkIndexes(), writer);
-            writer.nested(jobs.encode(submit.job(), buffer, writer.offset() + Integer.BYTES));
+            putJob(submit.job(), buffer);
             putSource(submit.source());
         } else if (request instanceof CommandRollout command) {
             writer.u8(COMMAND_ROLLOUT).i64(command.requestId());
@@ -214,7 +223,7 @@ public final class GatewayCodec {
             RolloutCodecs.ARGUMENTS.put(command.arguments(), writer);
         } else if (request instanceof GatewayMessage.StopEverywhere stop) {
             writer.u8(STOP_EVERYWHERE).i64(stop.requestId()).i64(stop.timeMs());
-            writer.nested(commands.encode(stop.stop(), buffer, writer.offset() + Integer.BYTES));
+            putCommand(stop.stop(), buffer);
         } else if (request instanceof GatewayMessage.WithToken withToken) {
             writer.u8(WITH_TOKEN).i64(withToken.requestId()).text(withToken.tokenHash());
             encodeRequest(withToken.request(), buffer);
@@ -316,7 +325,7 @@ public final class GatewayCodec {
         } else if (response instanceof Spec spec) {
             writer.u8(spec.isCanary() ? CANARY_SPEC : SPEC).i64(spec.requestId());
             writer.i64(spec.jobVersion()).i64(spec.deploymentId());
-            writer.nested(jobs.encode(spec.job(), buffer, writer.offset() + Integer.BYTES));
+            putJob(spec.job(), buffer);
         } else if (response instanceof ConditionFailed failed) {
             writer.u8(CONDITION_FAILED).i64(failed.requestId());
             writer.i64(failed.index()).text(failed.key()).i64(failed.modifyIndex());
@@ -506,7 +515,8 @@ public final class GatewayCodec {
             writer.var(spec.deploymentId()).flag(spec.isCanary());
             writer.i64(spec.specHash()).flag(job != null);
             if (job != null) {
-                writer.nested(sentJobs.put(job, spec.specHash(), buffer, writer.offset() + Integer.BYTES));
+                writer.nested(
+                        sentJobs.put(job, spec.specHash(), writer.level(), buffer, writer.offset() + Integer.BYTES));
             }
         }
     }

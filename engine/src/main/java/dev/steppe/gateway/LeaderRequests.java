@@ -226,7 +226,7 @@ public final class LeaderRequests {
                 && !(request.request instanceof GatewayMessage.Envelope);
         Ask known = knownTo(link, request.request);
         Ask message = request.isRelayed ? new GatewayMessage.ViaFollower(known) : known;
-        int lengthBytes = codec.encode(message, scratch, 0);
+        int lengthBytes = codec.encode(message, link.peerLevel(), scratch, 0);
         Refusal refusal = refusal(link, request.request, lengthBytes);
         if (refusal != null) {
             request.onResponse.accept(new GatewayMessage.Refused(request.request.requestId(), refusal));

@@ -118,6 +118,7 @@ final class ApplierAgent implements WakeableAgent {
 
     @Override
     public int doWork() {
+        proposals.useLevel(published.get().level());
         int workCount = inbox.drain(delivery, DRAIN_MAX) + takePlans();
         applier.flush();
         return workCount + proposals.doWork() + deliverResponses();

@@ -246,7 +246,7 @@ public final class LeaderAgent implements WakeableAgent {
     /** Queues a message from outside the server; false is back-pressure. Any thread, which may validate a job here. */
     public boolean post(LeaderMessage.External message) {
         boolean isServedHere = leading && requests.waitingCount() < REQUESTS_MAX;
-        return requests.offer(isServedHere ? submissionChecks.validated(message) : message);
+        return requests.offer(isServedHere ? submissionChecks.validated(message, levelUpgrade.level()) : message);
     }
 
     /** Queues a message of an agent of this server; false if the mailbox is full. Any thread. */

@@ -190,14 +190,17 @@ public sealed interface LeaderMessage {
         final byte[] body;
         /** Of the whole command. */
         final int lengthBytes;
+        /** The level for which the job was encoded. */
+        final int level;
 
         private final External message;
 
-        Validated(External message, GatewayMessage.Submit submit, byte[] body, int lengthBytes) {
+        Validated(External message, GatewayMessage.Submit submit, byte[] body, int lengthBytes, int level) {
             this.message = message;
             this.submit = submit;
             this.body = body;
             this.lengthBytes = lengthBytes;
+            this.level = level;
         }
 
         @Override

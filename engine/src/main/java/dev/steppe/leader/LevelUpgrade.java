@@ -16,7 +16,7 @@ final class LevelUpgrade {
 
     private final RaftServer<?> raft;
     private final Proposals proposals;
-    private int level;
+    private volatile int level;
     private long nextCheckMs;
 
     LevelUpgrade(RaftServer<?> raft, Proposals proposals) {
@@ -30,11 +30,12 @@ final class LevelUpgrade {
      */
     void lead(int stateLevel, long nowMs) {
         level = stateLevel;
+        proposals.useLevel(level);
         nextCheckMs = nowMs;
         doWork(nowMs);
     }
 
-    /** The level at which the next command will be applied, if not a higher one. */
+    /** The level at which the next command will be applied, if not a higher one. Any thread. */
     int level() {
         return level;
     }
@@ -50,6 +51,7 @@ final class LevelUpgrade {
         }
         level = known;
         proposals.proposeRepeatedly(new Command.RaiseLevel(level));
+        proposals.useLevel(level);
         return 1;
     }
 }

@@ -4,6 +4,7 @@ import dev.steppe.base.Invariant;
 import dev.steppe.codec.CommandCodec;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.raft.api.ProposalListener;
 import dev.steppe.raft.api.ProposeVerdict;
 import dev.steppe.raft.api.RaftServer;
@@ -47,6 +48,7 @@ final class Proposals {
     private final ExpandableArrayBuffer scratch = new ExpandableArrayBuffer(64 << 10);
     private final ArrayDeque<Repetition> declined = new ArrayDeque<>();
     private final AtomicInteger backlogCount = new AtomicInteger();
+    private int level = ApplyRule.NEWEST_LEVEL;
     private int openCount;
     private long acceptedCount;
     private long repeatMs;
@@ -72,7 +74,7 @@ final class Proposals {
         UNKNOWN
     }
 
-    private record Waiting(Command command, OutcomeHandler handler) {}
+    private record Waiting(Command command, int level, OutcomeHandler handler) {}
 
     /** {@code ownerMailbox} needs capacity for {@code openMax} messages besides all others of its owner. */
     Proposals(RaftServer<CommandOutcome> raft, Mailbox<? super ProposalOutcome> ownerMailbox, int openMax) {
@@ -86,6 +88,11 @@ final class Proposals {
      */
     boolean isFull() {
         return waiting.size() >= openMax;
+    }
+
+    /** The commands that are proposed from now on are written for a region of {@code regionLevel}. */
+    void useLevel(int regionLevel) {
+        level = regionLevel;
     }
 
     /** Encodes the commands; the owner may use it too. */
@@ -105,7 +112,7 @@ final class Proposals {
 
     /** Proposes the command at once, or as soon as a proposal in flight ends. */
     void propose(Command command, OutcomeHandler handler) {
-        waiting.add(new Waiting(command, handler));
+        waiting.add(new Waiting(command, level, handler));
         doWork();
     }
 
@@ -161,7 +168,7 @@ final class Proposals {
             return;
         }
         repeatMs = nowMs + REPEAT_MS;
-        declined.forEach(repetition -> waiting.add(new Waiting(repetition.command, repetition)));
+        declined.forEach(repetition -> waiting.add(new Waiting(repetition.command, level, repetition)));
         declined.clear();
     }
 
@@ -194,7 +201,7 @@ final class Proposals {
     /** Whether the first proposal needs no further attempt: it was accepted, halved, or refused for good. */
     private boolean offerFirst() {
         Waiting next = waiting.getFirst();
-        int lengthBytes = codec.encode(next.command(), scratch, 0);
+        int lengthBytes = codec.encode(next.command(), next.level(), scratch, 0);
         openCount++;
         OutcomeListener listener = new OutcomeListener(next.handler());
         ProposeVerdict verdict = raft.propose(scratch, 0, lengthBytes, listener);
@@ -254,8 +261,8 @@ final class Proposals {
             if (parts.isEmpty()) {
                 return false;
             }
-            waiting.addFirst(new Waiting(parts.get(1).command, parts.get(1)));
-            waiting.addFirst(new Waiting(parts.get(0).command, parts.get(0)));
+            waiting.addFirst(new Waiting(parts.get(1).command, level, parts.get(1)));
+            waiting.addFirst(new Waiting(parts.get(0).command, level, parts.get(0)));
             repetitionCount++;
             return true;
         }

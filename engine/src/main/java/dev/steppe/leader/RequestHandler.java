@@ -94,6 +94,7 @@ final class RequestHandler {
      */
     void handle(LeaderMessage.Request request, StateView view, int level) {
         Ask message = request.message();
+        validator.useLevel(level);
         Consumer<Answer> onResponse = request.onResponse();
         if (message instanceof GatewayMessage.Beat beat) {
             tasks.onHeartbeats(beat.nodeIds());

@@ -9,6 +9,7 @@ import dev.steppe.fsm.CommandTable;
 import dev.steppe.fsm.ValidationContext;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.leader.node.PendingRegistrations;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobTemplateCache;
 import dev.steppe.model.job.ValidJobs;
@@ -39,6 +40,7 @@ final class RequestValidator {
             new IdentityHashMap<>(); // look-up only
 
     private final int maxEntryBytes;
+    private int level = ApplyRule.NEWEST_LEVEL;
     private int checkedBytes;
     private byte[] checkedBody = {};
 
@@ -51,6 +53,14 @@ final class RequestValidator {
         this.maxEntryBytes = maxEntryBytes;
     }
 
+    /** Commands are encoded for a region of {@code regionLevel} from now on. */
+    void useLevel(int regionLevel) {
+        if (regionLevel != level) {
+            level = regionLevel;
+            decoded.clear();
+        }
+    }
+
     /** The length of the last command that was not refused. */
     int checkedBytes() {
         return checkedBytes;
@@ -58,7 +68,7 @@ final class RequestValidator {
 
     /** The job that was validated last will be proposed, and is not encoded again for that. */
     void keepBytes(Job job) {
-        codec.keep(job, checkedBody);
+        codec.keep(job, checkedBody, level);
     }
 
     /** Longest command that the log accepts. */
@@ -86,7 +96,7 @@ final class RequestValidator {
     @Nullable
     Refusal refusal(GatewayMessage.Submit submit, Command command, StateView view, PendingRegistrations registrations) {
         LeaderMessage.Validated known = validated.isEmpty() ? null : validated.remove(submit);
-        if (known == null) {
+        if (known == null || known.level != level) {
             return refusal(command, view, registrations);
         }
         checkedBody = known.body;
@@ -134,10 +144,10 @@ final class RequestValidator {
             checkedBytes = sibling.restBytes + namesBytes(job);
         } else {
             if (job != null) {
-                checkedBody = codec.bodyOf(job);
+                checkedBody = codec.bodyOf(job, level);
                 keepBytes(job);
             }
-            checkedBytes = codec.encode(command, scratch, 0);
+            checkedBytes = codec.encode(command, level, scratch, 0);
         }
         if (checkedBytes > maxEntryBytes) {
             return Refusal.of(RefusalCode.COMMAND_TOO_LARGE, checkedBytes, maxEntryBytes);

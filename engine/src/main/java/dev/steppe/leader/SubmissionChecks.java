@@ -27,17 +27,18 @@ final class SubmissionChecks {
     }
 
     /** The message as a {@link LeaderMessage.Validated} if it submits a job that is valid in any state; else itself. */
-    LeaderMessage.External validated(LeaderMessage.External message) {
+    LeaderMessage.External validated(LeaderMessage.External message, int level) {
         GatewayMessage.Submit submit = submissionOf(message);
         for (int i = 0; submit != null && i < VALIDATOR_COUNT; i++) {
             RequestValidator validator = idle.getAndSet(i, null);
             if (validator != null) {
                 try {
                     var command = new Command.SubmitJob(submit.job(), submit.checkIndex(), submit.submitTimeMs());
+                    validator.useLevel(level);
                     byte[] body = validator.bodyIfValid(command);
                     return body == null
                             ? message
-                            : new LeaderMessage.Validated(message, submit, body, validator.checkedBytes());
+                            : new LeaderMessage.Validated(message, submit, body, validator.checkedBytes(), level);
                 } finally {
                     idle.set(i, validator);
                 }

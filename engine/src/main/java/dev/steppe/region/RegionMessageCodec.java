@@ -8,6 +8,7 @@ import dev.steppe.codec.RolloutCodecs;
 import dev.steppe.codec.WireReader;
 import dev.steppe.codec.WireWriter;
 import dev.steppe.command.Command;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.RolloutMembership;
@@ -57,7 +58,12 @@ public final class RegionMessageCodec {
      * expand.
      */
     public int encode(RegionMessage message, MutableDirectBuffer buffer, int offset) {
-        writer.begin(buffer, offset).u8(VERSION);
+        return encode(message, ApplyRule.NEWEST_LEVEL, buffer, offset);
+    }
+
+    /** The same with a command in the form that a server can read which has announced {@code peerLevel}. */
+    public int encode(RegionMessage message, int peerLevel, MutableDirectBuffer buffer, int offset) {
+        writer.forLevel(peerLevel).begin(buffer, offset).u8(VERSION);
         if (message instanceof ViewRequest viewRequest) {
             id(viewRequest.tokenHash().isEmpty() ? LOOK : LOOK_WITH_TOKEN, viewRequest.id());
             key(viewRequest.job());
@@ -66,7 +72,7 @@ public final class RegionMessageCodec {
         } else if (message instanceof CommandRequest commandRequest) {
             id(commandRequest.tokenHash().isEmpty() ? ASK : COMMAND_WITH_TOKEN, commandRequest.id());
             int commandOffset = writer.offset() + Integer.BYTES;
-            writer.nested(commands.encode(commandRequest.command(), buffer, commandOffset));
+            writer.nested(commands.encode(commandRequest.command(), peerLevel, buffer, commandOffset));
             token(commandRequest.tokenHash());
         } else if (message instanceof RegionMessage.Denied denied) {
             id(DENIED, denied.id());

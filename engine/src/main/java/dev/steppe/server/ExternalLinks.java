@@ -174,7 +174,7 @@ final class ExternalLinks implements FederationTasks.RegionLinks, AutoCloseable 
             if (message instanceof RegionMessage.Pull && !ApplyRule.KEEPS_ACLS.holdsAt(link.peerLevel())) {
                 return; // The server could not read it.
             }
-            int lengthBytes = regions.encode(message.readableAt(link.peerLevel()), scratch, 0);
+            int lengthBytes = regions.encode(message.readableAt(link.peerLevel()), link.peerLevel(), scratch, 0);
             if (lengthBytes > link.frameMaxBytes() || link.offer(scratch, 0, lengthBytes) == OfferVerdict.SENT) {
                 return; // Too large for a frame: the sender's request times out as unknown.
             }

@@ -269,7 +269,7 @@ public final class SteppedRegion implements AutoCloseable {
     }
 
     private void append(Command command, Outcomes outcomes) {
-        int lengthBytes = codec.encode(command, buffer, 0);
+        int lengthBytes = codec.encode(command, view().level(), buffer, 0);
         stepUntil(() -> isAppended(lengthBytes, outcomes));
     }
 

@@ -21,7 +21,7 @@ final class EncodedJobsTest {
         for (Job job : List.of(web, web, larger, larger, web)) {
             ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(8);
             offset += 3;
-            int lengthBytes = jobs.put(job, -7, buffer, offset);
+            int lengthBytes = jobs.put(job, -7, 4, buffer, offset);
             assertEquals(job, new JobCodec().decode(buffer, offset, lengthBytes));
         }
     }

@@ -16,6 +16,7 @@ import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Submit;
 import dev.steppe.leader.node.PendingRegistrations;
 import dev.steppe.model.condition.Constraint;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
@@ -98,7 +99,9 @@ final class RequestValidatorTest {
         Submit submit = new Submit(7, job, Command.ANY_INDEX, 0);
         Command command = new Command.SubmitJob(job, Command.ANY_INDEX, 0);
         var validated = (LeaderMessage.Validated) new SubmissionChecks(1 << 20)
-                .validated(new LeaderMessage.ToLeader(new GatewayMessage.WithEffect(submit), response -> {}));
+                .validated(
+                        new LeaderMessage.ToLeader(new GatewayMessage.WithEffect(submit), response -> {}),
+                        ApplyRule.NEWEST_LEVEL);
         refusingAll.remember(validated);
         Submit other = new Submit(8, job, Command.ANY_INDEX, 0);
         assertNotNull(refusingAll.refusal(other, command, store.view(), new PendingRegistrations()));
@@ -120,10 +123,10 @@ final class RequestValidatorTest {
         Job unreadable = job.instance(job.key(), "web", new TreeMap<>(Map.of("\ud800", "a", "\ud801", "b")));
         for (Job invalid : List.of(ServerFixture.job(JobKey.of("a"), -1), periodic("Europe/Amsterdan"), unreadable)) {
             var request = new LeaderMessage.Request(new Submit(7, invalid, Command.ANY_INDEX, 0), false, unused -> {});
-            assertSame(request, new SubmissionChecks(1 << 20).validated(request));
+            assertSame(request, new SubmissionChecks(1 << 20).validated(request, ApplyRule.NEWEST_LEVEL));
         }
         var request = new LeaderMessage.Request(new Submit(7, job, Command.ANY_INDEX, 0), false, unused -> {});
-        assertSame(request, new SubmissionChecks(10).validated(request));
+        assertSame(request, new SubmissionChecks(10).validated(request, ApplyRule.NEWEST_LEVEL));
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.openjdk.jcstress.annotations.Expect.FORBIDDEN;
 
 import dev.steppe.command.Command;
 import dev.steppe.gateway.GatewayMessage;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.server.ServerFixture;
 import java.util.Arrays;
@@ -25,8 +26,10 @@ public class SubmissionChecksStress {
 
     private static final LeaderMessage.Request SMALL = request(1);
     private static final LeaderMessage.Request LARGE = request(200);
-    private static final byte[] SMALL_BODY = ((LeaderMessage.Validated) CHECKS.validated(SMALL)).body;
-    private static final byte[] LARGE_BODY = ((LeaderMessage.Validated) CHECKS.validated(LARGE)).body;
+    private static final byte[] SMALL_BODY =
+            ((LeaderMessage.Validated) CHECKS.validated(SMALL, ApplyRule.NEWEST_LEVEL)).body;
+    private static final byte[] LARGE_BODY =
+            ((LeaderMessage.Validated) CHECKS.validated(LARGE, ApplyRule.NEWEST_LEVEL)).body;
 
     private static LeaderMessage.Request request(int count) {
         var submit = new GatewayMessage.Submit(1, ServerFixture.job(JobKey.of("web"), count), Command.ANY_INDEX, 0);
@@ -44,6 +47,7 @@ public class SubmissionChecksStress {
     }
 
     private static boolean encodes(LeaderMessage.Request request, byte[] body) {
-        return !(CHECKS.validated(request) instanceof LeaderMessage.Validated valid) || Arrays.equals(body, valid.body);
+        return !(CHECKS.validated(request, ApplyRule.NEWEST_LEVEL) instanceof LeaderMessage.Validated valid)
+                || Arrays.equals(body, valid.body);
     }
 }
