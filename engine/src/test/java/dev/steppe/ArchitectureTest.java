@@ -23,6 +23,7 @@ final class ArchitectureTest extends ArchitectureContract {
                 model.condition  | DETERMINISTIC | pattern
                 model.job.need   | DETERMINISTIC | model.condition
                 model.job.policy | DETERMINISTIC |
+                model.field      | DETERMINISTIC |
                 model.time       | DETERMINISTIC |
                 model.acl        | DETERMINISTIC | pattern
                 deadline         | DETERMINISTIC |

@@ -1,14 +1,16 @@
 package dev.steppe.codec;
 
+import dev.steppe.model.field.Field;
+import dev.steppe.model.field.FieldType;
 import dev.steppe.model.job.JobKey;
 
 /**
  * Receives values one after the other: as bytes ({@link WireWriter}), or to hash them. The default methods receive
  * fields that not every writer of rows writes in the same way; {@link WireReader} has their counterparts.
  */
-public interface ValueWriter {
+public interface ValueWriter extends FieldType.Output {
     /** The last level whose values have no tagged fields. The hash of a specification is that of this form. */
-    int UNTAGGED_LEVEL = 4;
+    int UNTAGGED_LEVEL = Field.TAGGED_LEVEL - 1;
 
     /**
      * The level whose readers must be able to decode the values: that of the region for its log, and that of the peer
@@ -19,6 +21,7 @@ public interface ValueWriter {
     }
 
     /** A number; small ones take few bytes. */
+    @Override
     ValueWriter var(long value);
 
     /** A number that uses all 64 bits, such as a hash. */
@@ -28,9 +31,11 @@ public interface ValueWriter {
     ValueWriter flag(boolean value);
 
     /** A string. */
+    @Override
     ValueWriter text(String value);
 
     /** Opaque bytes. */
+    @Override
     ValueWriter bytes(byte[] value);
 
     /** The job that the row belongs to. A snapshot refers to a job that it has written before. */

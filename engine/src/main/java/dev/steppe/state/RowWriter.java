@@ -96,6 +96,7 @@ final class RowWriter {
      * @param counts number of rows of each kind, by code
      */
     void head(StateView view, int version, int[] counts) {
+        out.forLevel(view.level());
         hasDrains = version > RecordKind.FORMAT_WITHOUT_DRAINS;
         hasCovered = version > RecordKind.FORMAT_WITHOUT_KEY_VALUES;
         groups = version > RecordKind.FORMAT_WITHOUT_SHARED_GROUPS ? new ImageGroups.Writer() : null;

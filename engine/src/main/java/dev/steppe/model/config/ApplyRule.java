@@ -440,7 +440,7 @@ public enum ApplyRule {
     PAUSED_GANGS_ARE_EVALUATED(4);
 
     /** The newest level that this build supports; its leader raises the region to it. */
-    public static final int NEWEST_LEVEL = 4;
+    public static final int NEWEST_LEVEL = 5;
 
     private final int sinceLevel;
 
