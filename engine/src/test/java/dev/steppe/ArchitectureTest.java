@@ -45,37 +45,42 @@ final class ArchitectureTest extends ArchitectureContract {
                 state.table      | DETERMINISTIC | model.* capacity codec state.page
                 state            | DETERMINISTIC | model.* codec raft.api.machine state.page state.table
                 reconcile        | DETERMINISTIC | model.* state
-                keyvalue         | DETERMINISTIC | model.* codec command reconcile state
+                keyvalue         | DETERMINISTIC | model.* codec command state
+                apply            | DETERMINISTIC | model.* command state
+                pipeline         | DETERMINISTIC | model.* apply command keyvalue reconcile state
+                move             | DETERMINISTIC | model.* apply command keyvalue pipeline reconcile state
                 state.proposal   | DETERMINISTIC | model.* state
-                feasible         | DETERMINISTIC | pattern model.* capacity keyvalue reconcile state state.proposal state.table
-                verify           | DETERMINISTIC | model.* capacity feasible keyvalue reconcile state state.proposal
-                fsm              | DETERMINISTIC | model.* capacity codec command keyvalue feasible raft.api.machine reconcile state state.table verify
-                applier          | DETERMINISTIC | model.* command state
-                archive          | IO            | codec fsm model.job model.keyvalue model.placement model.retention raft.api.machine raft.storage.file runtime
-                gateway          | DETERMINISTIC | model.* codec command transport
-                access           | AGENT         | model.* command fsm gateway keyvalue state
+                feasible         | DETERMINISTIC | pattern model.* capacity keyvalue move reconcile state state.proposal state.table
+                worker           | DETERMINISTIC | model.* apply command feasible keyvalue state
+                verify           | DETERMINISTIC | model.* capacity feasible keyvalue move pipeline reconcile state state.proposal
                 rank.score       | DETERMINISTIC | model.* capacity state state.table
                 rank.fragment    | DETERMINISTIC | model.* capacity rank.score state state.proposal state.table
                 rank             | DETERMINISTIC | model.* capacity rank.fragment rank.score state state.proposal state.table
                 rank.preempt     | DETERMINISTIC | model.* capacity rank rank.score state state.proposal state.table
-                planner          | DETERMINISTIC | model.* capacity feasible keyvalue rank rank.preempt rank.score reconcile state state.proposal state.table
-                queue            | DETERMINISTIC | model.* capacity command feasible keyvalue planner rank.preempt rank.score state state.table
+                claim            | DETERMINISTIC | model.* keyvalue rank.preempt state state.proposal state.table
+                fsm              | DETERMINISTIC | model.* apply capacity claim codec command feasible keyvalue move pipeline raft.api.machine reconcile state state.table verify worker
+                applier          | DETERMINISTIC | model.* command state
+                archive          | IO            | codec fsm model.job model.keyvalue model.placement model.retention raft.api.machine raft.storage.file runtime
+                gateway          | DETERMINISTIC | model.* codec command transport
+                access           | AGENT         | model.* command fsm gateway keyvalue state
+                planner          | DETERMINISTIC | model.* capacity claim feasible keyvalue move pipeline rank rank.preempt rank.score reconcile state state.proposal state.table
+                queue            | DETERMINISTIC | model.* capacity claim command feasible keyvalue move pipeline planner rank.preempt rank.score state state.table
                 search.spi       | API           | model.job model.node model.placement
                 search           | DETERMINISTIC | search.spi
-                search.fleet     | DETERMINISTIC | model.* capacity feasible fsm planner rank rank.score search search.spi state state.proposal
-                rebalance        | DETERMINISTIC | model.* capacity command feasible fsm keyvalue planner rank reconcile search.fleet state
-                offline          | DETERMINISTIC | model.* capacity command feasible fsm keyvalue planner rank rank.score search.fleet state
+                search.fleet     | DETERMINISTIC | model.* capacity claim feasible move planner rank rank.score search search.spi state state.proposal
+                rebalance        | DETERMINISTIC | model.* capacity claim command feasible fsm move pipeline planner rank reconcile search.fleet state
+                offline          | DETERMINISTIC | model.* capacity claim command feasible fsm keyvalue planner rank rank.score search.fleet state
                 api              | IO            | model.* feasible offline rank raft.api rebalance runtime search.fleet search.spi transport.tls
                 region.spi       | API           | model.job model.rollout
                 region           | DETERMINISTIC | model.* codec command deadline fsm keyvalue region.spi state
-                replication      | DETERMINISTIC | model.* command keyvalue region state
+                replication      | DETERMINISTIC | model.* claim command keyvalue region state
                 metrics          | AGENT         | applier
                 server.planning  | IO            | applier metrics model.job raft.node.flight
-                leader.broker    | DETERMINISTIC | model.* command feasible planner queue state
-                leader.job       | AGENT         | model.* command deadline fsm keyvalue reconcile state
-                leader.node      | AGENT         | model.* command feasible fsm gateway keyvalue reconcile state state.table
-                leader.retention | AGENT         | model.* command fsm gateway keyvalue leader.node metrics raft.api raft.quorum state state.table
-                leader           | AGENT         | model.* access applier codec command deadline feasible fsm gateway keyvalue leader.broker leader.job leader.node leader.retention metrics planner queue raft.api raft.api.machine raft.quorum rank rebalance reconcile region region.spi replication runtime server.planning state state.table transport verify
+                leader.broker    | DETERMINISTIC | model.* claim command feasible planner queue state
+                leader.job       | AGENT         | model.* command deadline fsm keyvalue pipeline reconcile state
+                leader.node      | AGENT         | model.* command fsm gateway move reconcile state state.table worker
+                leader.retention | AGENT         | model.* command fsm gateway keyvalue leader.node metrics pipeline raft.api raft.quorum state state.table
+                leader           | AGENT         | model.* access applier claim codec command deadline feasible fsm gateway keyvalue leader.broker leader.job leader.node leader.retention metrics pipeline planner queue raft.api raft.api.machine raft.quorum rank rebalance region region.spi replication runtime server.planning state state.table transport verify worker
                 multiregion      | DETERMINISTIC | model.* deadline region.spi
                 server           | IO            | *
                 micrometer       | IO            | api metrics

@@ -17,6 +17,7 @@ final class ArchitectureTest extends ArchitectureContract {
             raft.quorum raft.recovery raft.snapshot raft.storage raft.storage.file rank
             reconcile runtime server server.planning sim sim.engine sim.region state state.table text transport
             transport.tcp transport.tls workload
+            claim pipeline
             """).packages("""
             agent.remote | IO |
             cli.options  | IO |

@@ -1,12 +1,12 @@
 package dev.steppe.feasible;
 
-import dev.steppe.keyvalue.MovesUnderWay;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.condition.Constraint.Operator;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.move.MovesUnderWay;
 import dev.steppe.reconcile.JobMoves;
 import dev.steppe.state.proposal.LiveVisitor;
 import dev.steppe.state.proposal.ProposedRows;

@@ -26,6 +26,7 @@ import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.pipeline.Dependencies;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateReads;
 import dev.steppe.state.StateTx;

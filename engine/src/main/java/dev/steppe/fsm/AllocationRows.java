@@ -1,8 +1,6 @@
 package dev.steppe.fsm;
 
 import dev.steppe.base.Invariant;
-import dev.steppe.keyvalue.MovesUnderWay;
-import dev.steppe.keyvalue.StoredMove;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.node.Drains;
@@ -14,6 +12,8 @@ import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.StopCause;
+import dev.steppe.move.MovesUnderWay;
+import dev.steppe.move.StoredMove;
 import dev.steppe.reconcile.Losses;
 import dev.steppe.state.AllocationEdit;
 import dev.steppe.state.table.AllocationDraft;

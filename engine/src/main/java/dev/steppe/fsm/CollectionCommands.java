@@ -12,6 +12,7 @@ import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.rollout.Deployment;
+import dev.steppe.pipeline.RunEnds;
 import dev.steppe.state.AllocationEdit;
 import dev.steppe.state.StateTx;
 import java.util.ArrayList;

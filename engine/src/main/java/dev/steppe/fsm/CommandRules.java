@@ -21,6 +21,7 @@ import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.TaskStateKeys;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.move.MoveCommands;
 import dev.steppe.state.StateReads;
 import java.util.List;
 import java.util.function.Predicate;

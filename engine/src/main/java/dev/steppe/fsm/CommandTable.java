@@ -8,6 +8,10 @@ import dev.steppe.command.Command;
 import dev.steppe.command.Role;
 import dev.steppe.model.acl.Capability;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.move.MoveCommands;
+import dev.steppe.pipeline.GateCommands;
+import dev.steppe.pipeline.RunEnds;
+import dev.steppe.worker.SessionCommands;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -111,13 +115,14 @@ public final class CommandTable {
             row(CommandFormats.RESUME_PIPELINE, Role.JOB_OWNER)
                     .grantedBy((command, rights, view) -> TokenRules.mayResume(rights, command.job(), view))
                     .since(ApplyRule.RUNS_HAVE_OUTCOMES, "resume a pipeline")
-                    .appliedBy(Pipeline::resume),
+                    .appliedBy(Resumption::resume),
             row(CommandFormats.FORGET_OUTCOMES, Role.LEADER)
                     .since(ApplyRule.RUNS_HAVE_OUTCOMES, "do that")
                     .appliedBy(RunEnds::forget),
             row(CommandFormats.SETTLE_DEPENDENCIES, Role.LEADER)
                     .since(ApplyRule.JOBS_HAVE_GATES, "do that")
-                    .appliedBy(GateCommands::settle),
+                    .appliedBy((entry, command) ->
+                            GateCommands.settle(entry, command, key -> JobCommands.stop(entry, key))),
             row(CommandFormats.ADOPT_JOBS, Role.OPERATOR)
                     .since(ApplyRule.ADOPTS_AND_MOVES, "adopt running work")
                     .validatedBy((command, context) -> CommandRules.adoption(Command.AdoptWork.of(command), context))
@@ -165,12 +170,14 @@ public final class CommandTable {
                     .appliedBy(ReportCommands::report),
             row(CommandFormats.OPEN_SESSION, Role.OPERATOR)
                     .since(ApplyRule.WORKERS_HAVE_SESSIONS, "serve workers")
-                    .appliedBy(SessionCommands::open),
+                    .appliedBy((entry, command) ->
+                            SessionCommands.open(entry, command, reports -> ReportCommands.report(entry, reports))),
             row(CommandFormats.SYNC_SESSION, Role.OPERATOR)
                     .since(ApplyRule.WORKERS_HAVE_SESSIONS, "serve workers")
                     .validatedBy((command, context) ->
                             CommandRules.report(command.reported().reports(), context))
-                    .appliedBy(SessionCommands::sync),
+                    .appliedBy((entry, command) ->
+                            SessionCommands.sync(entry, command, reports -> ReportCommands.report(entry, reports))),
             row(CommandFormats.CHANGE_MOVES, Role.OPERATOR)
                     .since(ApplyRule.ADOPTS_AND_MOVES, "move allocations")
                     .appliedBy(MoveCommands::apply),

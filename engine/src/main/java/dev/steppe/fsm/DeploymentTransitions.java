@@ -1,6 +1,5 @@
 package dev.steppe.fsm;
 
-import dev.steppe.keyvalue.Binding;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -16,6 +15,8 @@ import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutMembership;
 import dev.steppe.model.rollout.StagedSpec;
 import dev.steppe.model.rollout.StatusReason;
+import dev.steppe.pipeline.Binding;
+import dev.steppe.pipeline.Dependencies;
 import dev.steppe.state.ScaledCounts;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,6 @@ package dev.steppe.fsm;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
-import dev.steppe.keyvalue.MovesUnderWay;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
@@ -16,6 +15,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.move.MovesUnderWay;
 import dev.steppe.reconcile.DisruptionBudget;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateTx;

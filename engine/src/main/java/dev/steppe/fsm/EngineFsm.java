@@ -9,6 +9,8 @@ import dev.steppe.command.CommandOutcome;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.time.LogShift;
+import dev.steppe.move.MoveProgress;
+import dev.steppe.pipeline.RunEnds;
 import dev.steppe.raft.api.machine.EntryPosition;
 import dev.steppe.raft.api.machine.SnapshotImage;
 import dev.steppe.raft.api.machine.SnapshotSource;

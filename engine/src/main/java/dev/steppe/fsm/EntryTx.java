@@ -1,5 +1,6 @@
 package dev.steppe.fsm;
 
+import dev.steppe.apply.ApplyTx;
 import dev.steppe.base.Invariant;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.command.EntryEffect;
@@ -9,14 +10,19 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.keyvalue.KeyValue;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Blockage;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
+import dev.steppe.model.placement.History;
+import dev.steppe.model.placement.Plan;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.StagedSpec;
 import dev.steppe.raft.api.machine.EntryPosition;
+import dev.steppe.state.AllocationEdit;
 import dev.steppe.state.StateReads;
 import dev.steppe.state.StateTx;
 import java.util.ArrayList;
@@ -31,10 +37,7 @@ import org.jspecify.annotations.Nullable;
  * The context of one log entry: its position, the transaction that it writes, and the ids that it assigns. Owned by the
  * apply agent, for one command.
  */
-final class EntryTx {
-    /** Most evaluations, and most deployments, of one entry: the low 16 bits of their ids. */
-    static final int IDS_MAX = 1 << 16;
-
+final class EntryTx implements ApplyTx {
     private final StateTx state;
     private final long index;
     private final long term;
@@ -55,18 +58,18 @@ final class EntryTx {
         logTimeMs = at.logTimeMs();
     }
 
-    /** Notes that the entry has withdrawn a staged run of the job. */
-    void noteWithdrawal(JobKey job) {
+    @Override
+    public void noteWithdrawal(JobKey job) {
         withdrawn = withdrawn.isEmpty() ? new ArrayList<>() : withdrawn;
         withdrawn.add(job);
     }
 
-    /** The jobs of {@link #noteWithdrawal}. */
-    List<JobKey> withdrawn() {
+    @Override
+    public List<JobKey> withdrawn() {
         return withdrawn;
     }
 
-    /** Notes that the entry may concern a move of the job; see {@link MoveProgress}. */
+    /** Notes that the entry may concern a move of the job; see {@link #takeNotedMoves}. */
     void noteMoves(JobKey job) {
         if (state.hasMoves()) {
             notedMoves = notedMoves == null ? new TreeSet<>() : notedMoves;
@@ -74,8 +77,8 @@ final class EntryTx {
         }
     }
 
-    /** The jobs of {@link #noteMoves} since the last call. */
-    List<JobKey> takeNotedMoves() {
+    @Override
+    public List<JobKey> takeNotedMoves() {
         List<JobKey> jobs = notedMoves == null ? List.of() : List.copyOf(notedMoves);
         notedMoves = null;
         return jobs;
@@ -108,7 +111,8 @@ final class EntryTx {
         }
     }
 
-    StateTx state() {
+    @Override
+    public StateTx state() {
         return state;
     }
 
@@ -126,8 +130,8 @@ final class EntryTx {
         return specHash.applyAsLong(spec);
     }
 
-    /** Index of the entry in the log. */
-    long index() {
+    @Override
+    public long index() {
         return index;
     }
 
@@ -136,8 +140,8 @@ final class EntryTx {
         return term;
     }
 
-    /** Log time of the entry, milliseconds. */
-    long nowMs() {
+    @Override
+    public long nowMs() {
         return logTimeMs;
     }
 
@@ -147,16 +151,13 @@ final class EntryTx {
         return sum < logTimeMs ? Long.MAX_VALUE : sum;
     }
 
-    /** How many more evaluations the entry may create. */
-    int evaluationsLeft() {
+    @Override
+    public int evaluationsLeft() {
         return IDS_MAX - evaluationCount;
     }
 
-    /**
-     * Creates a pending evaluation of {@code job} and returns its id; 0 for a periodic or parameterized parent, which
-     * is never evaluated.
-     */
-    long createEvaluation(JobVersion job, Evaluation.Trigger trigger, long waitUntilMs, long deploymentId) {
+    @Override
+    public long createEvaluation(JobVersion job, Evaluation.Trigger trigger, long waitUntilMs, long deploymentId) {
         return job.spec().lineage().isParent() && !job.stopped()
                 ? 0
                 : createEvaluation(EvaluationRequest.of(job, trigger), waitUntilMs, deploymentId);
@@ -194,6 +195,37 @@ final class EntryTx {
         state.putEvaluation(row);
         noteMoves(request.job());
         return row;
+    }
+
+    @Override
+    public JobVersion putStopped(JobVersion job) {
+        JobVersion stopped = JobRows.stopped(job, index);
+        state.putJob(stopped);
+        return stopped;
+    }
+
+    @Override
+    public void request(AllocationId id, History.Transition transition) {
+        AllocationRows.request(this, AllocationRows.named(this, id), transition);
+    }
+
+    @Override
+    public void putHistory(AllocationId id, History history) {
+        AllocationRows.putHistory(this, AllocationRows.named(this, id), history);
+    }
+
+    @Override
+    public void stopMoved(AllocationId id, boolean isGivenUp, boolean isLost) {
+        AllocationEdit edit = AllocationRows.named(this, id);
+        DeploymentDeltas deltas = new DeploymentDeltas();
+        deltas.health(edit, Allocation.Health.UNKNOWN);
+        if (isGivenUp) {
+            AllocationRows.giveUp(this, edit, isLost);
+        } else {
+            Plan.StopReason reason = isLost ? Plan.StopReason.LOST : Plan.StopReason.MIGRATING;
+            AllocationRows.stop(this, edit, new Plan.Stop(id, isLost, reason), 0);
+        }
+        deltas.flush(this);
     }
 
     /** An id for a new evaluation. */
@@ -256,24 +288,24 @@ final class EntryTx {
         return state.deployment(staged.deploymentId());
     }
 
-    /** A refusal, which changes nothing; see {@link Refusal#of}. */
-    CommandOutcome refused(RefusalCode code, Object... arguments) {
+    @Override
+    public CommandOutcome refused(RefusalCode code, Object... arguments) {
         return refused(Refusal.of(code, arguments));
     }
 
-    /** A refusal, which changes nothing. */
-    CommandOutcome refused(Refusal refusal) {
+    @Override
+    public CommandOutcome refused(Refusal refusal) {
         return new CommandOutcome.Refused(index, refusal);
     }
 
-    /** A successful outcome that names the evaluations of the entry. */
-    CommandOutcome done() {
+    @Override
+    public CommandOutcome done() {
         return new CommandOutcome.Done(
                 index, evaluationCount == 0 ? EntryEffect.NONE : effect(EntryEffect.Subject.NONE));
     }
 
-    /** The same with the indexes of a job whose specification the entry has not changed. */
-    CommandOutcome doneForJob(JobKey job) {
+    @Override
+    public CommandOutcome doneForJob(JobKey job) {
         return new CommandOutcome.Done(index, effect(EntryEffect.Subject.ofJob(state.job(job))));
     }
 

@@ -1,12 +1,7 @@
 package dev.steppe.fsm;
 
-import dev.steppe.keyvalue.Binding;
-import dev.steppe.keyvalue.DependencyRows;
-import dev.steppe.keyvalue.DependencyRows.Role;
-import dev.steppe.keyvalue.JobGate;
 import dev.steppe.keyvalue.KnownAmounts;
 import dev.steppe.keyvalue.RegionLimits;
-import dev.steppe.keyvalue.RunOutcomes;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.Job;
@@ -16,6 +11,11 @@ import dev.steppe.model.job.SchedulingMeta;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.pipeline.Binding;
+import dev.steppe.pipeline.DependencyRows;
+import dev.steppe.pipeline.DependencyRows.Role;
+import dev.steppe.pipeline.JobGate;
+import dev.steppe.pipeline.RunOutcomes;
 import dev.steppe.state.StateReads;
 import java.util.ArrayDeque;
 import java.util.HashMap;

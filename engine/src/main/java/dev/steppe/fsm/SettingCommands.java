@@ -13,6 +13,7 @@ import dev.steppe.model.node.Node;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.StagedSpec;
 import dev.steppe.model.volume.Volume;
+import dev.steppe.pipeline.Dependencies;
 import dev.steppe.state.StateTx;
 import org.jspecify.annotations.Nullable;
 

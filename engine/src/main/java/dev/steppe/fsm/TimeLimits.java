@@ -3,7 +3,6 @@ package dev.steppe.fsm;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.feasible.StartOrder;
-import dev.steppe.keyvalue.WorkerSessions;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.NodeRow;
@@ -19,6 +18,7 @@ import dev.steppe.model.placement.StopCause;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.AllocationEdit;
 import dev.steppe.state.StateReads;
+import dev.steppe.worker.WorkerSessions;
 
 /**
  * Ends the allocations that their workers have not ended at the time limit

@@ -1,10 +1,10 @@
 package dev.steppe.fsm;
 
+import dev.steppe.claim.QueueSettings;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Kind;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.keyvalue.KnownAmounts;
-import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.keyvalue.Quota;
 import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.acl.AclToken;
@@ -20,6 +20,7 @@ import dev.steppe.model.job.need.VolumeAsk;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.RolloutVerb;
 import dev.steppe.model.volume.Volume;
+import dev.steppe.pipeline.Pipeline;
 import dev.steppe.state.StateView;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +39,7 @@ public final class TokenRules {
     /** Whether the rights cover the submission of each job that resuming the pipeline of {@code job} would run. */
     public static boolean mayResume(Rights rights, JobKey job, StateView view) {
         return rights.allows(Capability.REGISTER_JOB, job.namespace())
-                && new Pipeline(view, job).undone().stream().allMatch(step -> mayMount(rights, step.spec()));
+                && new Pipeline(view, job).undone().values().stream().allMatch(step -> mayMount(rights, step.spec()));
     }
 
     /** Whether the rights are those of a global token, or ACLs are off. */

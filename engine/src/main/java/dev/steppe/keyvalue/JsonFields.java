@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * another type throws {@link IllegalArgumentException}. Nested values stay text until they are read, so nothing here
  * recurses. Used by one thread.
  */
-final class JsonFields {
+public final class JsonFields {
     /** Apply reads rows, so what is readable must not depend on the library's defaults. An entry bounds the length. */
     private static final JsonFactory JSON = JsonFactory.builder()
             .streamReadConstraints(StreamReadConstraints.builder()
@@ -46,17 +46,17 @@ final class JsonFields {
         void writeTo(JsonGenerator generator) throws Exception;
     }
 
-    static JsonFields parse(String json) {
+    public static JsonFields parse(String json) {
         JsonFields object = new JsonFields();
         children(json, JsonToken.START_OBJECT).forEach(field -> object.set(field.getKey(), field.getValue()));
         return object;
     }
 
-    List<String> names() {
+    public List<String> names() {
         return List.copyOf(fields.keySet());
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return fields.isEmpty();
     }
 
@@ -64,19 +64,19 @@ final class JsonFields {
         return fields.getOrDefault(name, NULL).type() == JsonToken.VALUE_NUMBER_INT;
     }
 
-    String text(String name) {
+    public String text(String name) {
         return read(name, JsonToken.VALUE_STRING, "");
     }
 
-    long number(String name) {
+    public long number(String name) {
         return Long.parseLong(read(name, JsonToken.VALUE_NUMBER_INT, "0"));
     }
 
-    int intNumber(String name) {
+    public int intNumber(String name) {
         return Integer.parseInt(read(name, JsonToken.VALUE_NUMBER_INT, "0"));
     }
 
-    boolean flag(String name) {
+    public boolean flag(String name) {
         return fields.getOrDefault(name, NULL).type() == JsonToken.VALUE_TRUE
                 || Boolean.parseBoolean(read(name, JsonToken.VALUE_FALSE, "false"));
     }
@@ -86,7 +86,7 @@ final class JsonFields {
         return read(name, JsonToken.START_OBJECT, "");
     }
 
-    JsonFields object(String name) {
+    public JsonFields object(String name) {
         return parse(read(name, JsonToken.START_OBJECT, "{}"));
     }
 
@@ -97,7 +97,7 @@ final class JsonFields {
         return texts;
     }
 
-    List<String> texts(String name) {
+    public List<String> texts(String name) {
         return elements(name, JsonToken.VALUE_STRING);
     }
 
@@ -108,15 +108,15 @@ final class JsonFields {
     }
 
     /** Null is written as JSON's null. */
-    JsonFields put(String name, @Nullable String text) {
+    public JsonFields put(String name, @Nullable String text) {
         return set(name, text == null ? NULL : new Value(JsonToken.VALUE_STRING, text));
     }
 
-    JsonFields put(String name, long number) {
+    public JsonFields put(String name, long number) {
         return set(name, new Value(JsonToken.VALUE_NUMBER_INT, Long.toString(number)));
     }
 
-    JsonFields put(String name, boolean flag) {
+    public JsonFields put(String name, boolean flag) {
         return set(name, new Value(flag ? JsonToken.VALUE_TRUE : JsonToken.VALUE_FALSE, Boolean.toString(flag)));
     }
 
@@ -124,7 +124,7 @@ final class JsonFields {
         return set(name, NULL);
     }
 
-    JsonFields put(String name, JsonFields object) {
+    public JsonFields put(String name, JsonFields object) {
         return putObjectJson(name, object.bytes().text());
     }
 
@@ -133,17 +133,17 @@ final class JsonFields {
         return set(name, json.isEmpty() ? NULL : new Value(JsonToken.START_OBJECT, json));
     }
 
-    JsonFields put(String name, SortedMap<String, String> texts) {
+    public JsonFields put(String name, SortedMap<String, String> texts) {
         JsonFields object = new JsonFields();
         texts.forEach(object::put);
         return put(name, object);
     }
 
-    JsonFields putUnlessEmpty(String name, SortedMap<String, String> texts) {
+    public JsonFields putUnlessEmpty(String name, SortedMap<String, String> texts) {
         return texts.isEmpty() ? this : put(name, texts);
     }
 
-    JsonFields putUnlessEmpty(String name, List<String> texts) {
+    public JsonFields putUnlessEmpty(String name, List<String> texts) {
         Output array = generator -> generator.writeArray(texts.toArray(String[]::new), 0, texts.size());
         return texts.isEmpty()
                 ? this
@@ -157,7 +157,7 @@ final class JsonFields {
     }
 
     /** The object in UTF-8, without spaces. */
-    Opaque bytes() {
+    public Opaque bytes() {
         return write(generator -> {
             generator.writeStartObject();
             for (Map.Entry<String, Value> field : fields.entrySet()) {

@@ -11,15 +11,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KeyCodec<K> {
     /** The text is the key. */
-    static final KeyCodec<String> NAME = new KeyCodec<>(name -> name, text -> text);
+    public static final KeyCodec<String> NAME = new KeyCodec<>(name -> name, text -> text);
 
     /** The table has one row, whose key is the empty text. */
-    static final KeyCodec<String> SINGLE = new KeyCodec<>(name -> name, text -> text.isEmpty() ? text : null);
+    public static final KeyCodec<String> SINGLE = new KeyCodec<>(name -> name, text -> text.isEmpty() ? text : null);
+
+    /** The key is a job. */
+    public static final KeyCodec<JobKey> JOB = new KeyCodec<>(KeyCodec::ofJob, KeyCodec::jobOf);
 
     private final Function<K, String> encoder;
     private final Function<String, @Nullable K> decoder;
 
-    KeyCodec(Function<K, String> encoder, Function<String, @Nullable K> decoder) {
+    public KeyCodec(Function<K, String> encoder, Function<String, @Nullable K> decoder) {
         this.encoder = encoder;
         this.decoder = decoder;
     }
@@ -36,12 +39,12 @@ public final class KeyCodec<K> {
     }
 
     /** {@code NAMESPACE/ID/}, with the slashes in both escaped, so that no job's text begins with another's. */
-    static String ofJob(JobKey job) {
+    public static String ofJob(JobKey job) {
         return escaped(job.namespace()) + "/" + escaped(job.id()) + "/";
     }
 
     /** The job whose {@link #ofJob} the text begins with; null if there is none. */
-    static @Nullable JobKey jobOf(String text) {
+    public static @Nullable JobKey jobOf(String text) {
         String[] parts = text.split("/", -1);
         return parts.length == 3 ? new JobKey(unescaped(parts[0]), unescaped(parts[1])) : null;
     }
@@ -55,11 +58,11 @@ public final class KeyCodec<K> {
         }
     }
 
-    static String escaped(String name) {
+    public static String escaped(String name) {
         return name.replace("%", "%25").replace("/", "%2F");
     }
 
-    static String unescaped(String name) {
+    public static String unescaped(String name) {
         return name.replace("%2F", "/").replace("%25", "%");
     }
 }

@@ -3,6 +3,8 @@ package dev.steppe.keyvalue;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.state.StateReads;
 import java.util.ArrayList;
@@ -33,6 +35,12 @@ public record KeyValueTable<K, V>(String prefix, KeyCodec<K> keys, RowCodec<V> v
         static <K> Owner<K> none() {
             return (state, key, row) -> false;
         }
+    }
+
+    /** Whether the job owns the row. A row that is older than its job was written for a purged job of the same name. */
+    public static boolean isOfJob(StateReads state, JobKey key, KeyValue row) {
+        JobVersion job = state.job(key);
+        return job != null && row.modifyIndex() >= job.indexes().createIndex();
     }
 
     /** The key under which the row is stored. */

@@ -28,7 +28,7 @@ public record NodePoolDetails(SortedMap<String, String> meta) {
     }
 
     /** Where commands do not commit together, the row is written before its pool. */
-    static boolean isOwnerGone(StateReads state, String name, KeyValue row) {
+    public static boolean isOwnerGone(StateReads state, String name, KeyValue row) {
         return state.follows(ApplyRule.COMMANDS_COMMIT_TOGETHER)
                 && state.pools().stream().noneMatch(pool -> pool.name().equals(name));
     }

@@ -12,10 +12,10 @@ import java.util.function.Function;
  */
 public final class RowCodec<V> {
     /** Text in UTF-8. */
-    static final RowCodec<String> TEXT = new RowCodec<>(Opaque::of, Opaque::text);
+    public static final RowCodec<String> TEXT = new RowCodec<>(Opaque::of, Opaque::text);
 
     /** Bytes whose format and version belong to their writer. */
-    static final RowCodec<Opaque> BYTES = new RowCodec<>(bytes -> bytes, bytes -> bytes);
+    public static final RowCodec<Opaque> BYTES = new RowCodec<>(bytes -> bytes, bytes -> bytes);
 
     /** Absent at version 1. */
     private static final String VERSION = "$version";
@@ -33,7 +33,7 @@ public final class RowCodec<V> {
      *
      * @param version the one that is written; later ones are unreadable, and {@code reader} must accept earlier ones
      */
-    static <V> RowCodec<V> json(int version, Function<V, JsonFields> writer, Function<JsonFields, V> reader) {
+    public static <V> RowCodec<V> json(int version, Function<V, JsonFields> writer, Function<JsonFields, V> reader) {
         return new RowCodec<>(
                 value -> {
                     JsonFields fields = writer.apply(value);
@@ -51,12 +51,12 @@ public final class RowCodec<V> {
     }
 
     /** A format of the table's own; {@code decoder} refuses bytes as {@link #decode} does. */
-    static <V> RowCodec<V> binary(Function<V, Opaque> encoder, Function<Opaque, V> decoder) {
+    public static <V> RowCodec<V> binary(Function<V, Opaque> encoder, Function<Opaque, V> decoder) {
         return new RowCodec<>(encoder, decoder);
     }
 
     /** The same for immutable values that plans or submissions read: equal bytes are mostly decoded only once. */
-    RowCodec<V> remembering() {
+    public RowCodec<V> remembering() {
         return new RowCodec<>(encoder, new CachingDecoder<>(decoder));
     }
 

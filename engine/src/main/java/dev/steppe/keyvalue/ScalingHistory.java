@@ -2,7 +2,6 @@ package dev.steppe.keyvalue;
 
 import dev.steppe.base.Required;
 import dev.steppe.model.job.JobKey;
-import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.state.StateReads;
 import java.util.ArrayList;
@@ -23,9 +22,9 @@ public record ScalingHistory(SortedMap<String, List<ScalingEvent>> groups) {
     /** By the job, which owns the row. */
     public static final KeyValueTable<JobKey, ScalingHistory> TABLE = new KeyValueTable<>(
             "scaling/",
-            new KeyCodec<>(KeyCodec::ofJob, KeyCodec::jobOf),
+            KeyCodec.JOB,
             RowCodec.json(1, ScalingHistory::fields, ScalingHistory::of),
-            (state, job, row) -> !isOwned(state, job, row));
+            (state, job, row) -> !KeyValueTable.isOfJob(state, job, row));
 
     /** Of one group. */
     private static final int EVENTS_MAX_COUNT = 20;
@@ -40,7 +39,7 @@ public record ScalingHistory(SortedMap<String, List<ScalingEvent>> groups) {
     /** The row of a job that exists; null if it has none. */
     public static @Nullable KeyValue storedFor(StateReads state, JobKey job) {
         KeyValue row = TABLE.stored(state, job);
-        return row != null && isOwned(state, job, row) ? row : null;
+        return row != null && KeyValueTable.isOfJob(state, job, row) ? row : null;
     }
 
     /** The history of a job. Empty if its row is unreadable: the next event then replaces the row. */
@@ -76,12 +75,6 @@ public record ScalingHistory(SortedMap<String, List<ScalingEvent>> groups) {
                 return history;
             }
         }
-    }
-
-    /** A row that is older than its job was written for a purged job of the same name. */
-    static boolean isOwned(StateReads state, JobKey key, KeyValue row) {
-        JobVersion job = state.job(key);
-        return job != null && row.modifyIndex() >= job.indexes().createIndex();
     }
 
     private JsonFields fields() {

@@ -23,9 +23,9 @@ public record ScalingIndexes(SortedMap<String, Indexes> groups) {
     /** By the job, which owns the row. A job gets it with its second specification. */
     public static final KeyValueTable<JobKey, ScalingIndexes> TABLE = new KeyValueTable<>(
             "scaling-indexes/",
-            ScalingHistory.TABLE.keys(),
+            KeyCodec.JOB,
             RowCodec.json(1, ScalingIndexes::fields, ScalingIndexes::ofFields),
-            (state, job, row) -> !ScalingHistory.isOwned(state, job, row));
+            (state, job, row) -> !KeyValueTable.isOfJob(state, job, row));
 
     /** {@code modifyIndex} may also be that of a change to another uninterpreted field of the group. */
     public record Indexes(long createIndex, long modifyIndex) {}
@@ -39,7 +39,7 @@ public record ScalingIndexes(SortedMap<String, Indexes> groups) {
     public static @Nullable ScalingIndexes stored(StateReads state, JobKey job) {
         KeyValue row = TABLE.stored(state, job);
         try {
-            return row == null || !ScalingHistory.isOwned(state, job, row) ? null : TABLE.decode(row);
+            return row == null || !KeyValueTable.isOfJob(state, job, row) ? null : TABLE.decode(row);
         } catch (UnreadableRow unreadable) {
             return null;
         }

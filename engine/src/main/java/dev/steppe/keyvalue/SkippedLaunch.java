@@ -20,7 +20,7 @@ public record SkippedLaunch(Cause cause, long jobModifyIndex, long launchMs, lon
     /** By the job, which owns the row. */
     public static final KeyValueTable<JobKey, SkippedLaunch> TABLE = new KeyValueTable<>(
             "skipped-launch/",
-            ScalingHistory.TABLE.keys(),
+            KeyCodec.JOB,
             RowCodec.json(
                     1,
                     skip -> new JsonFields()
@@ -35,7 +35,7 @@ public record SkippedLaunch(Cause cause, long jobModifyIndex, long launchMs, lon
                             fields.number("LaunchMs"),
                             fields.number("LastLaunchMs"),
                             fields.text("Reason"))),
-            (state, job, row) -> !ScalingHistory.isOwned(state, job, row));
+            (state, job, row) -> !KeyValueTable.isOfJob(state, job, row));
 
     /** Stored by name. */
     public enum Cause {

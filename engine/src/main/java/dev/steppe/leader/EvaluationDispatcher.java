@@ -1,5 +1,7 @@
 package dev.steppe.leader;
 
+import dev.steppe.claim.Claims;
+import dev.steppe.claim.NodeClaim;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
 import dev.steppe.feasible.PluginChecks;
@@ -11,8 +13,6 @@ import dev.steppe.metrics.ServerMeter;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Evaluation;
-import dev.steppe.planner.Claims;
-import dev.steppe.planner.NodeClaim;
 import dev.steppe.planner.Shortfall;
 import dev.steppe.queue.PastUseCleaner;
 import dev.steppe.queue.QueueView;

@@ -1,9 +1,9 @@
 package dev.steppe.leader;
 
 import dev.steppe.base.InvariantBroken;
+import dev.steppe.claim.Claims;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
-import dev.steppe.planner.Claims;
 import dev.steppe.planner.JobInspection;
 import dev.steppe.planner.Planner;
 import dev.steppe.queue.QueueReport;

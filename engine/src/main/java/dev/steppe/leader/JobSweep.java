@@ -1,11 +1,11 @@
 package dev.steppe.leader;
 
+import dev.steppe.claim.Claims;
 import dev.steppe.leader.JobExaminer.Finding;
 import dev.steppe.leader.JobExaminer.Report;
 import dev.steppe.leader.JobExaminer.Slice;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
-import dev.steppe.planner.Claims;
 import dev.steppe.state.StateContent;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;

@@ -1,6 +1,7 @@
 package dev.steppe.leader;
 
 import dev.steppe.access.Principal;
+import dev.steppe.claim.Claims;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
@@ -8,7 +9,6 @@ import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.gateway.LinkEvent;
 import dev.steppe.leader.broker.Lease;
 import dev.steppe.model.job.JobKey;
-import dev.steppe.planner.Claims;
 import dev.steppe.planner.Shortfall;
 import dev.steppe.region.RegionMessage;
 import dev.steppe.region.spi.RolloutIntent;

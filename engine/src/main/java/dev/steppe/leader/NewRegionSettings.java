@@ -1,9 +1,9 @@
 package dev.steppe.leader;
 
+import dev.steppe.claim.QueueSettings;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.keyvalue.KeyValueTable;
-import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.keyvalue.Tables;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.QueuePolicy;

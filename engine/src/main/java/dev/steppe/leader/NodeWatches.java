@@ -1,6 +1,5 @@
 package dev.steppe.leader;
 
-import dev.steppe.feasible.NodeWork;
 import dev.steppe.gateway.AssignedSpec;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Assigned;
@@ -18,6 +17,7 @@ import dev.steppe.model.placement.AllocationId;
 import dev.steppe.state.AllocationChanges;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
+import dev.steppe.worker.NodeWork;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -2,13 +2,13 @@ package dev.steppe.leader;
 
 import dev.steppe.applier.PlanAnswer;
 import dev.steppe.base.InvariantBroken;
+import dev.steppe.claim.Claims;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
 import dev.steppe.leader.broker.Lease;
 import dev.steppe.metrics.Stage;
 import dev.steppe.metrics.StageTimer;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.placement.Plan;
-import dev.steppe.planner.Claims;
 import dev.steppe.planner.EvaluationRun;
 import dev.steppe.planner.EvaluationRun.PlanOutcome;
 import dev.steppe.planner.EvaluationRun.Step;

@@ -1,8 +1,8 @@
 package dev.steppe.offline;
 
+import dev.steppe.claim.NodeAmounts;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.TaskGroup;
-import dev.steppe.planner.NodeAmounts;
 import dev.steppe.state.StateView;
 import java.util.Comparator;
 import java.util.List;

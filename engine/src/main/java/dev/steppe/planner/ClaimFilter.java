@@ -1,5 +1,13 @@
 package dev.steppe.planner;
 
+import dev.steppe.claim.Claims;
+import dev.steppe.claim.FutureView;
+import dev.steppe.claim.MoveHold;
+import dev.steppe.claim.NodeAmounts;
+import dev.steppe.claim.NodeClaim;
+import dev.steppe.claim.Precedence;
+import dev.steppe.claim.Promise;
+import dev.steppe.claim.QueuePosition;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;

@@ -1,5 +1,6 @@
 package dev.steppe.planner;
 
+import dev.steppe.claim.NodeAmounts;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.rank.PreemptionLoss;

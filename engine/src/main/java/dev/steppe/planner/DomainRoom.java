@@ -1,5 +1,6 @@
 package dev.steppe.planner;
 
+import dev.steppe.claim.NodeAmounts;
 import dev.steppe.feasible.Domains;
 import dev.steppe.rank.PlacementSearch;
 import dev.steppe.state.proposal.ProposedState;

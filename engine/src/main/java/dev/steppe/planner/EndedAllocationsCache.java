@@ -1,8 +1,8 @@
 package dev.steppe.planner;
 
-import dev.steppe.keyvalue.BatchRun;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.pipeline.BatchRun;
 import dev.steppe.reconcile.EndedAllocations;
 import dev.steppe.state.AllocationWatch;
 import dev.steppe.state.StateView;

@@ -1,9 +1,9 @@
 package dev.steppe.planner;
 
+import dev.steppe.claim.Claims;
+import dev.steppe.claim.QueuePosition;
+import dev.steppe.claim.QuotaClaim;
 import dev.steppe.feasible.GroupFeasibility;
-import dev.steppe.keyvalue.BatchRun;
-import dev.steppe.keyvalue.JobGate;
-import dev.steppe.keyvalue.MovesUnderWay;
 import dev.steppe.keyvalue.Quota;
 import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.config.ApplyRule;
@@ -26,6 +26,9 @@ import dev.steppe.model.placement.PlanSize;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.model.placement.Waiting;
 import dev.steppe.model.quota.QuotaBudget;
+import dev.steppe.move.MovesUnderWay;
+import dev.steppe.pipeline.BatchRun;
+import dev.steppe.pipeline.JobGate;
 import dev.steppe.planner.Explanation.Counts;
 import dev.steppe.rank.Wish;
 import dev.steppe.reconcile.AllocationColumns;

@@ -1,5 +1,7 @@
 package dev.steppe.planner;
 
+import dev.steppe.claim.Claims;
+import dev.steppe.claim.QueuePosition;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;

@@ -2,6 +2,7 @@ package dev.steppe.planner;
 
 import dev.steppe.capacity.Dimension;
 import dev.steppe.capacity.GroupAmounts;
+import dev.steppe.claim.NodeAmounts;
 import dev.steppe.feasible.FilteredNodes;
 import dev.steppe.feasible.FleetFeasibility;
 import dev.steppe.model.job.NamedAmounts;

@@ -1,5 +1,6 @@
 package dev.steppe.planner;
 
+import dev.steppe.claim.NodeAmounts;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

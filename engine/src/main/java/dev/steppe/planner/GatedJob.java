@@ -1,6 +1,5 @@
 package dev.steppe.planner;
 
-import dev.steppe.keyvalue.JobGate;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Blockage;
@@ -8,6 +7,7 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Waiting;
+import dev.steppe.pipeline.JobGate;
 import dev.steppe.reconcile.ReconcileResult;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;

@@ -1,5 +1,7 @@
 package dev.steppe.planner;
 
+import dev.steppe.claim.Claims;
+import dev.steppe.claim.NodeClaim;
 import dev.steppe.model.job.JobKey;
 import java.util.Collections;
 import java.util.HashMap;

@@ -1,5 +1,6 @@
 package dev.steppe.planner;
 
+import dev.steppe.claim.NodeAmounts;
 import dev.steppe.feasible.PlacementConstraints;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Usage;

@@ -1,9 +1,9 @@
 package dev.steppe.planner;
 
 import dev.steppe.base.InvariantBroken;
+import dev.steppe.claim.Claims;
+import dev.steppe.claim.QueuePosition;
 import dev.steppe.feasible.PluginChecks;
-import dev.steppe.keyvalue.BatchRun;
-import dev.steppe.keyvalue.JobGate;
 import dev.steppe.keyvalue.Tables;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
@@ -17,6 +17,8 @@ import dev.steppe.model.placement.JobState;
 import dev.steppe.model.placement.JobState.Reason;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Waiting;
+import dev.steppe.pipeline.BatchRun;
+import dev.steppe.pipeline.JobGate;
 import dev.steppe.reconcile.ReconcileResult;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;

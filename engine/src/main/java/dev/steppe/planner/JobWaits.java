@@ -1,8 +1,6 @@
 package dev.steppe.planner;
 
 import dev.steppe.feasible.StartOrder;
-import dev.steppe.keyvalue.JobGate;
-import dev.steppe.keyvalue.MovesUnderWay;
 import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
@@ -21,6 +19,8 @@ import dev.steppe.model.placement.Restriction.Claim;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutMembership;
+import dev.steppe.move.MovesUnderWay;
+import dev.steppe.pipeline.JobGate;
 import dev.steppe.reconcile.DisconnectTimeouts;
 import dev.steppe.reconcile.EndedAllocations;
 import dev.steppe.reconcile.Losses;

@@ -1,11 +1,11 @@
 package dev.steppe.planner;
 
-import dev.steppe.keyvalue.StoredMove;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.move.StoredMove;
 import dev.steppe.rank.Wish;
 import dev.steppe.reconcile.ReconcileResult.Placement;
 import dev.steppe.state.StateView;

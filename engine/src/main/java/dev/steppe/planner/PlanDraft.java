@@ -2,6 +2,7 @@ package dev.steppe.planner;
 
 import dev.steppe.base.Invariant;
 import dev.steppe.capacity.GroupResources;
+import dev.steppe.claim.NodeAmounts;
 import dev.steppe.feasible.PlacementConstraints;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.NamedAmounts;

@@ -1,5 +1,7 @@
 package dev.steppe.planner;
 
+import dev.steppe.claim.Claims;
+import dev.steppe.claim.QueuePosition;
 import dev.steppe.feasible.ConditionParser;
 import dev.steppe.feasible.FeasibilityMemo;
 import dev.steppe.feasible.PluginChecks;

@@ -1,5 +1,12 @@
 package dev.steppe.planner;
 
+import dev.steppe.claim.Claims;
+import dev.steppe.claim.NodeAmounts;
+import dev.steppe.claim.NodeClaim;
+import dev.steppe.claim.Precedence;
+import dev.steppe.claim.Promise;
+import dev.steppe.claim.QueuePosition;
+import dev.steppe.claim.QuotaClaim;
 import dev.steppe.keyvalue.Quota;
 import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.job.JobKey;

@@ -1,15 +1,15 @@
 package dev.steppe.queue;
 
+import dev.steppe.claim.Claims;
+import dev.steppe.claim.Precedence;
+import dev.steppe.claim.Promise;
+import dev.steppe.claim.QueuePosition;
+import dev.steppe.claim.QuotaClaim;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.model.quota.QuotaBudget;
 import dev.steppe.model.quota.QuotaLimit;
-import dev.steppe.planner.Claims;
-import dev.steppe.planner.Precedence;
-import dev.steppe.planner.Promise;
-import dev.steppe.planner.QueuePosition;
-import dev.steppe.planner.QuotaClaim;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;

@@ -1,5 +1,7 @@
 package dev.steppe.queue;
 
+import dev.steppe.claim.NodeAmounts;
+import dev.steppe.claim.QuotaClaim;
 import dev.steppe.keyvalue.Quota;
 import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.config.ApplyRule;
@@ -7,8 +9,6 @@ import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.model.quota.QuotaBudget;
 import dev.steppe.model.quota.QuotaLimit;
-import dev.steppe.planner.NodeAmounts;
-import dev.steppe.planner.QuotaClaim;
 import dev.steppe.planner.Shortfall;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;

@@ -2,6 +2,8 @@ package dev.steppe.queue;
 
 import dev.steppe.capacity.GroupAmounts;
 import dev.steppe.capacity.GroupUsage;
+import dev.steppe.claim.Claims;
+import dev.steppe.claim.QuotaClaim;
 import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.NamedAmounts;
@@ -12,8 +14,6 @@ import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.QuotaShortage;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.model.quota.QuotaBudget;
-import dev.steppe.planner.Claims;
-import dev.steppe.planner.QuotaClaim;
 import dev.steppe.queue.QueueEntry.WaitingGroup;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;

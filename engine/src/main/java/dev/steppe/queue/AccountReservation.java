@@ -1,11 +1,11 @@
 package dev.steppe.queue;
 
+import dev.steppe.claim.Precedence;
+import dev.steppe.claim.Promise;
+import dev.steppe.claim.QuotaClaim;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.placement.Usage;
-import dev.steppe.planner.Precedence;
-import dev.steppe.planner.Promise;
-import dev.steppe.planner.QuotaClaim;
 import dev.steppe.rank.preempt.PreemptionSearch;
 import java.util.Iterator;
 import java.util.LinkedHashMap;

@@ -1,10 +1,10 @@
 package dev.steppe.queue;
 
+import dev.steppe.claim.Claims;
+import dev.steppe.claim.Precedence;
+import dev.steppe.claim.QuotaClaim;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.node.Node;
-import dev.steppe.planner.Claims;
-import dev.steppe.planner.Precedence;
-import dev.steppe.planner.QuotaClaim;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

@@ -1,10 +1,10 @@
 package dev.steppe.queue;
 
+import dev.steppe.claim.MoveHold;
+import dev.steppe.claim.NodeAmounts;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.AllocationId;
-import dev.steppe.planner.MoveHold;
-import dev.steppe.planner.NodeAmounts;
 import dev.steppe.rank.preempt.EvictionIndex;
 import dev.steppe.rank.preempt.PreemptionSearch;
 import dev.steppe.state.AllocationCursor;

@@ -1,8 +1,13 @@
 package dev.steppe.queue;
 
+import dev.steppe.claim.Claims;
+import dev.steppe.claim.MoveHold;
+import dev.steppe.claim.NodeAmounts;
+import dev.steppe.claim.QueueOrder;
+import dev.steppe.claim.QueuePosition;
+import dev.steppe.claim.QueueSettings;
 import dev.steppe.feasible.GroupFeasibility;
 import dev.steppe.feasible.PluginChecks;
-import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
@@ -10,11 +15,6 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
-import dev.steppe.planner.Claims;
-import dev.steppe.planner.MoveHold;
-import dev.steppe.planner.NodeAmounts;
-import dev.steppe.planner.QueueOrder;
-import dev.steppe.planner.QueuePosition;
 import dev.steppe.planner.UnsettledNodes;
 import dev.steppe.rank.preempt.EvictionIndex;
 import dev.steppe.rank.preempt.GangChanges;

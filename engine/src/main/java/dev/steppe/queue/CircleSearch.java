@@ -1,8 +1,8 @@
 package dev.steppe.queue;
 
+import dev.steppe.claim.Precedence;
+import dev.steppe.claim.Promise;
 import dev.steppe.model.job.JobKey;
-import dev.steppe.planner.Precedence;
-import dev.steppe.planner.Promise;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;

@@ -1,8 +1,8 @@
 package dev.steppe.queue;
 
+import dev.steppe.claim.NodeClaim;
+import dev.steppe.claim.Precedence;
 import dev.steppe.model.job.JobKey;
-import dev.steppe.planner.NodeClaim;
-import dev.steppe.planner.Precedence;
 import dev.steppe.queue.Horizon.Reach;
 import java.util.BitSet;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package dev.steppe.queue;
 
+import dev.steppe.claim.QueuePosition;
 import dev.steppe.model.job.JobKey;
-import dev.steppe.planner.QueuePosition;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;

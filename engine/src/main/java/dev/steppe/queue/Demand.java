@@ -1,14 +1,14 @@
 package dev.steppe.queue;
 
 import dev.steppe.capacity.GroupUsage;
+import dev.steppe.claim.NodeAmounts;
+import dev.steppe.claim.QuotaClaim;
 import dev.steppe.feasible.PlacementConstraints;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Usage;
-import dev.steppe.planner.NodeAmounts;
-import dev.steppe.planner.QuotaClaim;
 import dev.steppe.queue.WaiterIndex.LaneKey;
 import dev.steppe.queue.WaiterIndex.ShapeKey;
 import dev.steppe.rank.score.GroupRequest;

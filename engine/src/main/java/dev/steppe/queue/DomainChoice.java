@@ -1,7 +1,7 @@
 package dev.steppe.queue;
 
+import dev.steppe.claim.NodeAmounts;
 import dev.steppe.feasible.Domains;
-import dev.steppe.planner.NodeAmounts;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;

@@ -1,5 +1,6 @@
 package dev.steppe.queue;
 
+import dev.steppe.claim.NodeAmounts;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Resources;
@@ -8,7 +9,6 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.Usage;
-import dev.steppe.planner.NodeAmounts;
 import dev.steppe.planner.TimeExtensions;
 import dev.steppe.rank.preempt.PreemptionSearch;
 import dev.steppe.state.AllocationCursor;

@@ -1,14 +1,14 @@
 package dev.steppe.queue;
 
+import dev.steppe.claim.Claims;
+import dev.steppe.claim.QueuePosition;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Blockage;
 import dev.steppe.model.placement.Evaluation;
-import dev.steppe.planner.Claims;
 import dev.steppe.planner.KeptTimeLimits;
-import dev.steppe.planner.QueuePosition;
 import dev.steppe.planner.Shortfall;
 import dev.steppe.planner.TimeExtensions;
 import dev.steppe.state.StateView;

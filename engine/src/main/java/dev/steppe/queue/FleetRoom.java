@@ -1,8 +1,8 @@
 package dev.steppe.queue;
 
-import dev.steppe.planner.NodeAmounts;
-import dev.steppe.planner.NodeClaim;
-import dev.steppe.planner.Promise;
+import dev.steppe.claim.NodeAmounts;
+import dev.steppe.claim.NodeClaim;
+import dev.steppe.claim.Promise;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.collections.Int2ObjectHashMap;

@@ -1,10 +1,10 @@
 package dev.steppe.queue;
 
+import dev.steppe.claim.NodeAmounts;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.Usage;
-import dev.steppe.planner.NodeAmounts;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.BitSet;

@@ -2,6 +2,8 @@ package dev.steppe.queue;
 
 import dev.steppe.capacity.GroupAmounts;
 import dev.steppe.capacity.GroupUsage;
+import dev.steppe.claim.NodeAmounts;
+import dev.steppe.claim.QueuePosition;
 import dev.steppe.feasible.Domains;
 import dev.steppe.feasible.FeasibilityMemo;
 import dev.steppe.feasible.GroupFeasibility;
@@ -16,8 +18,6 @@ import dev.steppe.model.job.Topology;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.Usage;
-import dev.steppe.planner.NodeAmounts;
-import dev.steppe.planner.QueuePosition;
 import dev.steppe.queue.ForecastFleet.Need;
 import dev.steppe.queue.ForecastFleet.Opening;
 import dev.steppe.queue.ForecastFleet.Run;

@@ -1,8 +1,8 @@
 package dev.steppe.queue;
 
+import dev.steppe.claim.QuotaClaim;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Usage;
-import dev.steppe.planner.QuotaClaim;
 import dev.steppe.queue.ForecastFleet.Opening;
 import dev.steppe.queue.ForecastFleet.Run;
 import dev.steppe.queue.ForecastJob.Part;

@@ -1,12 +1,12 @@
 package dev.steppe.queue;
 
-import dev.steppe.keyvalue.QueueSettings;
+import dev.steppe.claim.NodeAmounts;
+import dev.steppe.claim.Precedence;
+import dev.steppe.claim.Promise;
+import dev.steppe.claim.QueueSettings;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.placement.Usage;
-import dev.steppe.planner.NodeAmounts;
 import dev.steppe.planner.PlannerConfig;
-import dev.steppe.planner.Precedence;
-import dev.steppe.planner.Promise;
 import dev.steppe.queue.ForecastFleet.Run;
 import dev.steppe.queue.ForecastJob.Part;
 import dev.steppe.queue.ForecastReservation.Slot;

@@ -1,6 +1,6 @@
 package dev.steppe.queue;
 
-import dev.steppe.planner.NodeAmounts;
+import dev.steppe.claim.NodeAmounts;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;

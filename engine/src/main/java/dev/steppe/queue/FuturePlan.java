@@ -1,14 +1,14 @@
 package dev.steppe.queue;
 
+import dev.steppe.claim.FutureView;
+import dev.steppe.claim.NodeAmounts;
+import dev.steppe.claim.Precedence;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.model.quota.QuotaBudget;
-import dev.steppe.planner.FutureView;
-import dev.steppe.planner.NodeAmounts;
-import dev.steppe.planner.Precedence;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.BitSet;

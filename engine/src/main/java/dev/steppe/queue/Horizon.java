@@ -1,13 +1,13 @@
 package dev.steppe.queue;
 
+import dev.steppe.claim.NodeAmounts;
+import dev.steppe.claim.NodeClaim;
+import dev.steppe.claim.NodeClaim.Reservation;
+import dev.steppe.claim.Precedence;
+import dev.steppe.claim.Promise;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Usage;
-import dev.steppe.planner.NodeAmounts;
-import dev.steppe.planner.NodeClaim;
-import dev.steppe.planner.NodeClaim.Reservation;
-import dev.steppe.planner.Precedence;
-import dev.steppe.planner.Promise;
 import dev.steppe.rank.preempt.PreemptionSearch;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;

@@ -1,6 +1,6 @@
 package dev.steppe.queue;
 
-import dev.steppe.planner.Precedence;
+import dev.steppe.claim.Precedence;
 import dev.steppe.queue.PlanningBudget.Option;
 import java.util.BitSet;
 import java.util.Collection;

@@ -1,18 +1,18 @@
 package dev.steppe.queue;
 
 import dev.steppe.base.Invariant;
+import dev.steppe.claim.Claims;
+import dev.steppe.claim.QueueOrder;
+import dev.steppe.claim.QueuePosition;
+import dev.steppe.claim.QueueSettings;
 import dev.steppe.command.Command;
 import dev.steppe.feasible.PluginChecks;
-import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.keyvalue.Quota;
 import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Evaluation;
-import dev.steppe.planner.Claims;
-import dev.steppe.planner.QueueOrder;
-import dev.steppe.planner.QueuePosition;
 import dev.steppe.planner.Shortfall;
 import dev.steppe.state.StateView;
 import java.util.BitSet;

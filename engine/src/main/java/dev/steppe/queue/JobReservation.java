@@ -1,10 +1,10 @@
 package dev.steppe.queue;
 
-import dev.steppe.planner.NodeAmounts;
-import dev.steppe.planner.NodeClaim.Reservation;
-import dev.steppe.planner.NodeClaim.Span;
-import dev.steppe.planner.Precedence;
-import dev.steppe.planner.Promise;
+import dev.steppe.claim.NodeAmounts;
+import dev.steppe.claim.NodeClaim.Reservation;
+import dev.steppe.claim.NodeClaim.Span;
+import dev.steppe.claim.Precedence;
+import dev.steppe.claim.Promise;
 import dev.steppe.queue.FuturePlan.Slot;
 import dev.steppe.queue.Horizon.Opening;
 import java.util.ArrayList;

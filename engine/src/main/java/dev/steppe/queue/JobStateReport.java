@@ -1,8 +1,9 @@
 package dev.steppe.queue;
 
 import dev.steppe.capacity.GroupAmounts;
+import dev.steppe.claim.QueueOrder;
+import dev.steppe.claim.QueueSettings;
 import dev.steppe.feasible.PluginChecks;
-import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Evaluation;
@@ -11,7 +12,6 @@ import dev.steppe.model.placement.JobState.Reason;
 import dev.steppe.model.placement.JobState.Wait;
 import dev.steppe.model.placement.Restriction;
 import dev.steppe.planner.JobInspection;
-import dev.steppe.planner.QueueOrder;
 import dev.steppe.state.StateView;
 import java.util.Comparator;
 import java.util.Objects;

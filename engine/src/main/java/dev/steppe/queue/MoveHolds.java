@@ -1,7 +1,8 @@
 package dev.steppe.queue;
 
-import dev.steppe.keyvalue.StoredMove;
-import dev.steppe.keyvalue.StoredMove.Phase;
+import dev.steppe.claim.Claims;
+import dev.steppe.claim.MoveHold;
+import dev.steppe.claim.NodeAmounts;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -10,9 +11,8 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
-import dev.steppe.planner.Claims;
-import dev.steppe.planner.MoveHold;
-import dev.steppe.planner.NodeAmounts;
+import dev.steppe.move.StoredMove;
+import dev.steppe.move.StoredMove.Phase;
 import dev.steppe.state.StateView;
 import java.util.Arrays;
 import java.util.BitSet;

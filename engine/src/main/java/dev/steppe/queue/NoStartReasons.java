@@ -1,12 +1,12 @@
 package dev.steppe.queue;
 
-import dev.steppe.keyvalue.JobGate;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.ExpectedStart;
 import dev.steppe.model.placement.ExpectedStart.Reason;
 import dev.steppe.model.placement.Usage;
+import dev.steppe.pipeline.JobGate;
 import dev.steppe.queue.ForecastFleet.Opening;
 import dev.steppe.queue.ForecastFleet.Shape;
 import dev.steppe.queue.ForecastJob.Part;

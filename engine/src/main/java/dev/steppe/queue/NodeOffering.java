@@ -1,13 +1,13 @@
 package dev.steppe.queue;
 
+import dev.steppe.claim.Claims;
+import dev.steppe.claim.NodeAmounts;
+import dev.steppe.claim.NodeClaim;
+import dev.steppe.claim.Precedence;
+import dev.steppe.claim.Promise;
+import dev.steppe.claim.QueuePosition;
 import dev.steppe.feasible.GroupFeasibility;
 import dev.steppe.model.job.JobKey;
-import dev.steppe.planner.Claims;
-import dev.steppe.planner.NodeAmounts;
-import dev.steppe.planner.NodeClaim;
-import dev.steppe.planner.Precedence;
-import dev.steppe.planner.Promise;
-import dev.steppe.planner.QueuePosition;
 import dev.steppe.planner.Shortfall;
 import dev.steppe.state.StateView;
 import dev.steppe.state.table.NodeColumns;

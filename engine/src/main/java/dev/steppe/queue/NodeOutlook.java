@@ -1,7 +1,7 @@
 package dev.steppe.queue;
 
+import dev.steppe.claim.NodeAmounts;
 import dev.steppe.model.placement.AllocationId;
-import dev.steppe.planner.NodeAmounts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;

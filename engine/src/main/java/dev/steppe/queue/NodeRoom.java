@@ -1,9 +1,9 @@
 package dev.steppe.queue;
 
 import dev.steppe.capacity.Occupancy;
+import dev.steppe.claim.NodeAmounts;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.placement.Held;
-import dev.steppe.planner.NodeAmounts;
 import dev.steppe.rank.score.GroupRequest;
 import dev.steppe.rank.score.NodeOffer;
 import dev.steppe.state.AllocationCursor;

@@ -1,8 +1,8 @@
 package dev.steppe.queue;
 
+import dev.steppe.claim.NodeAmounts;
+import dev.steppe.claim.QueuePosition;
 import dev.steppe.feasible.GroupFeasibility;
-import dev.steppe.planner.NodeAmounts;
-import dev.steppe.planner.QueuePosition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;

@@ -1,7 +1,7 @@
 package dev.steppe.queue;
 
+import dev.steppe.claim.NodeAmounts;
 import dev.steppe.feasible.GroupFeasibility;
-import dev.steppe.planner.NodeAmounts;
 import dev.steppe.state.StateView;
 import java.util.BitSet;
 import java.util.HashSet;

@@ -1,13 +1,13 @@
 package dev.steppe.queue;
 
+import dev.steppe.claim.NodeAmounts;
+import dev.steppe.claim.QueueSettings;
+import dev.steppe.claim.StoredUse;
 import dev.steppe.command.Command;
 import dev.steppe.keyvalue.Namespace;
-import dev.steppe.keyvalue.QueueSettings;
-import dev.steppe.keyvalue.StoredUse;
 import dev.steppe.keyvalue.Tables;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
-import dev.steppe.planner.NodeAmounts;
 import dev.steppe.state.AllocationChanges;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;

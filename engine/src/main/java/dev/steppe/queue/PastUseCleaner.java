@@ -1,8 +1,8 @@
 package dev.steppe.queue;
 
+import dev.steppe.claim.QueueSettings;
+import dev.steppe.claim.StoredUse;
 import dev.steppe.command.Command;
-import dev.steppe.keyvalue.QueueSettings;
-import dev.steppe.keyvalue.StoredUse;
 import dev.steppe.state.StateView;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

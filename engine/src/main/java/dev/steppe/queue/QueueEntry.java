@@ -1,5 +1,7 @@
 package dev.steppe.queue;
 
+import dev.steppe.claim.QueueOrder;
+import dev.steppe.claim.QueuePosition;
 import dev.steppe.feasible.PluginChecks;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -10,8 +12,6 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.planner.GatedJob;
 import dev.steppe.planner.KeptTimeLimits;
-import dev.steppe.planner.QueueOrder;
-import dev.steppe.planner.QueuePosition;
 import dev.steppe.planner.Shortfall;
 import dev.steppe.state.StateView;
 import java.util.List;

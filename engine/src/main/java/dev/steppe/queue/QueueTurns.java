@@ -1,9 +1,9 @@
 package dev.steppe.queue;
 
-import dev.steppe.keyvalue.QueueSettings;
+import dev.steppe.claim.NodeAmounts;
+import dev.steppe.claim.QueuePosition;
+import dev.steppe.claim.QueueSettings;
 import dev.steppe.model.job.Job;
-import dev.steppe.planner.NodeAmounts;
-import dev.steppe.planner.QueuePosition;
 import dev.steppe.state.StateView;
 import java.util.ArrayDeque;
 import java.util.Comparator;

@@ -1,6 +1,6 @@
 package dev.steppe.queue;
 
-import dev.steppe.planner.Claims;
+import dev.steppe.claim.Claims;
 import dev.steppe.state.StateView;
 
 /**

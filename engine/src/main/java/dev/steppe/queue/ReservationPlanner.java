@@ -1,8 +1,8 @@
 package dev.steppe.queue;
 
-import dev.steppe.planner.NodeAmounts;
+import dev.steppe.claim.NodeAmounts;
+import dev.steppe.claim.Precedence;
 import dev.steppe.planner.PlannerConfig;
-import dev.steppe.planner.Precedence;
 import dev.steppe.queue.Horizon.Reach;
 import java.util.List;
 import java.util.Set;

@@ -2,7 +2,7 @@ package dev.steppe.queue;
 
 import static dev.steppe.model.config.ReservationConfig.OFF;
 
-import dev.steppe.keyvalue.QueueSettings;
+import dev.steppe.claim.QueueSettings;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;

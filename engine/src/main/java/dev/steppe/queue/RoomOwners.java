@@ -1,9 +1,9 @@
 package dev.steppe.queue;
 
+import dev.steppe.claim.Claims;
+import dev.steppe.claim.MoveHold;
+import dev.steppe.claim.NodeAmounts;
 import dev.steppe.model.job.JobKey;
-import dev.steppe.planner.Claims;
-import dev.steppe.planner.MoveHold;
-import dev.steppe.planner.NodeAmounts;
 import dev.steppe.planner.Shortfall;
 import java.util.BitSet;
 import java.util.HashSet;

@@ -1,10 +1,10 @@
 package dev.steppe.queue;
 
-import dev.steppe.keyvalue.QueueSettings;
+import dev.steppe.claim.NodeAmounts;
+import dev.steppe.claim.QueueSettings;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Held;
-import dev.steppe.planner.NodeAmounts;
 import dev.steppe.state.AllocationChanges;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;

@@ -1,7 +1,7 @@
 package dev.steppe.queue;
 
+import dev.steppe.claim.NodeAmounts;
 import dev.steppe.model.job.NamedAmounts;
-import dev.steppe.planner.NodeAmounts;
 
 /**
  * What one allocation needs and for how long: the key of the {@link WaiterIndex}.

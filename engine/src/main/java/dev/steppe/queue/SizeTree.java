@@ -1,6 +1,6 @@
 package dev.steppe.queue;
 
-import dev.steppe.planner.QueuePosition;
+import dev.steppe.claim.QueuePosition;
 import java.util.BitSet;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

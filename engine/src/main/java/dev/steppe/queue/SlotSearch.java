@@ -1,8 +1,8 @@
 package dev.steppe.queue;
 
+import dev.steppe.claim.NodeAmounts;
+import dev.steppe.claim.NodeClaim.Reservation;
 import dev.steppe.feasible.GroupFeasibility;
-import dev.steppe.planner.NodeAmounts;
-import dev.steppe.planner.NodeClaim.Reservation;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.Arrays;

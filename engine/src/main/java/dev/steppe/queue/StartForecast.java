@@ -1,13 +1,13 @@
 package dev.steppe.queue;
 
 import dev.steppe.base.InvariantBroken;
+import dev.steppe.claim.NodeAmounts;
+import dev.steppe.claim.QueueSettings;
 import dev.steppe.feasible.PluginChecks;
-import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.ExpectedStart;
 import dev.steppe.model.placement.Usage;
-import dev.steppe.planner.NodeAmounts;
 import dev.steppe.queue.ForecastFleet.Opening;
 import dev.steppe.queue.ForecastFleet.Run;
 import dev.steppe.queue.ForecastFleet.Shape;

@@ -1,6 +1,6 @@
 package dev.steppe.queue;
 
-import dev.steppe.planner.QueuePosition;
+import dev.steppe.claim.QueuePosition;
 import org.jspecify.annotations.Nullable;
 
 /** One node or many, for which the {@link WaiterIndex} finds the first demand. */

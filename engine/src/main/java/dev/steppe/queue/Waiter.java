@@ -1,12 +1,12 @@
 package dev.steppe.queue;
 
+import dev.steppe.claim.Claims;
+import dev.steppe.claim.QueuePosition;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Topology;
 import dev.steppe.model.placement.Blockage;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Usage;
-import dev.steppe.planner.Claims;
-import dev.steppe.planner.QueuePosition;
 import dev.steppe.planner.Shortfall;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;

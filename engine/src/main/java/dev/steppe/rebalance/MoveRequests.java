@@ -3,8 +3,6 @@ package dev.steppe.rebalance;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ChangeMoves;
 import dev.steppe.feasible.PluginChecks;
-import dev.steppe.fsm.MoveCommands;
-import dev.steppe.keyvalue.StoredMove;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.node.NodeRow;
@@ -13,6 +11,8 @@ import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Move;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.refusal.RefusedArgument;
+import dev.steppe.move.MoveRules;
+import dev.steppe.move.StoredMove;
 import dev.steppe.planner.PlacementTrial;
 import dev.steppe.rank.Scorer;
 import dev.steppe.state.AllocationCursor;
@@ -32,7 +32,7 @@ public record MoveRequests(List<Scorer> scorers, PluginChecks checks) {
      * @throws IllegalArgumentException with the reason why it cannot move
      */
     public Command moveNow(StateView view, Allocation row, String toNodeId) {
-        String obstacle = MoveCommands.obstacle(view, row, false);
+        String obstacle = MoveRules.obstacle(view, row, false);
         String target = toNodeId;
         PlacementTrial trial = new PlacementTrial(view, scorers, checks);
         if (obstacle == null && target.isEmpty()) {

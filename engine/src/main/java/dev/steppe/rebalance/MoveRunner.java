@@ -1,15 +1,10 @@
 package dev.steppe.rebalance;
 
+import dev.steppe.claim.NodeClaim;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ChangeMoves;
 import dev.steppe.command.Command.ChangeMoves.Step;
 import dev.steppe.feasible.PluginChecks;
-import dev.steppe.fsm.Disruption;
-import dev.steppe.fsm.MoveCommands;
-import dev.steppe.keyvalue.JobGate;
-import dev.steppe.keyvalue.MovesUnderWay;
-import dev.steppe.keyvalue.StoredMove;
-import dev.steppe.keyvalue.StoredMove.Phase;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -18,7 +13,12 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
-import dev.steppe.planner.NodeClaim;
+import dev.steppe.move.Disruption;
+import dev.steppe.move.MoveRules;
+import dev.steppe.move.MovesUnderWay;
+import dev.steppe.move.StoredMove;
+import dev.steppe.move.StoredMove.Phase;
+import dev.steppe.pipeline.JobGate;
 import dev.steppe.rebalance.OpenMoves.Item;
 import dev.steppe.rebalance.OpenMoves.Party;
 import dev.steppe.reconcile.DisruptionBudget;
@@ -349,7 +349,7 @@ public final class MoveRunner {
 
         private void examineWaiting(Item item, Allocation row) {
             JobVersion job = view.job(item.job.key);
-            String obstacle = MoveCommands.obstacle(view, row, true);
+            String obstacle = MoveRules.obstacle(view, row, true);
             // An update may leave the allocation in place.
             boolean awaitsUpdate = job != null
                     && !job.stopped()

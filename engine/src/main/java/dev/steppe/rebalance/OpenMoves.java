@@ -1,11 +1,11 @@
 package dev.steppe.rebalance;
 
-import dev.steppe.keyvalue.StoredMove;
-import dev.steppe.keyvalue.StoredMove.Phase;
+import dev.steppe.claim.NodeAmounts;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
-import dev.steppe.planner.NodeAmounts;
+import dev.steppe.move.StoredMove;
+import dev.steppe.move.StoredMove.Phase;
 import dev.steppe.state.StateView;
 import java.util.Comparator;
 import java.util.HashMap;

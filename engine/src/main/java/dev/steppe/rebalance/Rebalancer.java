@@ -1,13 +1,13 @@
 package dev.steppe.rebalance;
 
+import dev.steppe.claim.Claims;
+import dev.steppe.claim.NodeClaim;
 import dev.steppe.feasible.PluginChecks;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.placement.Move;
 import dev.steppe.model.placement.MoveObstacle;
 import dev.steppe.model.placement.MovePlan;
 import dev.steppe.model.placement.RebalanceGoal;
-import dev.steppe.planner.Claims;
-import dev.steppe.planner.NodeClaim;
 import dev.steppe.rank.Scorer;
 import dev.steppe.search.fleet.FleetSearch;
 import dev.steppe.search.fleet.FleetSearch.Mode;

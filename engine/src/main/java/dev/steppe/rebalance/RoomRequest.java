@@ -1,17 +1,17 @@
 package dev.steppe.rebalance;
 
+import dev.steppe.claim.NodeAmounts;
 import dev.steppe.feasible.PluginChecks;
 import dev.steppe.feasible.SubmissionRules;
 import dev.steppe.fsm.JobReferences;
-import dev.steppe.keyvalue.BatchRun;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.Topology;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.refusal.Refusal;
+import dev.steppe.pipeline.BatchRun;
 import dev.steppe.planner.AccountTrial;
-import dev.steppe.planner.NodeAmounts;
 import dev.steppe.planner.PlacementTrial;
 import dev.steppe.planner.PlacementTrial.Work;
 import dev.steppe.search.fleet.Wanted;

@@ -1,17 +1,17 @@
 package dev.steppe.rebalance;
 
 import dev.steppe.base.InvariantBroken;
+import dev.steppe.claim.NodeAmounts;
+import dev.steppe.claim.NodeClaim;
+import dev.steppe.claim.NodeClaim.Reservation;
 import dev.steppe.feasible.PlacementConstraints;
 import dev.steppe.feasible.PluginChecks;
-import dev.steppe.keyvalue.StoredMove;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
-import dev.steppe.planner.NodeAmounts;
-import dev.steppe.planner.NodeClaim;
-import dev.steppe.planner.NodeClaim.Reservation;
+import dev.steppe.move.StoredMove;
 import dev.steppe.planner.PlacementTrial;
 import dev.steppe.rebalance.OpenMoves.Item;
 import dev.steppe.state.StateView;

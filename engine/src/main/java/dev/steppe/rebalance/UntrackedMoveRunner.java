@@ -4,13 +4,13 @@ import dev.steppe.base.InvariantBroken;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ChangeMoves;
 import dev.steppe.feasible.PluginChecks;
-import dev.steppe.fsm.MoveCommands;
-import dev.steppe.fsm.UntrackedMoves;
-import dev.steppe.keyvalue.StoredMove;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.move.MoveRules;
+import dev.steppe.move.StoredMove;
+import dev.steppe.move.UntrackedMoves;
 import dev.steppe.planner.PlacementTrial;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
@@ -143,7 +143,7 @@ final class UntrackedMoveRunner {
         }
 
         private void decide(Allocation row, String toNodeId) {
-            String obstacle = MoveCommands.obstacle(view, row, true);
+            String obstacle = MoveRules.obstacle(view, row, true);
             if (obstacle == null && !UntrackedMoves.canSpare(view, row)) {
                 jobsWithoutBudget.add(row.slot().job());
                 return;

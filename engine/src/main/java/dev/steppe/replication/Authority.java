@@ -7,7 +7,6 @@ import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.keyvalue.AclTables;
 import dev.steppe.keyvalue.FollowerProgress;
 import dev.steppe.keyvalue.KeyValueTable;
-import dev.steppe.keyvalue.ReplicatedKind;
 import dev.steppe.keyvalue.ReplicationStatus;
 import dev.steppe.keyvalue.ReplicationStatus.Phase;
 import dev.steppe.model.acl.AclToken;

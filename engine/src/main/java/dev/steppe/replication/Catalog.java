@@ -2,7 +2,6 @@ package dev.steppe.replication;
 
 import dev.steppe.keyvalue.AclTables;
 import dev.steppe.keyvalue.KeyValueTable;
-import dev.steppe.keyvalue.ReplicatedKind;
 import dev.steppe.keyvalue.ReplicationStatus;
 import dev.steppe.model.config.NodePool;
 import dev.steppe.model.keyvalue.KeyValue;

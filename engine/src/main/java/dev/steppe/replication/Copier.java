@@ -3,7 +3,6 @@ package dev.steppe.replication;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.keyvalue.AclTables;
-import dev.steppe.keyvalue.ReplicatedKind;
 import dev.steppe.keyvalue.ReplicationHistory;
 import dev.steppe.keyvalue.ReplicationHistory.Version;
 import dev.steppe.keyvalue.ReplicationStatus;

@@ -4,7 +4,6 @@ import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.keyvalue.AclTables;
 import dev.steppe.keyvalue.KeyValueTable;
-import dev.steppe.keyvalue.ReplicatedKind;
 import dev.steppe.keyvalue.ReplicationStatus;
 import dev.steppe.model.acl.AclPolicy;
 import dev.steppe.model.acl.AclRole;

@@ -1,7 +1,6 @@
 package dev.steppe.replication;
 
 import dev.steppe.keyvalue.AclTables;
-import dev.steppe.keyvalue.ReplicatedKind;
 import dev.steppe.model.acl.AclPolicy;
 import dev.steppe.model.acl.AclRule;
 import dev.steppe.model.acl.AclToken;

@@ -1,6 +1,5 @@
 package dev.steppe.replication;
 
-import dev.steppe.keyvalue.ReplicatedKind;
 import dev.steppe.keyvalue.ReplicationStatus;
 import dev.steppe.state.StateReads;
 import java.util.Comparator;

@@ -1,9 +1,9 @@
 package dev.steppe.server;
 
 import dev.steppe.api.StateChange;
-import dev.steppe.keyvalue.RunOutcomes;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Progress;
+import dev.steppe.pipeline.RunOutcomes;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,10 +1,10 @@
 package dev.steppe.verify;
 
-import dev.steppe.keyvalue.MovesUnderWay;
-import dev.steppe.keyvalue.StoredMove;
-import dev.steppe.keyvalue.StoredMove.Phase;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Plan;
+import dev.steppe.move.MovesUnderWay;
+import dev.steppe.move.StoredMove;
+import dev.steppe.move.StoredMove.Phase;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -4,7 +4,6 @@ import dev.steppe.capacity.NodeFit;
 import dev.steppe.feasible.ConditionCache;
 import dev.steppe.feasible.ConditionCache.Numbered;
 import dev.steppe.feasible.ConditionParser;
-import dev.steppe.keyvalue.JobGate;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobTemplateCache;
@@ -12,6 +11,7 @@ import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.PlaceColumns;
+import dev.steppe.pipeline.JobGate;
 import dev.steppe.state.VerifyView;
 import org.jspecify.annotations.Nullable;
 

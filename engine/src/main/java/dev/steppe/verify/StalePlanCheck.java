@@ -1,11 +1,11 @@
 package dev.steppe.verify;
 
-import dev.steppe.keyvalue.JobGate;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.rollout.Deployment;
+import dev.steppe.pipeline.JobGate;
 import dev.steppe.state.VerifyView;
 import org.jspecify.annotations.Nullable;
 

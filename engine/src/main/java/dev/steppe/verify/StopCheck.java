@@ -1,8 +1,6 @@
 package dev.steppe.verify;
 
 import dev.steppe.feasible.GroupConditions;
-import dev.steppe.keyvalue.MovesUnderWay;
-import dev.steppe.keyvalue.StoredMove;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
@@ -16,6 +14,8 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Plan;
+import dev.steppe.move.MovesUnderWay;
+import dev.steppe.move.StoredMove;
 import dev.steppe.reconcile.SpecDifference;
 import dev.steppe.state.AllocationCursor;
 import java.util.List;

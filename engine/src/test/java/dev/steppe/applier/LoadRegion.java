@@ -2,6 +2,7 @@ package dev.steppe.applier;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.claim.Claims;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
 import dev.steppe.command.CommandOutcome;
@@ -14,7 +15,6 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Plan;
-import dev.steppe.planner.Claims;
 import dev.steppe.planner.EvaluationRun;
 import dev.steppe.raft.api.machine.EntryPosition;
 import dev.steppe.state.StateStore;

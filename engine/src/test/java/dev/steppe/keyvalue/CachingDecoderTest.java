@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.quota.QuotaLimit;
+import dev.steppe.pipeline.BatchRun;
+import dev.steppe.pipeline.JobGate;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

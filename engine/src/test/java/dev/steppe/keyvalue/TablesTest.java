@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.fsm.AllTables;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.keyvalue.KeyValue;
@@ -28,7 +29,7 @@ final class TablesTest {
     private static final String HEX = "0x";
 
     static List<KeyValueTable<?, ?>> tables() {
-        return Tables.ALL;
+        return AllTables.ALL;
     }
 
     private static List<KeyValue> golden(KeyValueTable<?, ?> table) throws IOException {
@@ -98,10 +99,10 @@ final class TablesTest {
 
     @Test
     void noPrefixBeginsWithAnother() {
-        for (KeyValueTable<?, ?> table : Tables.ALL) {
+        for (KeyValueTable<?, ?> table : AllTables.ALL) {
             assertEquals(
                     List.of(table),
-                    Tables.ALL.stream()
+                    AllTables.ALL.stream()
                             .filter(other -> other.prefix().startsWith(table.prefix()))
                             .toList());
         }

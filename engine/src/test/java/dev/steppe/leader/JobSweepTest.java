@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.base.OperatingFault;
+import dev.steppe.claim.Claims;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
 import dev.steppe.command.Command.ReportAllocations.Report;
@@ -22,7 +23,6 @@ import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.retention.Retention;
-import dev.steppe.planner.Claims;
 import dev.steppe.server.ServerFixture;
 import dev.steppe.server.SteppedRegion;
 import dev.steppe.server.planning.ServerWatch;

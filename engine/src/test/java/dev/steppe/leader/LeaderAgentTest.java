@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.access.Principal;
 import dev.steppe.base.InvariantBroken;
+import dev.steppe.claim.QueueSettings;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.gateway.GatewayMessage.Accepted;
@@ -47,7 +48,6 @@ import dev.steppe.gateway.GatewayMessage.WatchVariables;
 import dev.steppe.gateway.GatewayMessage.WithEffect;
 import dev.steppe.gateway.IdentityIssuer;
 import dev.steppe.gateway.VariableReader;
-import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.keyvalue.Tables;
 import dev.steppe.model.acl.Rights;
 import dev.steppe.model.config.ApplyRule;

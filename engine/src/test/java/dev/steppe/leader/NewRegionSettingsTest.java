@@ -2,8 +2,8 @@ package dev.steppe.leader;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.steppe.claim.QueueSettings;
 import dev.steppe.command.Command;
-import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.keyvalue.Tables;
 import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;

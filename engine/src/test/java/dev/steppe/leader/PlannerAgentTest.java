@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.applier.ApplierConfig;
 import dev.steppe.applier.PlanAnswer;
+import dev.steppe.claim.Claims;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.leader.broker.Lease;
@@ -25,7 +26,6 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Evaluation;
-import dev.steppe.planner.Claims;
 import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
 import dev.steppe.planner.Shortfall;

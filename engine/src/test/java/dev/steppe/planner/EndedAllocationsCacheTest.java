@@ -5,7 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
-import dev.steppe.keyvalue.BatchRun;
+import dev.steppe.claim.Claims;
+import dev.steppe.claim.QueuePosition;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
@@ -13,6 +14,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.History;
+import dev.steppe.pipeline.BatchRun;
 import dev.steppe.reconcile.AllocationColumns;
 import dev.steppe.reconcile.EndedAllocations;
 import org.junit.jupiter.api.Test;

@@ -10,6 +10,8 @@ import static dev.steppe.planner.SteppedFleet.gpus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import dev.steppe.claim.Claims;
+import dev.steppe.claim.QueuePosition;
 import dev.steppe.fsm.SubmissionPreview;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.job.Job;

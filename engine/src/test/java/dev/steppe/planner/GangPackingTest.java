@@ -2,6 +2,7 @@ package dev.steppe.planner;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.steppe.claim.NodeAmounts;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;

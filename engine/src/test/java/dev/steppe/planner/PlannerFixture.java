@@ -42,11 +42,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** A state machine and one planner, without a leader: nothing is planned until a test says so. */
-final class PlannerFixture {
-    final EngineWorld world;
+public final class PlannerFixture {
+    public final EngineWorld world;
     final Planner planner = new Planner(PlannerConfig.DEFAULT);
 
-    PlannerFixture() {
+    public PlannerFixture() {
         world = new EngineWorld();
     }
 
@@ -56,11 +56,11 @@ final class PlannerFixture {
     }
 
     /** A node with its id in {@code meta.id}, 10,000 MiB of memory and 100,000 MiB of disk. */
-    static Node node(String id, int cores) {
+    public static Node node(String id, int cores) {
         return Node.of(id, "dc1", new Resources(cores * 1_000, 10_000, 100_000)).withMeta("id", id);
     }
 
-    static Node node(String id, int cores, int gpuCount) {
+    public static Node node(String id, int cores, int gpuCount) {
         List<DeviceGroup.Instance> instances = IntStream.range(0, gpuCount)
                 .mapToObj(number -> new DeviceGroup.Instance(id + "-" + number, true))
                 .toList();
@@ -71,11 +71,11 @@ final class PlannerFixture {
     }
 
     /** A service without deployments. Its group {@code g} needs 100 MiB of memory and 300 MiB of disk. */
-    static Job service(String id, int count, int cores) {
+    public static Job service(String id, int count, int cores) {
         return Job.of(id, group("g", count, cores));
     }
 
-    static Job withTask(Job job, UnaryOperator<Task> change) {
+    public static Job withTask(Job job, UnaryOperator<Task> change) {
         return each(
                 job, group -> group.withTasks(List.of(change.apply(group.tasks().get(0)))));
     }
@@ -109,7 +109,7 @@ final class PlannerFixture {
         return attempt.plan() == null ? Stream.of() : attempt.plan().places().stream();
     }
 
-    StateView view() {
+    public StateView view() {
         return world.view();
     }
 
@@ -166,7 +166,7 @@ final class PlannerFixture {
     }
 
     /** Submits and places the job, and reports its allocations as running and healthy; returns them. */
-    List<Allocation> run(Job job) {
+    public List<Allocation> run(Job job) {
         answer(world.submit(job));
         world.heal(job.key());
         return live(job);

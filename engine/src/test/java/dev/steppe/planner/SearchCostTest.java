@@ -5,6 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
+import dev.steppe.claim.Claims;
+import dev.steppe.claim.NodeAmounts;
+import dev.steppe.claim.NodeClaim;
+import dev.steppe.claim.QueuePosition;
 import dev.steppe.command.Command;
 import dev.steppe.model.config.NodePool;
 import dev.steppe.model.job.Job;

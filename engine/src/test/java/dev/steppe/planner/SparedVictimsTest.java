@@ -13,6 +13,10 @@ import static dev.steppe.planner.SteppedFleet.group;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import dev.steppe.claim.Claims;
+import dev.steppe.claim.NodeAmounts;
+import dev.steppe.claim.NodeClaim;
+import dev.steppe.claim.QueuePosition;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;

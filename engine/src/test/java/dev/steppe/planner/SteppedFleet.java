@@ -38,7 +38,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /** A region in which every job may preempt. Its clients start what they may, and end stopped work only when told. */
-final class SteppedFleet implements AutoCloseable {
+public final class SteppedFleet implements AutoCloseable {
     final SteppedRegion region;
 
     SteppedFleet(int plannerCount) throws OperatingFault {
@@ -98,7 +98,7 @@ final class SteppedFleet implements AutoCloseable {
                 .withUpdate(Update.NONE);
     }
 
-    static Job batch(String id, int priority, int count, int cores) {
+    public static Job batch(String id, int priority, int count, int cores) {
         return Job.batch(id, group("g", count, cores)).withPriority(priority);
     }
 
@@ -111,7 +111,7 @@ final class SteppedFleet implements AutoCloseable {
     }
 
     /** Whole devices, or a share of one. */
-    static Job gpus(Job job, int count, int thousandths) {
+    public static Job gpus(Job job, int count, int thousandths) {
         TaskNeeds needs =
                 new TaskNeeds(0, 0, 0, List.of(new DeviceAsk("gpu", count, thousandths, List.of(), List.of())));
         return each(job, group -> group.withTasks(List.of(group.tasks().get(0).withNeeds(needs))));

@@ -4,11 +4,11 @@ import static dev.steppe.queue.QueueWorld.batch;
 import static dev.steppe.queue.QueueWorld.limited;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.steppe.claim.NodeAmounts;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.placement.Held;
-import dev.steppe.planner.NodeAmounts;
 import dev.steppe.rank.preempt.EvictionIndex;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;

@@ -8,8 +8,9 @@ import static dev.steppe.queue.QueueWorld.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.claim.NodeAmounts;
+import dev.steppe.claim.QueueSettings;
 import dev.steppe.command.Command;
-import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Job;
@@ -22,7 +23,6 @@ import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
-import dev.steppe.planner.NodeAmounts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -6,9 +6,9 @@ import static net.jqwik.api.Arbitraries.just;
 import static net.jqwik.api.Arbitraries.of;
 import static net.jqwik.api.Combinators.combine;
 
+import dev.steppe.claim.QueueSettings;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
-import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.keyvalue.Quota;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.config.ReservationConfig;

@@ -8,10 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import dev.steppe.claim.QueueSettings;
+import dev.steppe.claim.StoredUse;
 import dev.steppe.command.Command;
 import dev.steppe.keyvalue.Namespace;
-import dev.steppe.keyvalue.QueueSettings;
-import dev.steppe.keyvalue.StoredUse;
 import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.JobKey;

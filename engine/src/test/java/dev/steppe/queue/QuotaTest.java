@@ -6,9 +6,9 @@ import static dev.steppe.queue.QueueWorld.withGpus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import dev.steppe.claim.QueueSettings;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
-import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.keyvalue.Quota;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.config.ReservationConfig;

@@ -16,8 +16,8 @@ import static dev.steppe.queue.QueueWorld.seated;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
+import dev.steppe.claim.QueueSettings;
 import dev.steppe.effort.ScaledTries;
-import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.config.QueuePolicy;

@@ -5,8 +5,8 @@ import static dev.steppe.queue.QueueWorld.in;
 import static dev.steppe.queue.QueueWorld.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.steppe.claim.QueueSettings;
 import dev.steppe.command.Command;
-import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;

@@ -2,9 +2,9 @@ package dev.steppe.queue;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.steppe.claim.NodeAmounts;
+import dev.steppe.claim.QueuePosition;
 import dev.steppe.model.job.NamedAmounts;
-import dev.steppe.planner.NodeAmounts;
-import dev.steppe.planner.QueuePosition;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -5,13 +5,13 @@ import static dev.steppe.queue.QueueWorld.limited;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.claim.QueueOrder;
 import dev.steppe.feasible.PluginChecks;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.QueueStatus;
-import dev.steppe.planner.QueueOrder;
 import dev.steppe.state.StateView;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package dev.steppe.queue;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.steppe.claim.Claims;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ReportAllocations.Report;
 import dev.steppe.feasible.PluginChecks;
@@ -22,7 +23,6 @@ import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.volume.Volume;
-import dev.steppe.planner.Claims;
 import dev.steppe.planner.EngineWorld;
 import dev.steppe.reconcile.JobFixture;
 import java.util.ArrayList;

@@ -2,6 +2,11 @@ package dev.steppe.rebalance;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.steppe.claim.Claims;
+import dev.steppe.claim.NodeAmounts;
+import dev.steppe.claim.NodeClaim;
+import dev.steppe.claim.Precedence;
+import dev.steppe.claim.QueuePosition;
 import dev.steppe.feasible.PluginChecks;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.Job;
@@ -13,11 +18,6 @@ import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Assignment;
 import dev.steppe.model.placement.RebalanceGoal;
 import dev.steppe.offline.OfflineRegion;
-import dev.steppe.planner.Claims;
-import dev.steppe.planner.NodeAmounts;
-import dev.steppe.planner.NodeClaim;
-import dev.steppe.planner.Precedence;
-import dev.steppe.planner.QueuePosition;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;

@@ -3,7 +3,6 @@ package dev.steppe.replication;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.steppe.keyvalue.AclTables;
-import dev.steppe.keyvalue.ReplicatedKind;
 import dev.steppe.model.acl.AclPolicy;
 import dev.steppe.model.acl.AclRole;
 import dev.steppe.model.acl.AclRule;

@@ -2,7 +2,6 @@ package dev.steppe.verify;
 
 import static dev.steppe.verify.PlanScene.WEB;
 
-import dev.steppe.keyvalue.JobGate;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.need.GroupNeeds;
@@ -20,6 +19,7 @@ import dev.steppe.model.placement.Plan.Stop;
 import dev.steppe.model.placement.Plan.StopReason;
 import dev.steppe.model.rollout.Deployment.Canaries;
 import dev.steppe.model.rollout.DeploymentStatus;
+import dev.steppe.pipeline.JobGate;
 import dev.steppe.state.StateSamples;
 import java.util.List;
 import org.junit.jupiter.api.Test;

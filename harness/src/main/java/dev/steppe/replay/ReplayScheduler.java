@@ -2,10 +2,10 @@ package dev.steppe.replay;
 
 import dev.steppe.applier.PlanAnswer;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.claim.QueueSettings;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
 import dev.steppe.command.CommandOutcome;
-import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;

@@ -2,8 +2,8 @@ package dev.steppe.replay;
 
 import dev.steppe.api.Engine;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.claim.QueueSettings;
 import dev.steppe.cluster.ManualRegion;
-import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Job;

@@ -1,5 +1,6 @@
 package dev.steppe.leader.broker;
 
+import dev.steppe.claim.Claims;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
 import dev.steppe.feasible.PluginChecks;
@@ -9,7 +10,6 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Evaluation.Status;
 import dev.steppe.model.placement.Evaluation.Trigger;
-import dev.steppe.planner.Claims;
 import dev.steppe.planner.GatedJob;
 import dev.steppe.planner.Shortfall;
 import dev.steppe.queue.JobQueue;

@@ -1,7 +1,7 @@
 package dev.steppe.leader.broker;
 
+import dev.steppe.claim.QueuePosition;
 import dev.steppe.model.placement.Evaluation;
-import dev.steppe.planner.QueuePosition;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,10 +1,10 @@
 package dev.steppe.leader.broker;
 
+import dev.steppe.claim.Claims;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
 import dev.steppe.model.placement.Blockage;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
-import dev.steppe.planner.Claims;
 import dev.steppe.planner.Shortfall;
 import java.util.Comparator;
 import java.util.List;

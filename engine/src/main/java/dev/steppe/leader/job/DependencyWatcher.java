@@ -1,12 +1,12 @@
 package dev.steppe.leader.job;
 
 import dev.steppe.command.Command;
-import dev.steppe.keyvalue.JobGate;
-import dev.steppe.keyvalue.ProgressReader;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Progress;
+import dev.steppe.pipeline.JobGate;
+import dev.steppe.pipeline.ProgressReader;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.Journal;
 import dev.steppe.state.StateView;

@@ -1,6 +1,5 @@
 package dev.steppe.leader.node;
 
-import dev.steppe.feasible.NodeWork;
 import dev.steppe.fsm.CommandRules;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
@@ -18,6 +17,7 @@ import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.time.LogShift;
 import dev.steppe.state.StateView;
+import dev.steppe.worker.NodeWork;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,6 +1,5 @@
 package dev.steppe.leader.node;
 
-import dev.steppe.keyvalue.MovesUnderWay;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
@@ -8,6 +7,7 @@ import dev.steppe.model.node.Drain;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.move.MovesUnderWay;
 import dev.steppe.reconcile.DisruptionBudget;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;

@@ -1,7 +1,6 @@
 package dev.steppe.leader.node;
 
 import dev.steppe.command.Command;
-import dev.steppe.keyvalue.WorkerSessions;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.node.NodeRow;
@@ -14,6 +13,7 @@ import dev.steppe.model.placement.History.Transition;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateContent;
 import dev.steppe.state.StateView;
+import dev.steppe.worker.WorkerSessions;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;

@@ -1,12 +1,12 @@
 package dev.steppe.leader.node;
 
-import dev.steppe.feasible.NodeWork;
 import dev.steppe.gateway.AssignedSpec;
 import dev.steppe.gateway.JobCache;
 import dev.steppe.model.job.HeapSize;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.state.StateView;
+import dev.steppe.worker.NodeWork;
 import java.util.ArrayList;
 import java.util.List;
 

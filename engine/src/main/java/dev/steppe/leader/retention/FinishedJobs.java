@@ -1,10 +1,10 @@
 package dev.steppe.leader.retention;
 
-import dev.steppe.keyvalue.ProgressReader;
 import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Progress;
+import dev.steppe.pipeline.ProgressReader;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.HashSet;

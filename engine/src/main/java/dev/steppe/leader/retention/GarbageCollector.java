@@ -3,12 +3,10 @@ package dev.steppe.leader.retention;
 import dev.steppe.base.Invariant;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.fsm.AllTables;
 import dev.steppe.fsm.GarbageCollectionRules;
 import dev.steppe.keyvalue.AclTables;
-import dev.steppe.keyvalue.DependencyRows;
 import dev.steppe.keyvalue.Receipts;
-import dev.steppe.keyvalue.RunOutcomes;
-import dev.steppe.keyvalue.Tables;
 import dev.steppe.leader.node.EphemeralDisks;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
@@ -21,6 +19,8 @@ import dev.steppe.model.retention.Cutoffs;
 import dev.steppe.model.retention.Past;
 import dev.steppe.model.retention.Retention;
 import dev.steppe.model.rollout.Deployment;
+import dev.steppe.pipeline.DependencyRows;
+import dev.steppe.pipeline.RunOutcomes;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.EvaluationView;
 import dev.steppe.state.StateContent;
@@ -418,7 +418,7 @@ public final class GarbageCollector {
 
     /** The keys of dependencies, which may be many and which apply removes, are not parsed. */
     private static boolean isOrphan(StateView current, KeyValue row) {
-        return !row.key().startsWith(DependencyRows.TABLE.prefix()) && Tables.isOrphan(current, row);
+        return !row.key().startsWith(DependencyRows.TABLE.prefix()) && AllTables.isOrphan(current, row);
     }
 
     /** Whether it is a step of a pipeline, and has ended without success within the retention of outcomes. */

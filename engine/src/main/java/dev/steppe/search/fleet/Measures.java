@@ -1,11 +1,11 @@
 package dev.steppe.search.fleet;
 
+import dev.steppe.claim.NodeAmounts;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.RebalanceGoal;
-import dev.steppe.planner.NodeAmounts;
 import dev.steppe.search.Problem;
 import dev.steppe.search.fleet.Roster.Entry;
 import dev.steppe.search.spi.Inventory;

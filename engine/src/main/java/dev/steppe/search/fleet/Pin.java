@@ -1,6 +1,5 @@
 package dev.steppe.search.fleet;
 
-import dev.steppe.fsm.MoveCommands;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.MemberLoss;
 import dev.steppe.model.job.TaskGroup;
@@ -9,6 +8,7 @@ import dev.steppe.model.job.need.GroupNeeds;
 import dev.steppe.model.job.need.VolumeAsk;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.MoveObstacle.Kind;
+import dev.steppe.move.MoveRules;
 import dev.steppe.state.StateView;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +28,7 @@ record Pin(Kind kind, String reason, boolean isObstacle) {
 
     /** By the state of the allocation and of its job; null if that allows a move. */
     static @Nullable Pin of(Allocation row, StateView view) {
-        String obstacle = MoveCommands.obstacle(view, row, true);
+        String obstacle = MoveRules.obstacle(view, row, true);
         return obstacle == null ? null : because(obstacle);
     }
 

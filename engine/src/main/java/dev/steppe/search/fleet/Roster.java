@@ -1,12 +1,12 @@
 package dev.steppe.search.fleet;
 
+import dev.steppe.claim.NodeAmounts;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
-import dev.steppe.planner.NodeAmounts;
 import dev.steppe.planner.PlacementTrial.Work;
 import dev.steppe.search.Problem;
 import dev.steppe.state.StateView;

@@ -1,11 +1,11 @@
 package dev.steppe.search.fleet;
 
-import dev.steppe.fsm.Disruption;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.GoalTerms;
+import dev.steppe.move.Disruption;
 import dev.steppe.search.fleet.Roster.Cohort;
 import dev.steppe.search.fleet.Roster.Entry;
 import dev.steppe.state.StateView;

@@ -1,5 +1,6 @@
 package dev.steppe.search.fleet;
 
+import dev.steppe.claim.NodeAmounts;
 import dev.steppe.feasible.NodeTarget;
 import dev.steppe.feasible.PlacementConstraints;
 import dev.steppe.model.condition.Constraint;
@@ -8,7 +9,6 @@ import dev.steppe.model.job.need.NetworkAsk;
 import dev.steppe.model.placement.GoalTerms;
 import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.RebalanceGoal;
-import dev.steppe.planner.NodeAmounts;
 import dev.steppe.search.Problem;
 import dev.steppe.search.SiblingSet;
 import dev.steppe.search.fleet.Roster.Cohort;

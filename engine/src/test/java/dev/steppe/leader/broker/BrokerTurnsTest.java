@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.claim.QueuePosition;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
-import dev.steppe.planner.QueuePosition;
 import dev.steppe.planner.Shortfall;
 import dev.steppe.state.StateSamples;
 import dev.steppe.state.StateStore;

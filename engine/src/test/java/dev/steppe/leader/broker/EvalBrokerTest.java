@@ -7,13 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.claim.Claims;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Evaluation.Status;
 import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.placement.GroupFailure;
-import dev.steppe.planner.Claims;
 import dev.steppe.planner.Shortfall;
 import dev.steppe.state.StateStore;
 import dev.steppe.state.StateView;

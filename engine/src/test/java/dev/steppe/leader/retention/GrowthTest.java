@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ChangeVariable.Operation;
-import dev.steppe.keyvalue.DependencyRows;
-import dev.steppe.keyvalue.DependencyRows.Role;
 import dev.steppe.keyvalue.Tables;
 import dev.steppe.model.job.HeapSize;
 import dev.steppe.model.job.Job;
@@ -16,6 +14,8 @@ import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Preservation;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.pipeline.DependencyRows;
+import dev.steppe.pipeline.DependencyRows.Role;
 import dev.steppe.state.StateStore;
 import java.util.List;
 import java.util.stream.IntStream;

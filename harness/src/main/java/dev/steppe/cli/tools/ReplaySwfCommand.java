@@ -2,11 +2,11 @@ package dev.steppe.cli.tools;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.claim.QueueSettings;
 import dev.steppe.console.Console;
 import dev.steppe.console.OutputOptions;
 import dev.steppe.console.Range;
 import dev.steppe.console.ReadableFile;
-import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.load.report.SwfReport;
 import dev.steppe.replay.BatchWaits;
 import dev.steppe.replay.EasyBackfilling;

@@ -1,8 +1,6 @@
 package dev.steppe.agent.api;
 
 import dev.steppe.agent.api.JobCondition.Kind;
-import dev.steppe.keyvalue.MovesUnderWay;
-import dev.steppe.keyvalue.ProgressReader;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
@@ -16,6 +14,8 @@ import dev.steppe.model.placement.StopCause;
 import dev.steppe.model.placement.TaskStatesRow;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.StatusReason;
+import dev.steppe.move.MovesUnderWay;
+import dev.steppe.pipeline.ProgressReader;
 import dev.steppe.reconcile.Losses;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;

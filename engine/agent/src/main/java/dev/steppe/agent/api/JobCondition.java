@@ -1,6 +1,5 @@
 package dev.steppe.agent.api;
 
-import dev.steppe.keyvalue.JobGate;
 import dev.steppe.keyvalue.SkippedLaunch;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -8,6 +7,7 @@ import dev.steppe.model.job.Lineage;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
+import dev.steppe.pipeline.JobGate;
 import dev.steppe.state.StateView;
 import java.util.Collection;
 import java.util.Locale;

@@ -2,9 +2,9 @@ package dev.steppe.agent.object;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import dev.steppe.claim.QueueSettings;
 import dev.steppe.keyvalue.KeyValueTable;
 import dev.steppe.keyvalue.Namespace;
-import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.keyvalue.Quota;
 import dev.steppe.state.StateView;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.steppe.agent.object;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import dev.steppe.claim.QueueSettings;
 import dev.steppe.keyvalue.NodePoolDetails;
-import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.model.config.NodePool;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.state.StateView;

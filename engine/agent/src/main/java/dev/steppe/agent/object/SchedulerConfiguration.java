@@ -1,7 +1,7 @@
 package dev.steppe.agent.object;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import dev.steppe.keyvalue.QueueSettings;
+import dev.steppe.claim.QueueSettings;
 import dev.steppe.keyvalue.Tables;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.SchedulerConfig;

@@ -1,7 +1,6 @@
 package dev.steppe.sim.engine;
 
 import dev.steppe.command.Command;
-import dev.steppe.keyvalue.StoredMove;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
@@ -13,6 +12,7 @@ import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.StopCause;
+import dev.steppe.move.StoredMove;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.BitSet;

@@ -2,8 +2,8 @@ package dev.steppe.sim.engine;
 
 import dev.steppe.base.InvariantBroken;
 import dev.steppe.check.InvariantViolated;
+import dev.steppe.claim.QueueSettings;
 import dev.steppe.command.Command;
-import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.sim.Course;
 import dev.steppe.sim.Fault;

@@ -1,10 +1,10 @@
 package dev.steppe.sim.engine;
 
 import dev.steppe.command.Command;
-import dev.steppe.keyvalue.BatchRun;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Plan;
+import dev.steppe.pipeline.BatchRun;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.List;

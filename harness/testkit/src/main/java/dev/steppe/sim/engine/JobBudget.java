@@ -1,6 +1,5 @@
 package dev.steppe.sim.engine;
 
-import dev.steppe.keyvalue.StoredMove;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
@@ -16,6 +15,7 @@ import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.rollout.Deployment;
+import dev.steppe.move.StoredMove;
 import dev.steppe.state.StateView;
 import java.util.BitSet;
 import java.util.List;

@@ -1,8 +1,5 @@
 package dev.steppe.sim.engine;
 
-import dev.steppe.keyvalue.BatchRun;
-import dev.steppe.keyvalue.JobGate;
-import dev.steppe.keyvalue.StoredMove;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
@@ -18,6 +15,9 @@ import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.StopCause;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
+import dev.steppe.move.StoredMove;
+import dev.steppe.pipeline.BatchRun;
+import dev.steppe.pipeline.JobGate;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.Arrays;

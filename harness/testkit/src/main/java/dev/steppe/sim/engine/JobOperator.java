@@ -1,12 +1,11 @@
 package dev.steppe.sim.engine;
 
+import dev.steppe.claim.Claims;
 import dev.steppe.command.Command;
 import dev.steppe.feasible.PluginChecks;
 import dev.steppe.gateway.GatewayMessage;
-import dev.steppe.keyvalue.JobGate;
 import dev.steppe.keyvalue.Quota;
 import dev.steppe.keyvalue.RegionLimits;
-import dev.steppe.keyvalue.StoredMove;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
@@ -23,7 +22,8 @@ import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.refusal.RefusedArgument;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
-import dev.steppe.planner.Claims;
+import dev.steppe.move.StoredMove;
+import dev.steppe.pipeline.JobGate;
 import dev.steppe.rebalance.MoveRequests;
 import dev.steppe.rebalance.Rebalancer;
 import java.util.ArrayList;

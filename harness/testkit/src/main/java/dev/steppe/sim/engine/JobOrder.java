@@ -1,6 +1,6 @@
 package dev.steppe.sim.engine;
 
-import dev.steppe.keyvalue.QueueSettings;
+import dev.steppe.claim.QueueSettings;
 import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;

@@ -1,12 +1,12 @@
 package dev.steppe.sim.engine;
 
-import dev.steppe.keyvalue.StoredMove;
-import dev.steppe.keyvalue.StoredMove.Phase;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.move.StoredMove;
+import dev.steppe.move.StoredMove.Phase;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.BitSet;

@@ -1,7 +1,7 @@
 package dev.steppe.sim.engine;
 
-import dev.steppe.keyvalue.QueueSettings;
-import dev.steppe.keyvalue.StoredUse;
+import dev.steppe.claim.QueueSettings;
+import dev.steppe.claim.StoredUse;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Held;

@@ -1,7 +1,7 @@
 package dev.steppe.sim.engine;
 
+import dev.steppe.claim.StoredUse;
 import dev.steppe.command.Command;
-import dev.steppe.keyvalue.StoredUse;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Allocation;

@@ -1,7 +1,6 @@
 package dev.steppe.sim.engine;
 
-import dev.steppe.keyvalue.JobGate;
-import dev.steppe.keyvalue.QueueSettings;
+import dev.steppe.claim.QueueSettings;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;
@@ -10,6 +9,7 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
+import dev.steppe.pipeline.JobGate;
 import dev.steppe.sim.engine.Outlook.Hold;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;

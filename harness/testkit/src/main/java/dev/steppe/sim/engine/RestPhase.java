@@ -1,9 +1,6 @@
 package dev.steppe.sim.engine;
 
 import dev.steppe.check.InvariantViolated;
-import dev.steppe.keyvalue.DependencyRows;
-import dev.steppe.keyvalue.JobGate;
-import dev.steppe.keyvalue.ProgressReader;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -13,6 +10,9 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.rollout.Deployment;
+import dev.steppe.pipeline.DependencyRows;
+import dev.steppe.pipeline.JobGate;
+import dev.steppe.pipeline.ProgressReader;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.HashMap;

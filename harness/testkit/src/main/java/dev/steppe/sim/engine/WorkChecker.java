@@ -1,10 +1,6 @@
 package dev.steppe.sim.engine;
 
 import dev.steppe.command.Command;
-import dev.steppe.keyvalue.DependencyRows;
-import dev.steppe.keyvalue.DependencyRows.Role;
-import dev.steppe.keyvalue.JobGate;
-import dev.steppe.keyvalue.RunOutcomes;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.Job;
@@ -15,6 +11,10 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Move;
 import dev.steppe.model.placement.Progress;
+import dev.steppe.pipeline.DependencyRows;
+import dev.steppe.pipeline.DependencyRows.Role;
+import dev.steppe.pipeline.JobGate;
+import dev.steppe.pipeline.RunOutcomes;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,6 +1,8 @@
 package dev.steppe.sim.engine;
 
 import dev.steppe.base.OperatingFault;
+import dev.steppe.claim.Claims;
+import dev.steppe.claim.QueuePosition;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ReportAllocations.Report;
 import dev.steppe.fault.SeededRandom;
@@ -28,11 +30,9 @@ import dev.steppe.model.placement.History;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.StatusReason;
-import dev.steppe.planner.Claims;
 import dev.steppe.planner.JobInspection;
 import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
-import dev.steppe.planner.QueuePosition;
 import dev.steppe.server.SteppedRegion;
 import dev.steppe.server.planning.ServerWatch;
 import dev.steppe.state.StateView;

@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.base.OperatingFault;
+import dev.steppe.claim.QueueSettings;
+import dev.steppe.claim.StoredUse;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.keyvalue.Namespace;
-import dev.steppe.keyvalue.QueueSettings;
-import dev.steppe.keyvalue.StoredUse;
 import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.steppe.base.OperatingFault;
 import dev.steppe.check.InvariantViolated;
+import dev.steppe.claim.QueueSettings;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
-import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;

@@ -16,11 +16,11 @@ import dev.steppe.agent.state.RegionState.Table;
 import dev.steppe.agent.state.StatePoller;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
-import dev.steppe.keyvalue.ReplicatedKind;
 import dev.steppe.keyvalue.ReplicationStatus;
 import dev.steppe.keyvalue.ReplicationStatus.Phase;
 import dev.steppe.model.acl.Capability;
 import dev.steppe.replication.Authority;
+import dev.steppe.replication.ReplicatedKind;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 

@@ -1,0 +1,187 @@
+package dev.steppe.claim;
+
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.NamedAmounts;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Usage;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What waiting jobs and queued moves claim of the nodes and quotas in one view, and what planners keep other jobs from
+ * ({@code engine/docs/jobs/queue.md#claims}). Immutable; the leader publishes it with that view.
+ *
+ * <p>A claim holds amounts of a node (CPU, memory, disk, cores, devices, static ports) and of a quota; the rest is open
+ * to all. An allocation passes its part of a quota on to its replacement, except that lost batch work yields to claims.
+ */
+public final class Claims {
+    private static final MoveHold[] NO_HOLDS = new MoveHold[0];
+
+    /** No job waits. */
+    public static final Claims NONE = none(0);
+
+    private final long viewIndex;
+    private final long nowMs;
+    private final @Nullable NodeClaim[] byOrdinal;
+    private final boolean hasShares;
+    private final List<QuotaClaim> quotaClaims;
+    private final @Nullable FutureView future;
+    private final QueueOrder order;
+    private final @Nullable MoveHold[] holds; // by ordinal
+
+    /**
+     * Claims in the view at {@code viewIndex}, at log time {@code nowMs}.
+     *
+     * @param byOrdinal may be shorter than the fleet; must not be written any more
+     * @param hasShares whether namespaces have weights: a job then gets no more than its grants, however old it is
+     */
+    public Claims(
+            long viewIndex,
+            long nowMs,
+            @Nullable NodeClaim[] byOrdinal,
+            boolean hasShares,
+            List<QuotaClaim> quotaClaims) {
+        this.viewIndex = viewIndex;
+        this.nowMs = nowMs;
+        this.byOrdinal = byOrdinal;
+        this.hasShares = hasShares;
+        this.quotaClaims = quotaClaims;
+        future = null;
+        holds = NO_HOLDS;
+        order = QueueOrder.BY_AGE;
+    }
+
+    private Claims(Claims other, QueueOrder order, @Nullable MoveHold[] holds) {
+        this.holds = holds;
+        viewIndex = other.viewIndex;
+        nowMs = other.nowMs;
+        byOrdinal = other.byOrdinal;
+        hasShares = other.hasShares;
+        quotaClaims = other.quotaClaims;
+        future = other.future;
+        this.order = order;
+    }
+
+    /** The claims under which a job plans its reservation. */
+    public Claims(FutureView future) {
+        viewIndex = 0;
+        nowMs = 0;
+        byOrdinal = new NodeClaim[0];
+        hasShares = false;
+        quotaClaims = List.of();
+        this.future = future;
+        holds = NO_HOLDS;
+        order = QueueOrder.BY_AGE;
+    }
+
+    /** No claims in the view at {@code viewIndex}. */
+    public static Claims none(long viewIndex) {
+        return new Claims(viewIndex, 0, new NodeClaim[0], false, List.of());
+    }
+
+    /** The same claims in a queue with this order. */
+    public Claims inOrder(QueueOrder newOrder) {
+        return new Claims(this, newOrder, holds);
+    }
+
+    /** The same claims beside the holds of moves: by ordinal, empty if there are none, and not written any more. */
+    public Claims beside(@Nullable MoveHold[] newHolds) {
+        return newHolds.length == 0 ? this : new Claims(this, order, newHolds);
+    }
+
+    /** What moves hold of the node; null if nothing. */
+    public @Nullable MoveHold holdOn(int ordinal) {
+        return ordinal < holds.length ? holds[ordinal] : null;
+    }
+
+    /** The position of {@code job}, which waits since log time {@code sinceMs}; Long.MAX_VALUE = not yet. */
+    public QueuePosition positionOf(QueuePosition byAge, Job job, long sinceMs) {
+        return order.positionOf(byAge, job, nowMs - sinceMs);
+    }
+
+    /** The view whose ordinals these claims use. */
+    public long viewIndex() {
+        return viewIndex;
+    }
+
+    /** The claims on the node; null if there are none. */
+    public @Nullable NodeClaim on(int ordinal) {
+        return ordinal < byOrdinal.length ? byOrdinal[ordinal] : null;
+    }
+
+    /** What the jobs ahead of {@code job}, which is at {@code position}, claim of the quota. */
+    public Usage onQuota(String quota, JobKey job, QueuePosition position) {
+        return onQuota(quota, job, position, Long.MAX_VALUE);
+    }
+
+    /** The same if the job ends within {@code runMs}, and so may backfill; see {@link QuotaClaim#runMsOf}. */
+    public Usage onQuota(String quota, JobKey job, QueuePosition position, long runMs) {
+        return QuotaClaim.against(job, position, endMs(runMs), quota, quotaClaims);
+    }
+
+    /** The same for the limits of the region. */
+    public NamedAmounts onLimits(JobKey job, QueuePosition position) {
+        return onLimits(job, position, Long.MAX_VALUE);
+    }
+
+    /** The same if the job ends within {@code runMs}. */
+    public NamedAmounts onLimits(JobKey job, QueuePosition position, long runMs) {
+        return onQuota(QuotaClaim.LIMITS, job, position, runMs).amounts();
+    }
+
+    /** Whether shares keep the job off every granted node, because it has no grant of its own. */
+    public boolean hasNoShareFor(JobKey job) {
+        return hasShares && grantedTo(job) == 0;
+    }
+
+    /** Whether nothing is claimed. */
+    public boolean isEmpty() {
+        return byOrdinal.length == 0 && quotaClaims.isEmpty() && future == null && holds.length == 0;
+    }
+
+    /** No node from this ordinal on is claimed. */
+    public int endOrdinal() {
+        return byOrdinal.length;
+    }
+
+    /** True only if both have the same claims on every node. */
+    @SuppressWarnings("ReferenceEquality") // Equal arrays only cost another comparison.
+    public boolean sharesNodesWith(Claims other) {
+        return byOrdinal == other.byOrdinal;
+    }
+
+    /** The claims on all quotas and limits. */
+    public List<QuotaClaim> ofAccounts() {
+        return quotaClaims;
+    }
+
+    /** Null unless a reservation is being planned. */
+    @Nullable
+    public FutureView future() {
+        return future;
+    }
+
+    /** The allocations of the view that count as gone. */
+    public List<Allocation> ended() {
+        return future == null ? List.of() : future.ended();
+    }
+
+    /** Log time by which an allocation with this time limit ends, if it is placed now. */
+    public long endMs(long runMs) {
+        return nowMs + Math.min(runMs, Long.MAX_VALUE - nowMs);
+    }
+
+    public boolean hasShares() {
+        return hasShares;
+    }
+
+    /** The sum of the job's grants. Visits every node. */
+    int grantedTo(JobKey job) {
+        int count = 0;
+        for (NodeClaim claim : byOrdinal) {
+            count += claim == null ? 0 : claim.grantedTo(job);
+        }
+        return count;
+    }
+}

@@ -1,0 +1,63 @@
+package dev.steppe.claim;
+
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.placement.Evaluation;
+import dev.steppe.state.StateView;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The order of jobs that compete for capacity, shares aside: higher priority first, then the smaller size, then the
+ * older job.
+ *
+ * @param sizeMs 0 for a job that is ordered by age; see {@link QueueOrder}
+ * @param firstEvalId an evaluation id of the entry from which the job's age counts
+ */
+public record QueuePosition(int priority, double sizeMs, long firstEvalId) implements Comparable<QueuePosition> {
+    /** Behind every job. */
+    public static final QueuePosition LAST = lastOf(Integer.MIN_VALUE);
+
+    /** A position by age. */
+    public QueuePosition(int priority, long firstEvalId) {
+        this(priority, 0, firstEvalId);
+    }
+
+    /**
+     * The position by age of the job of {@code evaluation}. It is as old as the submission of its current version, or
+     * as its wait if that began earlier.
+     */
+    public static QueuePosition of(Evaluation evaluation, StateView view) {
+        long sinceId = evaluation.blockage().since().evalId();
+        long firstEvalId = sinceId == 0 ? evaluation.id() : sinceId;
+        JobVersion job = view.job(evaluation.job());
+        long submitIndex = job == null ? Long.MAX_VALUE : job.indexes().jobModifyIndex();
+        return new QueuePosition(
+                priorityOf(evaluation, job),
+                submitIndex < Evaluation.indexOf(firstEvalId) ? Evaluation.idAt(submitIndex, 0) : firstEvalId);
+    }
+
+    /** The priority of the evaluation, which a request may have named, unless its job was edited since. */
+    public static int priorityOf(Evaluation evaluation, @Nullable JobVersion job) {
+        return job != null && evaluation.createIndex() < job.indexes().jobModifyIndex()
+                ? job.spec().priority()
+                : evaluation.priority();
+    }
+
+    /** Behind every job of this priority, and before every job of a lower one. */
+    public static QueuePosition lastOf(int priority) {
+        return new QueuePosition(priority, Double.MAX_VALUE, Long.MAX_VALUE);
+    }
+
+    /** Whether this position is served before {@code other}. */
+    public boolean isBefore(QueuePosition other) {
+        return compareTo(other) < 0;
+    }
+
+    @Override
+    public int compareTo(QueuePosition other) {
+        if (priority != other.priority) {
+            return Integer.compare(other.priority, priority);
+        }
+        int bySize = Double.compare(sizeMs, other.sizeMs);
+        return bySize == 0 ? Long.compare(firstEvalId, other.firstEvalId) : bySize;
+    }
+}

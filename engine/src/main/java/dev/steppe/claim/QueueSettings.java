@@ -1,0 +1,124 @@
+package dev.steppe.claim;
+
+import dev.steppe.keyvalue.JsonFields;
+import dev.steppe.keyvalue.KeyCodec;
+import dev.steppe.keyvalue.KeyValueTable;
+import dev.steppe.keyvalue.NodePoolDetails;
+import dev.steppe.keyvalue.RowCodec;
+import dev.steppe.keyvalue.UnreadableRow;
+import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.config.QueuePolicy;
+import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.model.job.OrderedCopy;
+import dev.steppe.state.StateReads;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * What operators have set about the queue of waiting jobs ({@code engine/docs/jobs/queue.md}).
+ *
+ * @param pools the reservation settings of node pools that have their own
+ * @param weights of the namespaces that have one; empty = namespaces have no shares
+ */
+public record QueueSettings(
+        ReservationConfig region,
+        SortedMap<String, ReservationConfig> pools,
+        SortedMap<String, Integer> weights,
+        QueuePolicy policy) {
+    /** Nothing is set. */
+    public static final QueueSettings NONE =
+            new QueueSettings(ReservationConfig.OFF, new TreeMap<>(), new TreeMap<>(), QueuePolicy.NONE);
+
+    /** Of a namespace without a weight, once another one has a weight. */
+    public static final int DEFAULT_WEIGHT = 1;
+
+    /** The highest weight. */
+    public static final int WEIGHT_MAX = 10_000;
+
+    private static final String PREFIX = "queue/";
+    private static final RowCodec<ReservationConfig> RESERVATION = RowCodec.json(
+            1,
+            config -> new JsonFields().put("AfterMs", config.afterMs()).put("ByPriority", config.byPriority()),
+            fields -> new ReservationConfig(fields.number("AfterMs"), fields.flag("ByPriority")));
+
+    /** One row, whose key is the empty text. */
+    public static final KeyValueTable<String, ReservationConfig> OF_REGION =
+            new KeyValueTable<>(PREFIX + "region", KeyCodec.SINGLE, RESERVATION, KeyValueTable.Owner.none());
+
+    /** By the name of the pool, which owns the row. */
+    public static final KeyValueTable<String, ReservationConfig> OF_POOLS =
+            new KeyValueTable<>(PREFIX + "pool/", KeyCodec.NAME, RESERVATION, NodePoolDetails::isOwnerGone);
+
+    /** By the name of the namespace. The row has no owner, since an embedded engine stores no namespaces. */
+    public static final KeyValueTable<String, Integer> WEIGHTS = new KeyValueTable<>(
+            PREFIX + "weight/",
+            KeyCodec.NAME,
+            RowCodec.json(
+                    1,
+                    weight -> new JsonFields().put("Weight", weight),
+                    fields -> checkedWeight(fields.intNumber("Weight"))),
+            KeyValueTable.Owner.none());
+
+    /** One row, whose key is the empty text. */
+    public static final KeyValueTable<String, QueuePolicy> POLICY = new KeyValueTable<>(
+            PREFIX + "policy",
+            KeyCodec.SINGLE,
+            RowCodec.json(
+                    1,
+                    policy -> new JsonFields()
+                            .put("SmallFirstMs", policy.smallFirstMs())
+                            .put("ShareHalfLifeMs", policy.shareHalfLifeMs()),
+                    fields -> QueuePolicy.ofMillis(fields.number("SmallFirstMs"), fields.number("ShareHalfLifeMs"))),
+            KeyValueTable.Owner.none());
+
+    /** Takes ordered copies. */
+    public QueueSettings {
+        pools = OrderedCopy.of(pools);
+        weights = OrderedCopy.of(weights);
+    }
+
+    /** The settings of a region. They have no effect below their level, and neither has a row that cannot be read. */
+    public static QueueSettings of(StateReads state) {
+        if (!state.follows(ApplyRule.QUEUE_HAS_SETTINGS)) {
+            return NONE;
+        }
+        return new QueueSettings(
+                readable(OF_REGION, state).getOrDefault("", ReservationConfig.OFF),
+                readable(OF_POOLS, state),
+                readable(WEIGHTS, state),
+                state.follows(ApplyRule.QUEUE_HAS_A_POLICY)
+                        ? readable(POLICY, state).getOrDefault("", QueuePolicy.NONE)
+                        : QueuePolicy.NONE);
+    }
+
+    /** Whether the row under {@code key} is one of these settings. */
+    public static boolean isStoredUnder(String key) {
+        return key.startsWith(PREFIX);
+    }
+
+    /** Returns {@code weight}, or throws IllegalArgumentException if it is out of range. */
+    public static int checkedWeight(int weight) {
+        if (weight < 1 || weight > WEIGHT_MAX) {
+            throw new IllegalArgumentException("the weight of a namespace is 1 to " + WEIGHT_MAX + ": " + weight);
+        }
+        return weight;
+    }
+
+    /** The setting for jobs of this node pool. */
+    public ReservationConfig reservationIn(String pool) {
+        return pools.getOrDefault(pool, region);
+    }
+
+    private static <V> SortedMap<String, V> readable(KeyValueTable<String, V> table, StateReads state) {
+        SortedMap<String, V> values = new TreeMap<>();
+        for (String key : table.keys(state)) {
+            try {
+                values.put(key, table.decode(Objects.requireNonNull(table.stored(state, key))));
+            } catch (UnreadableRow unreadable) {
+                values.remove(key); // The API reports the row when it is read; the queue must go on.
+            }
+        }
+        return values;
+    }
+}

@@ -1,0 +1,59 @@
+package dev.steppe.claim;
+
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.placement.Usage;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * The part of a quota that the queue has granted to a waiting job, or that the job has reserved.
+ *
+ * @param amounts without what is sure to come free by {@code startMs}
+ * @param need all that a reservation is for; nothing for a grant
+ */
+public record QuotaClaim(String quota, Precedence precedence, Usage amounts, long startMs, Usage need)
+        implements Promise {
+    /** In place of a quota: the named amounts of the claim are of the region's limits. */
+    public static final String LIMITS = "";
+
+    /** A claim that counts on the end of no allocation. */
+    public QuotaClaim(String quota, Precedence precedence, Usage amounts, long startMs) {
+        this(quota, precedence, amounts, startMs, Usage.NONE);
+    }
+
+    /** A claim that no job may backfill. */
+    public QuotaClaim(String quota, Precedence precedence, Usage amounts) {
+        this(quota, precedence, amounts, UNKNOWN);
+    }
+
+    /** The same claim as a reservation for so much. */
+    public QuotaClaim needing(Usage newNeed) {
+        return new QuotaClaim(quota, precedence, amounts, startMs, newNeed);
+    }
+
+    /** The longest time limit of the job's groups; Long.MAX_VALUE if one has none. */
+    public static long runMsOf(Job job) {
+        long runMs = 0;
+        for (int i = 0; i < job.groups().size(); i++) {
+            long limitMs = job.groups().get(i).policies().maxRunDurationMs();
+            runMs = Math.max(runMs, limitMs == 0 ? Long.MAX_VALUE : limitMs);
+        }
+        return runMs;
+    }
+
+    /** The sum of the claims on {@code quota} that hold against {@code job}, which ends by {@code endMs}. */
+    static Usage against(JobKey job, QueuePosition position, long endMs, String quota, List<QuotaClaim> claims) {
+        Usage sum = Usage.NONE;
+        if (claims.isEmpty()) {
+            return sum;
+        }
+        Predicate<Precedence> binds = Promise.binding(claims, job, position);
+        for (QuotaClaim claim : claims) {
+            if (claim.quota.equals(quota) && endMs > claim.startMs && binds.test(claim.precedence)) {
+                sum = sum.plus(claim.amounts);
+            }
+        }
+        return sum;
+    }
+}

@@ -1,0 +1,203 @@
+package dev.steppe.move;
+
+import dev.steppe.apply.ApplyTx;
+import dev.steppe.command.Command;
+import dev.steppe.command.Command.ChangeMoves.Change;
+import dev.steppe.command.CommandOutcome;
+import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.MoveStatus;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.move.StoredMove.Phase;
+import dev.steppe.move.StoredMove.Terms;
+import dev.steppe.state.StateReads;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores moves, and applies what the leader decides about them ({@code engine/docs/internals/moves.md}). The leader
+ * decides on an earlier state, so a change that no longer suits its move is ignored. Below apply level 4,
+ * {@link UntrackedMoves} begins and skips moves.
+ */
+public final class MoveCommands {
+    private MoveCommands() {}
+
+    /** Whether the servers of releases before apply level 4 do not know the step. */
+    public static boolean isOfTrackedMoves(Command.ChangeMoves command) {
+        return switch (command.operation()) {
+            case QUEUE, FORCE, BEGIN, SKIP -> false;
+            case HOLD, RELEASE, WAIT, FAIL -> true;
+        };
+    }
+
+    public static CommandOutcome apply(ApplyTx entry, Command.ChangeMoves command) {
+        List<Change> changes = command.changes();
+        if (changes.size() > StoredMove.MOVES_MAX) {
+            return tooMany(entry, changes);
+        } else if (command.operation() == Command.ChangeMoves.Step.QUEUE) {
+            return queue(entry, changes, id -> Terms.PLAIN);
+        } else if (command.operation() == Command.ChangeMoves.Step.FORCE) {
+            return force(entry, changes);
+        }
+        for (Change change : changes) {
+            if (isTracking(entry.state())) {
+                change(entry, command.operation(), change);
+            } else {
+                UntrackedMoves.change(entry, command.operation(), change);
+            }
+        }
+        return entry.done();
+    }
+
+    public static CommandOutcome apply(ApplyTx entry, Command.QueueMoves command) {
+        if (!isTracking(entry.state())) {
+            return entry.refused(RefusalCode.LEVEL_TOO_LOW, "move allocations");
+        }
+        Set<AllocationId> outages = Set.copyOf(command.outages()); // look-up only
+        return command.moves().size() > StoredMove.MOVES_MAX
+                ? tooMany(entry, command.moves())
+                : queue(entry, command.moves(), id -> new Terms(outages.contains(id), false, command.roomFor()));
+    }
+
+    private static boolean isTracking(StateReads state) {
+        return state.follows(ApplyRule.MOVES_SECURE_SUCCESSORS);
+    }
+
+    private static CommandOutcome tooMany(ApplyTx entry, List<Change> changes) {
+        return entry.refused(RefusalCode.TOO_MANY_ROWS, changes.size(), "moves", StoredMove.MOVES_MAX);
+    }
+
+    private static CommandOutcome queue(ApplyTx entry, List<Change> moves, Function<AllocationId, Terms> terms) {
+        Map<AllocationId, MoveStatus> earlier = MoveReport.of(entry.state());
+        long waitingCount = earlier.values().stream()
+                .filter(move -> move.state() == MoveStatus.State.WAITING)
+                .count();
+        Refusal refusal = waitingCount > 0
+                ? Refusal.of(RefusalCode.MOVES_WAITING, waitingCount)
+                : check(entry.state(), moves, true);
+        if (refusal != null) {
+            return entry.refused(refusal);
+        }
+        earlier.forEach((id, move) -> {
+            if (move.isOver()) {
+                entry.state().dropKeyValue(StoredMove.TABLE.storedKey(id), entry.index());
+            }
+        });
+        store(entry, moves, terms);
+        return entry.done();
+    }
+
+    private static CommandOutcome force(ApplyTx entry, List<Change> moves) {
+        Refusal refusal = check(entry.state(), moves, false);
+        if (refusal != null) {
+            return entry.refused(refusal);
+        }
+        store(entry, moves, id -> Terms.FORCED);
+        for (Change move : moves) {
+            Allocation row = Objects.requireNonNull(entry.state().allocation(move.id()));
+            if (isTracking(entry.state())) {
+                StoredMove stored = Objects.requireNonNull(StoredMove.of(entry.state(), row.id()));
+                new MoveProgress(entry, row.slot().job()).put(row.id(), stored.in(Phase.PLACING_INSTEAD, ""));
+            } else {
+                UntrackedMoves.begin(entry, row);
+            }
+        }
+        return entry.done();
+    }
+
+    private static @Nullable Refusal check(StateReads state, List<Change> moves, boolean isPaced) {
+        Set<AllocationId> ids = new HashSet<>(); // look-up only
+        for (Change move : moves) {
+            Allocation row = state.allocation(move.id());
+            if (row == null) {
+                return Refusal.of(RefusalCode.ALLOCATION_UNKNOWN, move.id());
+            } else if (state.node(move.toNodeId()) == null) {
+                return Refusal.of(RefusalCode.NODE_UNKNOWN, move.toNodeId());
+            }
+            String obstacle = !ids.add(row.id())
+                    ? "it is listed twice"
+                    : row.nodeId().equals(move.toNodeId())
+                            ? "it is on that node already"
+                            : MoveRules.obstacle(state, row, isPaced);
+            if (obstacle != null) {
+                return Refusal.of(RefusalCode.NOT_MOVABLE, row.slot().name(), obstacle);
+            }
+        }
+        return null;
+    }
+
+    private static void store(ApplyTx entry, List<Change> moves, Function<AllocationId, Terms> terms) {
+        for (int i = 0; i < moves.size(); i++) {
+            Change move = moves.get(i);
+            long position = entry.index() * StoredMove.MOVES_MAX + i;
+            put(
+                    entry,
+                    move.id(),
+                    isTracking(entry.state())
+                            ? new StoredMove(
+                                    position, move.toNodeId(), terms.apply(move.id()), Phase.WAITING, "", false)
+                            : StoredMove.untracked(position, move.toNodeId(), ""));
+        }
+    }
+
+    private static void change(ApplyTx entry, Command.ChangeMoves.Step step, Change change) {
+        StateReads state = entry.state();
+        StoredMove stored = StoredMove.of(state, change.id());
+        Allocation row = state.allocation(change.id());
+        if (stored == null) {
+            return;
+        } else if (row == null) {
+            entry.state().dropKeyValue(StoredMove.TABLE.storedKey(change.id()), entry.index());
+            return;
+        }
+        boolean isWaiting = stored.isWaiting(state.cursorAt(row.id()));
+        StoredMove move = isWaiting ? stored.in(Phase.WAITING, stored.reason()) : stored;
+        boolean isUnplaced = isWaiting || move.phase().isPlacing();
+        MoveProgress progress = new MoveProgress(entry, row.slot().job());
+        StoredMove after = switch (step) {
+            case BEGIN -> isWaiting && move.toNodeId().equals(change.toNodeId()) ? begun(state, row, move) : stored;
+            // A cancellation also ends the wait for the job that was to get the room.
+            case SKIP -> isUnplaced ? move.in(Phase.SKIPPED, change.text()) : withoutRoom(stored, false);
+            case HOLD -> isWaiting ? move.holdingRoom(true) : stored;
+            case RELEASE -> withoutRoom(move, isWaiting);
+            case WAIT -> isUnplaced && !move.terms().isForced() ? move.in(Phase.WAITING, change.text()) : stored;
+            case FAIL, QUEUE, FORCE -> stored;
+        };
+        if (step == Command.ChangeMoves.Step.FAIL && stored.phase().isUnderWay()) {
+            progress.fail(row.id(), change.text());
+        } else if (!after.equals(stored)) {
+            progress.put(row.id(), after);
+        }
+    }
+
+    private static StoredMove withoutRoom(StoredMove move, boolean isWaiting) {
+        return isWaiting || move.phase().isOver() ? move.holdingRoom(false) : move;
+    }
+
+    /** The waiting move after its begin, or as it is if it cannot begin. */
+    private static StoredMove begun(StateReads state, Allocation row, StoredMove move) {
+        if (MoveRules.obstacle(state, row, true) != null) {
+            return move;
+        }
+        boolean startsFirst = Disruption.startsFirst(state, row);
+        return MoveRules.mayBegin(state, row, move, startsFirst)
+                ? move.in(startsFirst ? Phase.PLACING_BESIDE : Phase.PLACING_INSTEAD, "")
+                        .holdingRoom(true)
+                : move;
+    }
+
+    static void put(ApplyTx entry, AllocationId id, StoredMove move) {
+        entry.state()
+                .putKeyValue(
+                        StoredMove.TABLE.storedKey(id),
+                        StoredMove.TABLE.values().encode(move),
+                        entry.index());
+    }
+}

@@ -1,0 +1,172 @@
+package dev.steppe.move;
+
+import dev.steppe.keyvalue.JsonFields;
+import dev.steppe.keyvalue.KeyCodec;
+import dev.steppe.keyvalue.KeyValueTable;
+import dev.steppe.keyvalue.RowCodec;
+import dev.steppe.keyvalue.UnreadableRow;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.keyvalue.KeyValue;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.TaskStateKeys;
+import dev.steppe.state.AllocationCursor;
+import dev.steppe.state.VerifyView;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A move that was asked for, and how far it is ({@code engine/docs/internals/moves.md}).
+ *
+ * @param position in the order of all moves
+ * @param reason why it waits for its target, was skipped or has failed; otherwise empty
+ * @param holdsRoom whether the queue keeps other jobs from the room that it needs and frees
+ */
+public record StoredMove(long position, String toNodeId, Terms terms, Phase phase, String reason, boolean holdsRoom) {
+    /** The most moves of one request, which is one entry of the log. */
+    public static final int MOVES_MAX = 10_000;
+
+    /** So many moves are under way to one node at a time: a node that starts nothing is found out by few of them. */
+    public static final int PER_TARGET_MAX = 3;
+
+    /** Why a move is skipped whose allocation no longer runs. */
+    public static final String ENDED = "the allocation has ended";
+
+    /** By the allocation that moves, which owns the row. */
+    public static final KeyValueTable<AllocationId, StoredMove> TABLE = new KeyValueTable<>(
+            "move/",
+            new KeyCodec<>(AllocationId::toString, StoredMove::idOf),
+            RowCodec.json(1, StoredMove::toFields, StoredMove::ofFields),
+            (state, id, row) -> state.allocation(id) == null);
+
+    /**
+     * What the request allows.
+     *
+     * @param allowsOutage whether the move may leave its group without a serving allocation
+     * @param isForced whether it ignores the budget of its job and the pace of its target
+     * @param roomFor the job that gets the room which it frees; null if none
+     */
+    public record Terms(
+            boolean allowsOutage,
+            boolean isForced,
+            @Nullable JobKey roomFor) {
+        /** Of a request that names only its moves. */
+        public static final Terms PLAIN = new Terms(false, false, null);
+
+        /** Of the move of a single allocation. */
+        public static final Terms FORCED = new Terms(true, true, null);
+
+        /** Of a request below apply level 4, which was made when every move stopped its allocation first. */
+        static final Terms EARLIER = new Terms(true, false, null);
+    }
+
+    /** Stored by name. */
+    public enum Phase {
+        /**
+         * Stored below apply level 4: it begins with a mark to migrate, and only the allocation shows how far it is.
+         */
+        UNTRACKED,
+        WAITING,
+        /** The next plan of the job places the successor, and stops nothing. */
+        PLACING_BESIDE,
+        /** The next plan of the job stops the allocation and places the successor, or does neither. */
+        PLACING_INSTEAD,
+        /** Both are live, and the successor is on trial: the allocation still counts for its group. */
+        PAIRED,
+        /** The allocation was stopped, and the successor, which counts for the group, is not healthy yet. */
+        STARTING,
+        DONE,
+        FAILED,
+        SKIPPED;
+
+        /** Whether the move has begun, and has no successor yet. */
+        public boolean isPlacing() {
+            return this == PLACING_BESIDE || this == PLACING_INSTEAD;
+        }
+
+        /** Whether the move has begun, and is not over. */
+        public boolean isUnderWay() {
+            return isPlacing() || this == PAIRED || this == STARTING;
+        }
+
+        public boolean isOver() {
+            return this == DONE || this == FAILED || this == SKIPPED;
+        }
+    }
+
+    /** A move as a region below apply level 4 stores it. */
+    public static StoredMove untracked(long position, String toNodeId, String skipReason) {
+        return new StoredMove(position, toNodeId, Terms.EARLIER, Phase.UNTRACKED, skipReason, false);
+    }
+
+    private JsonFields toFields() {
+        JsonFields fields = new JsonFields().put("Position", position).put("To", toNodeId);
+        if (phase == Phase.UNTRACKED) {
+            return fields.put("Skipped", reason);
+        }
+        JobKey roomFor = terms.roomFor();
+        return fields.put("Phase", phase.name())
+                .put("Reason", reason)
+                .put("HoldsRoom", holdsRoom)
+                .put("AllowsOutage", terms.allowsOutage())
+                .put("Forced", terms.isForced())
+                .put("RoomFor", roomFor == null ? "" : KeyCodec.ofJob(roomFor));
+    }
+
+    private static StoredMove ofFields(JsonFields fields) {
+        if (fields.text("Phase").isEmpty()) {
+            return untracked(fields.number("Position"), fields.text("To"), fields.text("Skipped"));
+        }
+        return new StoredMove(
+                fields.number("Position"),
+                fields.text("To"),
+                new Terms(fields.flag("AllowsOutage"), fields.flag("Forced"), KeyCodec.jobOf(fields.text("RoomFor"))),
+                Phase.valueOf(fields.text("Phase")),
+                fields.text("Reason"),
+                fields.flag("HoldsRoom"));
+    }
+
+    static @Nullable AllocationId idOf(String text) {
+        return TaskStateKeys.allocationOf(TaskStateKeys.PREFIX + text);
+    }
+
+    /** The move of the allocation; null if it has none, or the row cannot be read. */
+    public static @Nullable StoredMove of(VerifyView state, AllocationId id) {
+        KeyValue row = state.keyValue(TABLE.storedKey(id));
+        try {
+            return row == null ? null : TABLE.decode(row);
+        } catch (UnreadableRow unreadable) {
+            return null;
+        }
+    }
+
+    /** The same if it is {@linkplain Phase#UNTRACKED untracked}, and was not skipped. */
+    public static @Nullable StoredMove untrackedOf(VerifyView state, AllocationId id) {
+        StoredMove move = of(state, id);
+        return move != null && move.phase == Phase.UNTRACKED && move.reason.isEmpty() ? move : null;
+    }
+
+    /** The index of the entry that has stored it. */
+    public long requestIndex() {
+        return position / MOVES_MAX;
+    }
+
+    /** Whether it has neither begun nor ended; {@code row} is its allocation, null if that was collected. */
+    public boolean isWaiting(@Nullable AllocationCursor row) {
+        return phase == Phase.WAITING
+                || (phase == Phase.UNTRACKED
+                        && reason.isEmpty()
+                        && row != null
+                        && !row.isTerminal()
+                        && !row.transition().migrate());
+    }
+
+    /** The same move in another phase. One that is over holds no room, unless it has made room for a job. */
+    public StoredMove in(Phase newPhase, String newReason) {
+        boolean mayHold = !newPhase.isOver() || (newPhase == Phase.DONE && terms.roomFor() != null);
+        return new StoredMove(position, toNodeId, terms, newPhase, newReason, holdsRoom && mayHold);
+    }
+
+    /** The same move with or without its room. */
+    public StoredMove holdingRoom(boolean holds) {
+        return new StoredMove(position, toNodeId, terms, phase, reason, holds);
+    }
+}

@@ -1,0 +1,138 @@
+package dev.steppe.pipeline;
+
+import dev.steppe.apply.ApplyTx;
+import dev.steppe.command.Command;
+import dev.steppe.command.CommandOutcome;
+import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.Opaque;
+import dev.steppe.model.keyvalue.KeyValue;
+import dev.steppe.model.placement.Evaluation.Trigger;
+import dev.steppe.model.placement.Progress;
+import dev.steppe.model.placement.Progress.Outcome;
+import dev.steppe.pipeline.DependencyRows.Role;
+import dev.steppe.state.StateTx;
+import java.util.List;
+
+/**
+ * Stores the outcome of each run in the entry that ends it, and releases or cancels its dependents
+ * ({@code engine/docs/jobs/dependencies.md#outcomes}).
+ *
+ * <p>No command knows that it ends a run. The transaction notes each job whose version it writes, or whose allocation
+ * or evaluation ends, and this class settles these jobs after the command. A cancellation writes a version in turn, so
+ * it reaches all jobs behind it in further rounds, without recursion. Settling a job in vain changes nothing, which
+ * lets the shortcuts omit the notes of jobs that cannot have ended.
+ */
+public final class RunEnds {
+    private static final String REMOVED = "it was removed before it had ended";
+
+    private RunEnds() {}
+
+    /** Called after the command of each entry. */
+    public static void settle(ApplyTx entry) {
+        StateTx state = entry.state();
+        for (int i = 0; i < entry.withdrawn().size(); i++) {
+            Dependencies.release(entry, entry.withdrawn().get(i));
+        }
+        for (List<JobKey> noted = state.takeNotedRuns(); !noted.isEmpty(); noted = state.takeNotedRuns()) {
+            for (int i = 0; i < noted.size(); i++) {
+                JobVersion job = state.job(noted.get(i));
+                if (job != null && RunOutcomes.isFor(job)) {
+                    settle(entry, job);
+                }
+            }
+        }
+    }
+
+    private static void settle(ApplyTx entry, JobVersion job) {
+        if (!job.stopped() && !JobGate.of(entry.state(), job.key()).failed().isEmpty()) {
+            GateCommands.evaluate(entry, entry.putStopped(job), Trigger.JOB_DEREGISTER);
+        } else if (store(entry, job) || (job.stopped() && job.indexes().modifyIndex() == entry.index())) {
+            Dependencies.release(entry, job.key());
+        }
+    }
+
+    /** Writes the outcome, or removes that of a run which goes on again; returns whether it has written one. */
+    private static boolean store(ApplyTx entry, JobVersion job) {
+        StateTx state = entry.state();
+        KeyValue row = RunOutcomes.row(state, job.key(), job);
+        Progress stored = RunOutcomes.valueOf(row);
+        if (stored != null && isFinal(state, job, stored.outcome())) {
+            return false;
+        }
+        Progress end = ProgressReader.endOf(state, job);
+        if (end == null) {
+            if (row != null) {
+                state.dropKeyValue(row.key(), entry.index());
+            }
+            return false;
+        }
+        Opaque value = RunOutcomes.TABLE.values().encode(end);
+        boolean isNew = row == null || !row.value().equals(value);
+        if (isNew) {
+            state.putKeyValue(RunOutcomes.TABLE.storedKey(job.key()), value, entry.index());
+        }
+        return isNew;
+    }
+
+    /** The allocations of a stopped job may be collected, and then no longer tell how it has ended. */
+    private static boolean isFinal(StateTx state, JobVersion job, Outcome stored) {
+        return job.stopped()
+                ? stored != Outcome.DRAINED
+                : stored == Outcome.SUCCEEDED && !state.cursorOfJob(job.key()).nextLive(0);
+    }
+
+    /**
+     * The job gets another version. If that has no work left, the same entry stores the outcome again.
+     *
+     * @param isRunStopped whether the version belongs to a stopped run; its success then stays, since the allocations
+     *     that show it may have been collected
+     */
+    public static void reopen(ApplyTx entry, JobVersion before, boolean isRunStopped) {
+        KeyValue row = RunOutcomes.isFor(before) ? RunOutcomes.row(entry.state(), before.key(), before) : null;
+        if (row != null && !(isRunStopped && RunOutcomes.isSuccess(row))) {
+            entry.state().dropKeyValue(row.key(), entry.index());
+        }
+    }
+
+    /** The job is about to be purged or collected. Its outcome stays, with the dependencies that it has met. */
+    public static void beforeRemoval(ApplyTx entry, JobVersion job) {
+        StateTx state = entry.state();
+        if (!state.follows(ApplyRule.RUNS_HAVE_OUTCOMES)) {
+            return;
+        }
+        if (!RunOutcomes.isFor(job)) {
+            forget(entry, job.key()); // Or an earlier job with this key would pass for this one.
+        } else if (RunOutcomes.row(state, job.key(), job) == null) {
+            Progress last = ProgressReader.derivedOf(state, job);
+            Progress end = last.outcome() == Outcome.UNFINISHED ? last.with(Outcome.STOPPED, REMOVED) : last;
+            state.putKeyValue(
+                    RunOutcomes.TABLE.storedKey(job.key()),
+                    RunOutcomes.TABLE.values().encode(end),
+                    entry.index());
+        }
+        if (state.hasGates() && JobGate.TABLE.stored(state, job.key()) != null) {
+            Dependencies.dropAll(state, job.key(), Role.AWAITS, entry.index());
+            state.dropKeyValue(JobGate.TABLE.storedKey(job.key()), entry.index());
+        }
+    }
+
+    /** Skips a job that exists again, or has ended again, since the leader named it. */
+    public static CommandOutcome forget(ApplyTx entry, Command.ForgetOutcomes command) {
+        StateTx state = entry.state();
+        for (JobKey key : command.jobs()) {
+            KeyValue row = state.job(key) == null ? RunOutcomes.row(state, key, null) : null;
+            if (row != null && row.modifyIndex() <= command.cutoffIndex()) {
+                forget(entry, key);
+            }
+        }
+        state.mark(entry.index(), entry.nowMs());
+        return entry.done();
+    }
+
+    private static void forget(ApplyTx entry, JobKey key) {
+        entry.state().dropKeyValue(RunOutcomes.TABLE.storedKey(key), entry.index());
+        Dependencies.dropAll(entry.state(), key, Role.FOLLOWS, entry.index());
+    }
+}

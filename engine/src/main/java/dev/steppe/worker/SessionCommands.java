@@ -1,0 +1,98 @@
+package dev.steppe.worker;
+
+import dev.steppe.apply.ApplyTx;
+import dev.steppe.command.Command;
+import dev.steppe.command.Command.ReportAllocations;
+import dev.steppe.command.Command.ReportAllocations.Report;
+import dev.steppe.command.CommandOutcome;
+import dev.steppe.model.job.Opaque;
+import dev.steppe.model.keyvalue.KeyValue;
+import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Allocation.ClientStatus;
+import dev.steppe.model.placement.Allocation.Health;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.History;
+import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.state.AllocationCursor;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Commands of a worker's session ({@code engine/docs/embed/workers.md}). A claim is the first report of an allocation,
+ * made before its start. The log orders it with every stop: an allocation is either claimed first, and its successor
+ * then waits for its end, or it is stopped first, and never starts.
+ */
+public final class SessionCommands {
+    private static final String FORGOTTEN = "its worker began a new session without it";
+
+    /** Applies the reports of a node in the entry of the command. */
+    @FunctionalInterface
+    public interface Reporter {
+        CommandOutcome report(Command.ReportWithMessages reports);
+    }
+
+    private SessionCommands() {}
+
+    public static CommandOutcome open(ApplyTx entry, Command.OpenSession command, Reporter reporter) {
+        String nodeId = command.nodeId();
+        NodeRow node = entry.state().node(nodeId);
+        String key = WorkerSessions.TABLE.storedKey(nodeId);
+        if (node == null) {
+            return entry.refused(RefusalCode.NODE_NOT_FOUND, nodeId);
+        } else if (!KeyValue.refusal(key).isEmpty()) {
+            return entry.refused(RefusalCode.NODE_INVALID, KeyValue.refusal(key));
+        } else if (WorkerSessions.isOpen(entry.state(), nodeId, command.session())) {
+            return entry.done();
+        } else if (!WorkerSessions.mayOpen(entry.state(), nodeId, command.seenIndex())) {
+            return entry.refused(RefusalCode.SESSION_NOT_OPEN, command.session(), nodeId);
+        }
+        Set<AllocationId> kept = new HashSet<>(command.kept()); // look-up only
+        List<Report> losses = NodeWork.startedOn(node, entry.state())
+                .filter(row -> !kept.contains(row.id()))
+                .map(row -> Report.ended(row.id(), Allocation.Outcome.LOST))
+                .toList();
+        if (losses.size() > entry.evaluationsLeft()) {
+            return entry.refused(RefusalCode.TOO_MANY_NODES_CHANGE, 1, losses.size());
+        }
+        entry.state().putKeyValue(key, Opaque.of(command.session()), entry.index());
+        return report(reporter, nodeId, losses, Collections.nCopies(losses.size(), FORGOTTEN));
+    }
+
+    public static CommandOutcome sync(ApplyTx entry, Command.SyncSession command, Reporter reporter) {
+        String nodeId = command.reported().reports().nodeId();
+        NodeRow node = entry.state().node(nodeId);
+        if (node == null || !WorkerSessions.isOpen(entry.state(), nodeId, command.session())) {
+            return entry.refused(RefusalCode.SESSION_NOT_OPEN, command.session(), nodeId);
+        }
+        List<Report> reports = new ArrayList<>();
+        List<String> messages = new ArrayList<>();
+        Iterator<String> givenMessages = command.reported().messages().iterator();
+        for (Report report : command.reported().reports().reports()) {
+            String message = givenMessages.hasNext() ? givenMessages.next() : "";
+            AllocationCursor row = entry.state().cursorAt(report.id());
+            // An end is final, but a late call must not undo a newer health.
+            if (report.client().isTerminal() || (row != null && row.modifyIndex() <= command.seenIndex())) {
+                reports.add(report);
+                messages.add(message);
+            }
+        }
+        History.Tasks started = new History.Tasks(0, false, Math.max(1, entry.nowMs()));
+        for (AllocationId id : command.claimed()) {
+            Allocation row = entry.state().allocation(id);
+            if (row != null && NodeWork.awaitsStart(row, node)) {
+                reports.add(new Report(id, ClientStatus.RUNNING, Health.UNKNOWN, started));
+            }
+        }
+        return report(reporter, nodeId, reports, messages);
+    }
+
+    private static CommandOutcome report(
+            Reporter reporter, String nodeId, List<Report> reports, List<String> messages) {
+        return reporter.report(new Command.ReportWithMessages(new ReportAllocations(nodeId, reports), messages));
+    }
+}

@@ -1,0 +1,67 @@
+package dev.steppe.worker;
+
+import dev.steppe.keyvalue.KeyCodec;
+import dev.steppe.keyvalue.KeyValueTable;
+import dev.steppe.keyvalue.RowCodec;
+import dev.steppe.model.job.Opaque;
+import dev.steppe.model.keyvalue.KeyValue;
+import dev.steppe.model.node.NodeRow;
+import dev.steppe.state.StateReads;
+import dev.steppe.state.StateView;
+import org.jspecify.annotations.Nullable;
+
+/** The session of each node that has a worker ({@code engine/docs/embed/workers.md#sessions}). */
+public final class WorkerSessions {
+    /** The id of the session, by its node, which owns the row. The entry that last wrote the row opened the session. */
+    public static final KeyValueTable<String, String> TABLE =
+            new KeyValueTable<>("worker-session/", KeyCodec.NAME, RowCodec.TEXT, WorkerSessions::isOrphan);
+
+    /** One row without a value, whose key is the empty text. The last removal of a node with a session wrote it. */
+    public static final KeyValueTable<String, Opaque> REMOVED =
+            new KeyValueTable<>("worker-removed", KeyCodec.SINGLE, RowCodec.BYTES, KeyValueTable.Owner.none());
+
+    private WorkerSessions() {}
+
+    private static boolean isOrphan(StateReads state, String nodeId, KeyValue row) {
+        NodeRow node = state.node(nodeId);
+        return node == null || node.createIndex() > row.modifyIndex();
+    }
+
+    private static @Nullable KeyValue rowOf(StateReads state, String nodeId) {
+        KeyValue row = TABLE.stored(state, nodeId);
+        return row == null || isOrphan(state, nodeId, row) ? null : row;
+    }
+
+    /** Whether this is the session of the node. */
+    public static boolean isOpen(StateReads state, String nodeId, String session) {
+        KeyValue row = rowOf(state, nodeId);
+        return row != null && row.value().equals(Opaque.of(session));
+    }
+
+    /** The entry that opened the session of the node; 0 if it has none. */
+    public static long openIndex(StateReads state, String nodeId) {
+        KeyValue row = rowOf(state, nodeId);
+        return row == null ? 0 : row.modifyIndex();
+    }
+
+    /**
+     * Whether another worker has the node of one that has seen the state at {@code seenIndex}. A restore may bring back
+     * the session of an earlier worker, which has superseded nobody.
+     */
+    public static boolean isTaken(StateView view, String nodeId, long seenIndex) {
+        long openIndex = openIndex(view, nodeId);
+        boolean isRestored = openIndex < view.shift().restoreIndex();
+        return openIndex > 0 && !(isRestored && mayOpen(view, nodeId, seenIndex));
+    }
+
+    /**
+     * Whether a worker that has seen the state at {@code seenIndex} may open a session. A late call of an earlier
+     * worker may not, as that worker has never seen the present session. A node without a session may have had one
+     * before it was removed, so there the worker must have seen the last such removal.
+     */
+    public static boolean mayOpen(StateReads state, String nodeId, long seenIndex) {
+        KeyValue own = rowOf(state, nodeId);
+        KeyValue latest = own == null ? REMOVED.stored(state, "") : own;
+        return seenIndex > 0 && (latest == null || seenIndex >= latest.modifyIndex());
+    }
+}
