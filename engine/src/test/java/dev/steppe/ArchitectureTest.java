@@ -68,7 +68,7 @@ final class ArchitectureTest extends ArchitectureContract {
                 search.spi       | API           | model.job model.node model.placement
                 search           | DETERMINISTIC | search.spi
                 search.fleet     | DETERMINISTIC | model.* capacity claim feasible move planner rank rank.score search search.spi state state.proposal
-                rebalance        | DETERMINISTIC | model.* capacity claim command feasible fsm move pipeline planner rank reconcile search.fleet state
+                rebalance        | DETERMINISTIC | model.* capacity claim command feasible fsm keyvalue move pipeline planner rank reconcile search.fleet state
                 offline          | DETERMINISTIC | model.* capacity claim command feasible fsm keyvalue planner rank rank.score search.fleet state
                 api              | IO            | model.* feasible offline rank raft.api rebalance runtime search.fleet search.spi transport.tls
                 region.spi       | API           | model.job model.rollout
