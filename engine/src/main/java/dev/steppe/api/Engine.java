@@ -392,7 +392,8 @@ public interface Engine extends WorkControl, AutoCloseable {
     /**
      * Where the job runs and what it waits for, as soon as every evaluation of the job that existed at the call is
      * finished, except those scheduled for later; after opening, as soon as the state is recovered. Completes
-     * exceptionally with {@code CancellationException} if the engine closes first, or if its queue is full.
+     * exceptionally with {@code CancellationException} if the engine closes first, if its queue is full, or if its log
+     * makes no progress, as on a full disk.
      */
     CompletableFuture<Placements> settled(JobKey job);
 

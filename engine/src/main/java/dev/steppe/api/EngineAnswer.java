@@ -71,6 +71,10 @@ public sealed interface EngineAnswer {
     /** Back-pressure: the request was not taken; try again later. */
     record Busy() implements EngineAnswer {}
 
-    /** The engine stopped before the outcome was known. */
+    /**
+     * The request may or may not take effect: the engine stopped, lost its leader, or could not commit in time.
+     *
+     * @param sentence the reason, for people
+     */
     record Unknown(String sentence) implements EngineAnswer {}
 }

@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Responses of the leader that wait until the view of this server has their entry, so that whoever gets one finds its
@@ -20,9 +21,15 @@ final class DeferredResponses {
     private static final long CHECK_MS = 1_000;
 
     private final PriorityQueue<Waiting> waiting = new PriorityQueue<>(Comparator.comparingLong(Waiting::index));
+    private final Supplier<String> lagReason;
     private long checkDueMs = Long.MIN_VALUE; // A monotonic clock may be negative.
 
     private record Waiting(long index, Answer response, Consumer<Answer> onResponse, long deadlineMs) {}
+
+    /** {@code lagReason} tells why this server receives no entries; empty if that is not known. */
+    DeferredResponses(Supplier<String> lagReason) {
+        this.lagReason = lagReason;
+    }
 
     /** Gives the response once {@code viewIndex}, or that of a later view, has reached its entry. */
     void add(Answer response, Consumer<Answer> onResponse, long viewIndex, long nowMs) {
@@ -56,6 +63,7 @@ final class DeferredResponses {
         checkDueMs = nowMs + CHECK_MS;
         List<Waiting> overdue =
                 waiting.stream().filter(waiter -> waiter.deadlineMs() <= nowMs).toList();
+        String reason = lagReason.get();
         for (Waiting waiter : overdue) {
             waiting.remove(waiter);
             waiter.onResponse()
@@ -63,7 +71,8 @@ final class DeferredResponses {
                             waiter.response().requestId(),
                             "the request was carried out by entry "
                                     + waiter.index()
-                                    + " of the log, which this server has not received: do not repeat it"));
+                                    + " of the log, which this server has not received: do not repeat it"
+                                    + (reason.isEmpty() ? "" : "; " + reason)));
         }
         return overdue.size();
     }

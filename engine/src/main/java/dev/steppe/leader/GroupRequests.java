@@ -29,7 +29,9 @@ import dev.steppe.state.StateView;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +50,9 @@ final class GroupRequests {
     private final Mailbox<? super LeaderMessage.GroupResponse> inbox;
     private final Published<StateView> published;
     private final ArrayDeque<Change> delayed = new ArrayDeque<>();
+    /** The changes that have no response yet, in their order. */
+    private final Set<Change> openChanges = new LinkedHashSet<>();
+
     private int openCount;
 
     /** {@code inbox} of the owner needs capacity for 4,096 responses besides all others. */
@@ -220,6 +225,15 @@ final class GroupRequests {
         return againCount;
     }
 
+    /** Ends the changes that await their commit with {@code Unknown}, and ignores their later outcomes. */
+    void abandonChanges(String reason) {
+        for (Change change : List.copyOf(openChanges)) {
+            if (!delayed.contains(change)) {
+                change.onResponse.accept(new Unknown(change.request.requestId(), reason));
+            }
+        }
+    }
+
     /** This server leads no more: delayed changes are for its successor. */
     void follow() {
         while (!delayed.isEmpty()) {
@@ -237,8 +251,13 @@ final class GroupRequests {
 
         private Change(ChangeMembers request, Consumer<Answer> onResponse, long deadlineMs) {
             this.request = request;
-            this.onResponse = onResponse;
+            this.onResponse = response -> {
+                if (openChanges.remove(this)) {
+                    onResponse.accept(response);
+                }
+            };
             this.deadlineMs = deadlineMs;
+            openChanges.add(this);
         }
 
         private void request() {
@@ -286,7 +305,7 @@ final class GroupRequests {
 
         private void delay(Answer refusal) {
             long nowMs = raft.entryTimeMs();
-            if (nowMs >= deadlineMs) {
+            if (nowMs >= deadlineMs || !openChanges.contains(this)) {
                 onResponse.accept(refusal);
             } else {
                 notBeforeMs = nowMs + RETRY_MS;

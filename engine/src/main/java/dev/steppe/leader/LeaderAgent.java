@@ -67,10 +67,11 @@ public final class LeaderAgent implements WakeableAgent {
     private final RequestHandler handler;
     private final SubmissionChecks submissionChecks;
     private final SettledJobs settled = new SettledJobs();
-    private final DeferredResponses deferredResponses = new DeferredResponses();
+    private final DeferredResponses deferredResponses = new DeferredResponses(this::lagReason);
     private final NodeWatches nodeWatches = new NodeWatches();
     private final ReportCadence cadence = new ReportCadence(() -> queueView() != null, nodeWatches);
     private final GroupRequests group;
+    private final LogStall stall;
     private final LeadershipCheck leadership;
     private final Autopilot autopilot;
     private final StateBudget budget;
@@ -139,6 +140,7 @@ public final class LeaderAgent implements WakeableAgent {
         handler = parts.handler();
         submissionChecks = new SubmissionChecks(validator().maxEntryBytes());
         group = new GroupRequests(raft, inbox, published);
+        stall = new LogStall(raft);
         leadership = new LeadershipCheck(this::holdsLease, group::read, this::serveIfLeading);
         // The other requests of this server have ids from 1.
         registration = new NonVoterRegistration(
@@ -361,8 +363,11 @@ public final class LeaderAgent implements WakeableAgent {
         if (refusal == null) {
             refusal = replication.check(request.message(), published.get());
         }
-        if (refusal != null) {
-            onResponse.accept(new GatewayMessage.Refused(requestId, refusal));
+        Answer declined = refusal == null
+                ? stall.decline(request.message(), request.principal())
+                : new GatewayMessage.Refused(requestId, refusal);
+        if (declined != null) {
+            onResponse.accept(declined);
         } else if (request.message() instanceof GatewayMessage.FindServers) {
             onResponse.accept(listing().servers(requestId, seen, leaderId, relay));
         } else if (request.message() instanceof GatewayMessage.FindApiAddresses) {
@@ -458,8 +463,27 @@ public final class LeaderAgent implements WakeableAgent {
             toLeader.ask(
                     request.message(),
                     response -> deferredResponses.add(
-                            response, request.onResponse(), published.get().index(), members.clockMs()));
+                            explained(request.message(), response),
+                            request.onResponse(),
+                            published.get().index(),
+                            members.clockMs()));
         }
+    }
+
+    /** A request that found no leader names this server's full disk, which may be why none is elected. */
+    private Answer explained(Ask request, Answer response) {
+        if (leading || !(response instanceof GatewayMessage.Busy) || !stall.isDiskFull()) {
+            return response;
+        }
+        RaftStatus status = raft.status();
+        boolean isLeaderless = status.leaderId() <= 0 || status.leaderId() == status.memberId();
+        Answer declined = isLeaderless ? stall.decline(request, Principal.SERVER) : null;
+        return declined == null ? response : declined;
+    }
+
+    private String lagReason() {
+        Refusal reason = stall.reason();
+        return reason == null ? "" : reason.message();
     }
 
     void onServerEvent(LinkEvent event) {
@@ -478,7 +502,7 @@ public final class LeaderAgent implements WakeableAgent {
     }
 
     void onAwaitSettled(LeaderMessage.AwaitSettled request) {
-        settled.add(request.job(), published.get(), leading ? raft.entryTimeMs() : 0, request.settled());
+        settled.add(request, published.get(), leading ? raft.entryTimeMs() : 0);
     }
 
     /**
@@ -506,6 +530,7 @@ public final class LeaderAgent implements WakeableAgent {
         workCount += onViews() + onRequests();
         long clockMs = members.clockMs();
         federation.onTime(clockMs);
+        endStalledWaits(clockMs);
         workCount += registration.doWork(seen, clockMs) + relay.doWork();
         workCount += isNonVoting ? proxyRights.doWork(relay, clockMs) : 0;
         workCount += budget.doWork(seen, clockMs, ownRequests);
@@ -531,6 +556,28 @@ public final class LeaderAgent implements WakeableAgent {
                 + proposeReports(proposals.acceptedCount() > entryCount)
                 + proposals.doWork()
                 + deferredResponses.doWork(published.get().index(), clockMs);
+    }
+
+    /** A command that the log has not taken goes back to its sender, whose next attempt learns the reason. */
+    private void endStalledWaits(long clockMs) {
+        long passedMs = stall.check(clockMs);
+        if (passedMs == 0) {
+            return;
+        }
+        if (!leading && !seen.config().pausesPlanning()) {
+            settled.onSilence(passedMs);
+        }
+        Refusal reason = stall.reason();
+        if (reason == null) {
+            return;
+        }
+        settled.giveUp(reason.message());
+        proposals.returnWaiting(reason.message());
+        if (stall.isCommitOverdue()) {
+            String unknown = "the request is not committed yet, and may still be; " + reason.message();
+            proposals.abandonOpen(unknown);
+            group.abandonChanges(unknown);
+        }
     }
 
     /** A leader is never dormant, so it notices within a millisecond that reports are due. */
@@ -616,11 +663,17 @@ public final class LeaderAgent implements WakeableAgent {
     private final class MemberRoute implements LeaderRequests.Route {
         @Override
         public boolean handle(Ask request, Consumer<Answer> onResponse) {
-            boolean isHere = leading;
-            if (isHere) {
+            if (leading) {
                 onRequest(new LeaderMessage.Request(request, Principal.SERVER, onResponse));
+                return true;
             }
-            return isHere;
+            // An only server waits for its own election without a time-out, but cannot win it on a full disk.
+            boolean isHopeless =
+                    stall.isDiskFull() && raft.status().group().membership().serverCount() == 1;
+            if (isHopeless) {
+                onResponse.accept(new GatewayMessage.Busy(request.requestId()));
+            }
+            return isHopeless;
         }
 
         @Override

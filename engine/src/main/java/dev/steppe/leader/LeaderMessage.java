@@ -210,8 +210,11 @@ public sealed interface LeaderMessage {
         }
     }
 
-    /** Calls {@code settled} once every evaluation of {@code job} that exists now is finished. */
-    record AwaitSettled(JobKey job, Consumer<StateView> settled) implements External {
+    /**
+     * Calls {@code settled} once every evaluation of {@code job} that exists now is finished, or {@code givenUp} with
+     * the reason why the region does not finish them.
+     */
+    record AwaitSettled(JobKey job, Consumer<StateView> settled, Consumer<String> givenUp) implements External {
         @Override
         public void deliver(LeaderAgent leader) {
             leader.onAwaitSettled(this);

@@ -47,6 +47,9 @@ final class Proposals {
     private final CommandCodec codec = new CommandCodec();
     private final ExpandableArrayBuffer scratch = new ExpandableArrayBuffer(64 << 10);
     private final ArrayDeque<Repetition> declined = new ArrayDeque<>();
+    /** The awaited commands that the log has taken, from the oldest without an outcome on. */
+    private final ArrayDeque<Awaited> awaited = new ArrayDeque<>();
+
     private final AtomicInteger backlogCount = new AtomicInteger();
     private int level = ApplyRule.NEWEST_LEVEL;
     private int openCount;
@@ -112,8 +115,29 @@ final class Proposals {
 
     /** Proposes the command at once, or as soon as a proposal in flight ends. */
     void propose(Command command, OutcomeHandler handler) {
-        waiting.add(new Waiting(command, level, handler));
+        waiting.add(new Waiting(command, level, isOwn(handler) ? handler : new Awaited(handler)));
         doWork();
+    }
+
+    /** Whether the command is of the owner's tasks, so that no request waits for its outcome. */
+    private static boolean isOwn(OutcomeHandler handler) {
+        return handler == UNANSWERED || handler instanceof Repetition;
+    }
+
+    /**
+     * Gives the awaited commands back that the log has not taken, as {@link Loss#NOT_LED}. The commands of the owner's
+     * tasks stay, so that these go on when the log does.
+     */
+    void returnWaiting(String reason) {
+        List<Waiting> returned =
+                waiting.stream().filter(waiter -> !isOwn(waiter.handler())).toList();
+        waiting.removeIf(waiter -> !isOwn(waiter.handler()));
+        returned.forEach(waiter -> waiter.handler().lost(Loss.NOT_LED, reason));
+    }
+
+    /** Ends the awaited commands that the log has taken as {@link Loss#UNKNOWN}, and ignores their later outcomes. */
+    void abandonOpen(String reason) {
+        List.copyOf(awaited).forEach(open -> open.lost(Loss.UNKNOWN, reason));
     }
 
     /**
@@ -176,7 +200,7 @@ final class Proposals {
      * Drops what the owner's tasks wanted while this server led: should it lead again at once, that may no longer hold.
      */
     void dropOwn() {
-        waiting.removeIf(waiter -> waiter.handler() == UNANSWERED || waiter.handler() instanceof Repetition);
+        waiting.removeIf(waiter -> isOwn(waiter.handler()));
         declined.clear();
         repeatMs = 0;
         repetitionCount = 0;
@@ -212,6 +236,9 @@ final class Proposals {
         waiting.removeFirst();
         if (verdict == ProposeVerdict.ACCEPTED) {
             acceptedCount++;
+            if (next.handler() instanceof Awaited open) {
+                awaited.addLast(open);
+            }
             return true;
         }
         if (verdict == ProposeVerdict.TOO_LARGE && next.handler() instanceof Repetition whole && whole.halve()) {
@@ -238,6 +265,40 @@ final class Proposals {
     void onLost(ProposalOutcome.Lost lost) {
         openCount--;
         lost.handler().lost(lost.loss(), lost.reason());
+    }
+
+    /** Passes on only the first end of a command that somebody waits for. */
+    private final class Awaited implements OutcomeHandler {
+        private final OutcomeHandler handler;
+        private boolean hasEnded;
+
+        private Awaited(OutcomeHandler handler) {
+            this.handler = handler;
+        }
+
+        @Override
+        public void applied(CommandOutcome outcome) {
+            if (end()) {
+                handler.applied(outcome);
+            }
+        }
+
+        @Override
+        public void lost(Loss loss, String reason) {
+            if (end()) {
+                handler.lost(loss, reason);
+            }
+        }
+
+        /** False if it has ended before. */
+        private boolean end() {
+            boolean isFirst = !hasEnded;
+            hasEnded = true;
+            while (!awaited.isEmpty() && awaited.getFirst().hasEnded) {
+                awaited.removeFirst();
+            }
+            return isFirst;
+        }
     }
 
     /** Notes a command for {@link #repeat} if the log has certainly not taken it. */

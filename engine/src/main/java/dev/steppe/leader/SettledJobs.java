@@ -7,33 +7,37 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Callbacks that wait until the due evaluations of a job are finished. Owned by the leader agent. */
 final class SettledJobs {
+    /** How long a server that does not lead waits for its next entry; as long as it waits for a response. */
+    static final long SILENCE_MAX_MS = 30_000;
+
     private final Map<JobKey, List<Waiting>> waiting = new LinkedHashMap<>();
     private @Nullable StateView seen;
     private long checkedCount;
+    private long silentMs;
 
     /**
      * {@code evalId} is the newest evaluation that must be finished if it is due at {@code nowMs}; 0 = none. Views
      * before {@code fromIndex} are ignored.
      */
-    private record Waiting(JobKey job, long evalId, long nowMs, long fromIndex, Consumer<StateView> settled) {}
+    private record Waiting(LeaderMessage.AwaitSettled request, long evalId, long nowMs, long fromIndex) {}
 
     /**
-     * Calls {@code settled} once every evaluation of {@code job} that is in {@code view}, and due at log time
-     * {@code nowMs}, is finished.
+     * Answers the request once every evaluation of its job that is in {@code view}, and due at log time {@code nowMs},
+     * is finished.
      */
-    void add(JobKey job, StateView view, long nowMs, Consumer<StateView> settled) {
+    void add(LeaderMessage.AwaitSettled request, StateView view, long nowMs) {
+        JobKey job = request.job();
         List<Evaluation> evaluations = view.evaluationsOfJob(job);
         long newest = evaluations.isEmpty()
                 ? 0
                 : evaluations.get(evaluations.size() - 1).id();
-        Waiting waiter = new Waiting(job, newest, nowMs, view.index(), settled);
+        Waiting waiter = new Waiting(request, newest, nowMs, view.index());
         if (isSettled(waiter, view)) {
-            settled.accept(view);
+            request.settled().accept(view);
         } else {
             waiting.computeIfAbsent(job, unused -> new ArrayList<>()).add(waiter);
         }
@@ -43,6 +47,7 @@ final class SettledJobs {
     void onView(StateView view) {
         StateView before = seen;
         seen = view;
+        silentMs = 0;
         if (waiting.isEmpty()) {
             return;
         }
@@ -56,6 +61,25 @@ final class SettledJobs {
                 check(evaluation.job(), view);
             }
         }
+    }
+
+    /**
+     * Counts time without a new view. A follower cannot tell why its leader writes nothing, or whether it will have one
+     * again, so it gives up after {@link #SILENCE_MAX_MS}.
+     */
+    void onSilence(long passedMs) {
+        silentMs = waiting.isEmpty() ? 0 : silentMs + passedMs;
+        if (silentMs >= SILENCE_MAX_MS) {
+            giveUp("this server has received no entry for " + SILENCE_MAX_MS / 1_000
+                    + " s: check that a server leads, and that its disk is not full");
+        }
+    }
+
+    /** Ends all waits with this reason. */
+    void giveUp(String reason) {
+        List<Waiting> all = waiting.values().stream().flatMap(List::stream).toList();
+        waiting.clear();
+        all.forEach(waiter -> waiter.request.givenUp().accept(reason));
     }
 
     /** Whether the journal names every evaluation that changed: no view is missing, and no evaluation was removed. */
@@ -78,7 +102,7 @@ final class SettledJobs {
         for (Waiting waiter : ofJob) {
             checkedCount++;
             if (isSettled(waiter, view)) {
-                waiter.settled.accept(view);
+                waiter.request.settled().accept(view);
             } else {
                 waiting.computeIfAbsent(job, unused -> new ArrayList<>()).add(waiter);
             }
@@ -94,7 +118,7 @@ final class SettledJobs {
         if (view.index() < waiter.fromIndex) {
             return false;
         }
-        for (Evaluation evaluation : view.evaluationsOfJob(waiter.job)) {
+        for (Evaluation evaluation : view.evaluationsOfJob(waiter.request.job())) {
             if (evaluation.id() <= waiter.evalId && evaluation.isDueAt(Math.max(waiter.nowMs, view.logTimeMs()))) {
                 return false;
             }

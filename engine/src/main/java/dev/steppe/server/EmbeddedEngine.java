@@ -567,8 +567,15 @@ final class EmbeddedEngine implements Engine, Metered {
             }
             return then(
                     proposeChecked(new Command.SetNodeStatus(List.of(nodeId), NodeStatus.DOWN)),
-                    () -> emptied(nodeId).thenCompose(unused -> proposeChecked(purge)));
+                    () -> emptied(nodeId)
+                            .thenCompose(unused -> proposeChecked(purge))
+                            .exceptionally(fault -> notRemoved(nodeId, fault)));
         });
+    }
+
+    private static EngineAnswer notRemoved(String nodeId, Throwable fault) {
+        Throwable cause = Objects.requireNonNullElse(fault.getCause(), fault);
+        return new EngineAnswer.Unknown("node " + nodeId + " is down, but not removed yet: " + cause.getMessage());
     }
 
     /** Completes when the planners have seen that the node is down. */

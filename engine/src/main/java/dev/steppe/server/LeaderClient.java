@@ -23,6 +23,7 @@ import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the requests of an embedder to the leader, and waits for views that are new enough. Every future ends: with its
@@ -171,7 +172,23 @@ final class LeaderClient {
 
     /** Sends a request that depends on the state. */
     CompletableFuture<EngineAnswer> onceCurrent(Function<StateView, CompletableFuture<EngineAnswer>> request) {
-        return current().thenCompose(request).exceptionally(fault -> busyOrEnded());
+        return current()
+                .handle((view, fault) -> fault == null ? request.apply(view) : completed(notSent()))
+                .thenCompose(response -> response)
+                .exceptionally(fault -> busyOrEnded());
+    }
+
+    /** The answer if this server could not get the view on which a request depends. */
+    private EngineAnswer notSent() {
+        Refusal diskFull = diskFull();
+        return diskFull == null ? busyOrEnded() : EngineAnswer.Refused.of(diskFull);
+    }
+
+    private @Nullable Refusal diskFull() {
+        RaftStatus status = server.status();
+        return server.isRunning() && status.disk().isFull()
+                ? Refusal.of(RefusalCode.DISK_FULL, status.memberId())
+                : null;
     }
 
     /** The first view that passes the test, or the newest one after two seconds. Only for an engine of a cluster. */
@@ -194,12 +211,15 @@ final class LeaderClient {
     <T> CompletableFuture<T> settled(JobKey job, Function<StateView, T> result) {
         CompletableFuture<T> future = newFuture();
         long requestId = requests.open(reason -> cancel(future, reason));
-        LeaderMessage.AwaitSettled message = new LeaderMessage.AwaitSettled(job, view -> {
-            if (server.isRunning()) {
-                requests.close(requestId);
-                complete(future, () -> result.apply(view));
-            }
-        });
+        LeaderMessage.AwaitSettled message = new LeaderMessage.AwaitSettled(
+                job,
+                view -> {
+                    if (server.isRunning()) {
+                        requests.close(requestId);
+                        complete(future, () -> result.apply(view));
+                    }
+                },
+                reason -> requests.end(requestId, reason));
         Consumer<Answer> current = response -> {
             if (!isCurrentAfter(response) || !server.post(message)) {
                 requests.end(requestId, busyReason());
@@ -227,6 +247,10 @@ final class LeaderClient {
     String busyReason() {
         if (!server.isRunning()) {
             return endReason();
+        }
+        Refusal diskFull = diskFull();
+        if (diskFull != null) {
+            return diskFull.message();
         }
         RaftStatus status = server.status();
         if (status.start().isWaiting()) {

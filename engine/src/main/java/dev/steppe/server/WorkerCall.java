@@ -232,7 +232,13 @@ public final class WorkerCall {
                     && refused.code().category() != RefusalCode.Category.STALE_TERM;
             return completed(isPermanent ? Status.REFUSED : Status.BUSY, 0, refused.sentence());
         }
-        return answer instanceof EngineAnswer.Accepted ? next.get() : completed(Status.BUSY, 0, host.busyReason());
+        if (answer instanceof EngineAnswer.Accepted) {
+            return next.get();
+        }
+        return completed(
+                Status.BUSY,
+                0,
+                answer instanceof EngineAnswer.Unknown unknown ? unknown.sentence() : host.busyReason());
     }
 
     private static CompletableFuture<WorkerResponse> completed(Status status, long index, String message) {

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class DeferredResponsesTest {
-    private final DeferredResponses deferred = new DeferredResponses();
+    private final DeferredResponses deferred = new DeferredResponses(() -> "");
     private final List<Answer> responses = new ArrayList<>();
 
     @Test

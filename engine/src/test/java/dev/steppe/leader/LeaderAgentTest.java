@@ -75,6 +75,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.agrona.concurrent.Agent;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -349,7 +350,8 @@ final class LeaderAgentTest {
         List<Integer> placedCounts = new ArrayList<>();
         server.lead();
         log.submit(ServerFixture.job(WEB, 2));
-        leader.post(new LeaderMessage.AwaitSettled(WEB, view -> placedCounts.add(view.allocationCountOf(WEB))));
+        leader.post(new LeaderMessage.AwaitSettled(
+                WEB, view -> placedCounts.add(view.allocationCountOf(WEB)), Assertions::fail));
         server.work();
         assertEquals(List.of(), placedCounts);
 
@@ -370,7 +372,7 @@ final class LeaderAgentTest {
         }
         log.nowMs = 1_500;
 
-        leader.onAwaitSettled(new LeaderMessage.AwaitSettled(WEB, settled::add));
+        leader.onAwaitSettled(new LeaderMessage.AwaitSettled(WEB, settled::add, Assertions::fail));
 
         assertEquals(settledCount, settled.size());
     }

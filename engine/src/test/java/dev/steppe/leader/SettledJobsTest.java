@@ -18,6 +18,7 @@ final class SettledJobsTest {
 
     private final List<StateView> views = new ArrayList<>();
     private final EngineFsm fsm = new EngineFsm(views::add);
+    private final List<String> reasons = new ArrayList<>();
     private final SettledJobs jobs = new SettledJobs();
     private final List<Long> settledAt = new ArrayList<>();
     private long lastIndex;
@@ -41,17 +42,36 @@ final class SettledJobsTest {
                         row.id(), Evaluation.Status.COMPLETE, view.index(), List.of()))));
     }
 
+    private void await(JobKey job, StateView view) {
+        jobs.add(new LeaderMessage.AwaitSettled(job, settled -> settledAt.add(settled.index()), reasons::add), view, 0);
+    }
+
+    @Test
+    void givesUpOnlyAfterALongTimeWithoutAnyView() {
+        jobs.onSilence(SettledJobs.SILENCE_MAX_MS - 1);
+        await(KEY, apply(new Command.SubmitJob(ServerFixture.job(KEY, 1), Command.ANY_INDEX, 0)));
+        jobs.onSilence(SettledJobs.SILENCE_MAX_MS - 1);
+        jobs.onView(apply(new Command.RegisterNodes(List.of(ServerFixture.node("n1")))));
+        jobs.onSilence(SettledJobs.SILENCE_MAX_MS - 1);
+        assertEquals(List.of(), reasons);
+
+        jobs.onSilence(1);
+
+        assertEquals(1, reasons.size());
+        assertEquals(List.of(), settledAt);
+    }
+
     @Test
     void settlesAtOnceWithoutOpenEvaluations() {
         StateView view = apply(new Command.RegisterNodes(List.of(ServerFixture.node("n1"))));
-        jobs.add(KEY, view, 0, settled -> settledAt.add(settled.index()));
+        await(KEY, view);
         assertEquals(List.of(1L), settledAt);
     }
 
     @Test
     void waitsForEvaluationsOpenAtTheCallAndForNoLaterOnes() {
         StateView requested = submit(1);
-        jobs.add(KEY, requested, 0, settled -> settledAt.add(settled.index()));
+        await(KEY, requested);
         StateView later = submit(2);
         jobs.onView(later);
         assertEquals(List.of(), settledAt);
@@ -65,11 +85,11 @@ final class SettledJobsTest {
             JobKey other = JobKey.of("other-" + i);
             StateView view = apply(new Command.SubmitJob(ServerFixture.job(other, 1), Command.ANY_INDEX, 0));
             jobs.onView(view);
-            jobs.add(other, view, 0, settled -> settledAt.add(settled.index()));
+            await(other, view);
         }
         StateView submitted = submit(1);
         jobs.onView(submitted);
-        jobs.add(KEY, submitted, 0, settled -> settledAt.add(settled.index()));
+        await(KEY, submitted);
         jobs.onView(conclude(submitted, 0));
         assertEquals(List.of(202L), settledAt);
         assertEquals(1, jobs.checkedCount());
@@ -79,7 +99,7 @@ final class SettledJobsTest {
     void settlesAfterMissedViews() {
         StateView submitted = submit(1);
         jobs.onView(submitted);
-        jobs.add(KEY, submitted, 0, settled -> settledAt.add(settled.index()));
+        await(KEY, submitted);
         conclude(submitted, 0);
         jobs.onView(apply(new Command.RegisterNodes(List.of(ServerFixture.node("n1")))));
         assertEquals(List.of(3L), settledAt);
@@ -89,7 +109,7 @@ final class SettledJobsTest {
     void ignoresAViewOlderThanTheCall() {
         StateView before = apply(new Command.RegisterNodes(List.of(ServerFixture.node("n1"))));
         StateView requested = submit(1);
-        jobs.add(KEY, requested, 0, settled -> settledAt.add(settled.index()));
+        await(KEY, requested);
         jobs.onView(before);
         assertEquals(List.of(), settledAt, "nothing was asked then, and that is no answer");
         jobs.onView(conclude(requested, 0));

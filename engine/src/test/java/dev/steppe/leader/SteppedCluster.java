@@ -11,6 +11,7 @@ import dev.steppe.fsm.EngineFsm;
 import dev.steppe.fsm.HistorySink;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
+import dev.steppe.gateway.LeaderRequests;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.retention.Retention;
 import dev.steppe.planner.Planner;
@@ -56,6 +57,7 @@ final class SteppedCluster implements AutoCloseable {
         final List<Answer> responses = new ArrayList<>();
         final RaftNode<CommandOutcome> node;
         final LeaderAgent leader;
+        final MemoryDisk disk = new MemoryDisk();
         private final AgentWiring wiring;
         private final List<Agent> agents = new ArrayList<>();
         private PeerIdentity identity;
@@ -76,7 +78,7 @@ final class SteppedCluster implements AutoCloseable {
                 return network.join(self);
             });
             RaftConfig config = new RaftConfig(77, REGION, id, members, RaftConfig.Timing.DEFAULT, LIMITS);
-            node = RaftNode.open(config, new MemoryDisk().hold(), world, machine, wiring);
+            node = RaftNode.open(config, disk.hold(), world, machine, wiring);
             AgentWiring.Scheduling scheduling = new AgentWiring.Scheduling(
                     List.of(new Planner(PlannerConfig.DEFAULT)),
                     ApplierConfig.Closing.NEVER,
@@ -87,6 +89,17 @@ final class SteppedCluster implements AutoCloseable {
                     node, scheduling, null, new AgentWiring.Environment(() -> 0, ServerWatch.NONE, 0, () -> 0));
             wired.connect(null);
             leader = wired.leader();
+            leader.connect(new MemberLinks() {
+                @Override
+                public LeaderRequests.Patience timeout() {
+                    return new LeaderRequests.Patience(10_000, 30_000, false);
+                }
+
+                @Override
+                public long clockMs() {
+                    return clock.nanoTime() / 1_000_000;
+                }
+            });
             agents.addAll(node.agents());
             agents.addAll(wired.all());
         }
@@ -109,6 +122,15 @@ final class SteppedCluster implements AutoCloseable {
 
         void propose(Command command) {
             post(new GatewayMessage.Propose(1, command));
+        }
+
+        /** Sends a request as this server's own process does, with the time-outs of a cluster. */
+        void request(GatewayMessage.Ask request) {
+            assertTrue(leader.post(new LeaderMessage.ToLeader(request, responses::add)));
+        }
+
+        void fillDisk() {
+            disk.limitTo(disk.names().stream().mapToLong(disk::lengthBytes).sum());
         }
 
         private void post(GatewayMessage.Ask request) {

@@ -283,6 +283,14 @@ public enum RefusalCode {
             Category.INVALID_REQUEST, "member {member} has no port: give the port on which it listens for Raft"),
     MEMBER_INVALID(Category.INVALID_REQUEST, "member {member} cannot be added: {violation}"),
     REFUSED_BY_LOG(Category.WRONG_STATE, "{reason}"),
+    /** The request may be sent again once there is space. */
+    DISK_FULL(5, Category.WRONG_STATE, "the disk of server {member} is full: free space in its data directory"),
+    /** The request may be sent again once a majority of the servers writes. */
+    LOG_STALLED(
+            5,
+            Category.WRONG_STATE,
+            "no majority of the servers stores the entries of server {member}: check whether their disks are full, and"
+                    + " their network"),
     ENGINE_IS_ALONE(
             Category.WRONG_STATE,
             "this engine is alone and has no address for others: open it with EngineConfig.builder().cluster(…)"),

@@ -5,6 +5,7 @@ import static dev.steppe.agent.http.HttpStatus.ERROR;
 import static dev.steppe.agent.http.HttpStatus.FORBIDDEN;
 import static dev.steppe.agent.http.HttpStatus.INSUFFICIENT_STORAGE;
 import static dev.steppe.agent.http.HttpStatus.NOT_FOUND;
+import static dev.steppe.agent.http.HttpStatus.UNAVAILABLE;
 
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.command.Command;
@@ -183,8 +184,9 @@ public final class RefusalResponses {
             case VARIABLE_NAMESPACE_MISSING, VOLUME_NAMESPACE_MISSING ->
                 new RequestRefused(BAD_REQUEST, refusal.message(ids));
 
-            // Memory
-            case STATE_FULL -> new RequestRefused(INSUFFICIENT_STORAGE, refusal.message(ids));
+            // Memory and disks
+            case STATE_FULL, DISK_FULL -> new RequestRefused(INSUFFICIENT_STORAGE, refusal.message(ids));
+            case LOG_STALLED -> new RequestRefused(UNAVAILABLE, refusal.message(ids));
             // ACLs
             case ACL_INVALID -> new RequestRefused(BAD_REQUEST, refusal.message(ids));
 
