@@ -30,7 +30,7 @@ public sealed interface EngineAnswer {
     record Accepted(long index, long version) implements EngineAnswer {}
 
     /**
-     * Nothing changed.
+     * Nothing changed. Later releases keep these two components; a record pattern for 1.0.0 lacks {@code code}.
      *
      * @param sentence for people: what is wrong, where, and what to do; a later release may reword it
      * @param code for programs; a later release may add codes

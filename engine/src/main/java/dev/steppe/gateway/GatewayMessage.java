@@ -20,7 +20,12 @@ import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/** A message between a client and a server. */
+/**
+ * A message between a client and a server.
+ *
+ * <p>This type grows: a later release may add messages, also to the nested sealed types, and constants to the nested
+ * enums. A switch over any of these needs a {@code default}. A released message keeps its components.
+ */
 @Api
 public sealed interface GatewayMessage {
     /** Chosen by the client, unique on its link; returned in the response. */

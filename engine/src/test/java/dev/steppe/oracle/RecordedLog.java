@@ -109,7 +109,7 @@ final class RecordedLog {
     }
 
     /** Messages may be worded anew; whether something was refused, and how much of it, may not change. */
-    private static String inShort(CommandOutcome outcome) {
+    static String inShort(CommandOutcome outcome) {
         if (outcome instanceof CommandOutcome.Refused refused) {
             return "refused " + refused.code();
         }

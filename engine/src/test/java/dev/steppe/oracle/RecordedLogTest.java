@@ -14,7 +14,18 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** A region that an earlier build wrote has the same state after its log was applied again. */
 final class RecordedLogTest {
     @ParameterizedTest
-    @CsvSource({"0, true", "0, false", "1, true", "1, false", "2, true", "2, false", "3, true", "3, false"})
+    @CsvSource({
+        "0, true",
+        "0, false",
+        "1, true",
+        "1, false",
+        "2, true",
+        "2, false",
+        "3, true",
+        "3, false",
+        "4, true",
+        "4, false"
+    })
     void answersAtAReleasedLevelAsItsReleaseDid(int level, boolean takesShortcuts) throws IOException {
         List<List<RecordedLog.Entry>> logs = logs("level-" + level + ".log.gz");
         for (int region = 0; region < logs.size(); region++) {

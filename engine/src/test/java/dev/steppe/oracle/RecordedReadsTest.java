@@ -26,7 +26,7 @@ final class RecordedReadsTest {
     private static final int BATCH_ENTRIES = 7;
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 1, 2, 3})
+    @ValueSource(ints = {0, 1, 2, 3, 4})
     void everyViewKeepsItsRecordsWhileLaterEntriesAreApplied(int level) throws IOException {
         for (Region region : regions(level)) {
             List<StateView> views = new ArrayList<>();
@@ -39,7 +39,7 @@ final class RecordedReadsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 1, 2, 3})
+    @ValueSource(ints = {0, 1, 2, 3, 4})
     void batchesAndSnapshotsGiveTheSameRecords(int level) throws IOException, OperatingFault {
         for (Region region : regions(level)) {
             EngineFsm fsm = new EngineFsm(RecordedLog.emptyState(level), region::check);

@@ -40,11 +40,11 @@ final class RollingUpgradeTest {
 
     @Test
     void movesToTheNewestLevelOnceEveryServerIsNew() throws Exception {
-        upgrade("8c8eb837", 3);
+        upgrade("3a3724e04", 4);
     }
 
     @ParameterizedTest
-    @CsvSource({"e3bee49, 0", "45d43702, 1", "715f465b, 2"})
+    @CsvSource({"e3bee49, 0", "45d43702, 1", "715f465b, 2", "8c8eb837, 3"})
     @Tag("extended")
     void skipsReleases(String release, int level) throws Exception {
         upgrade(release, level);
@@ -73,10 +73,10 @@ final class RollingUpgradeTest {
     @Test
     @Tag("extended")
     void returnsToTheReleaseWhileTheLevelIsHeld() throws Exception {
-        String old = classPathOf("8c8eb837");
+        String old = classPathOf("3a3724e04");
         try (ServerChildren servers = new ServerChildren(directory, old, PACE)) {
             for (int member = 1; member <= 3; member++) {
-                servers.replace(member, JavaCommand.ownClassPath(), "-DmaxLevel=3");
+                servers.replace(member, JavaCommand.ownClassPath(), "-DmaxLevel=4");
             }
             for (int member = 1; member <= 3; member++) {
                 servers.awaitAcknowledged(100, "before server " + member + " goes back");
@@ -89,7 +89,7 @@ final class RollingUpgradeTest {
 
     /** Each build leads the other, hands the leadership to it, and has entries replaced by it. */
     @ParameterizedTest
-    @CsvSource({"45d43702, 1", "715f465b, 2", "8c8eb837, 3"})
+    @CsvSource({"45d43702, 1", "715f465b, 2", "8c8eb837, 3", "3a3724e04, 4"})
     @Tag("extended")
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void losesNothingWhileJobsArePlacedAndUpdated(String release, int level) throws Exception {

@@ -30,8 +30,12 @@ import java.util.zip.ZipFile;
  */
 record Release(String commit) {
     /** In the order of their apply levels, from 0. */
-    static final List<Release> ALL =
-            List.of(new Release("e3bee49"), new Release("45d43702"), new Release("715f465b"), new Release("8c8eb837"));
+    static final List<Release> ALL = List.of(
+            new Release("e3bee49"),
+            new Release("45d43702"),
+            new Release("715f465b"),
+            new Release("8c8eb837"),
+            new Release("3a3724e04"));
 
     static final Release NEWEST = ALL.get(ALL.size() - 1);
 

@@ -9,6 +9,8 @@ import dev.steppe.base.Internal;
  *
  * <p>To change a result of apply: add a constant with the next unreleased level, keep the old branch, and check
  * {@code state.follows(ApplyRule.X)}.
+ *
+ * <p>This enum grows: a later release may add rules, so a switch over it needs a {@code default}.
  */
 public enum ApplyRule {
     /**

@@ -9,6 +9,8 @@ import java.util.stream.Stream;
  * The reasons for a {@link Refusal}, each with its message. The names of codes and of their parameters are part of the
  * wire format; messages may be reworded. A new code names its apply level, because peers of a lower level cannot read
  * it.
+ *
+ * <p>This enum grows: a later release may add codes and categories, so a switch over either needs a {@code default}.
  */
 public enum RefusalCode {
     /** The refusal of another build or of a plugin, which has no code that this build knows. */

@@ -53,11 +53,11 @@ final class ReleasedApplyTest {
     @Test
     @Tag("campaign")
     void reachesTheStateOfTheLastReleaseForSomeSeeds() throws Exception {
-        compare("8c8eb837", 3, 1, 3);
+        compare("3a3724e04", 4, 1, 3);
     }
 
     @ParameterizedTest
-    @CsvSource({"45d43702, 1", "715f465b, 2", "8c8eb837, 3"})
+    @CsvSource({"45d43702, 1", "715f465b, 2", "8c8eb837, 3", "3a3724e04, 4"})
     @Tag("extended")
     void reachesTheSameStateForManySeeds(String name, int level) throws Exception {
         compare(name, level, 1_000, 80);
