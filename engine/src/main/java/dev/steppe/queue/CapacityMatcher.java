@@ -12,7 +12,6 @@ import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.planner.UnsettledNodes;
@@ -209,17 +208,15 @@ final class CapacityMatcher {
     private void onAllocation(AllocationChanges change, boolean isNew, boolean hasFreed) {
         StateView view = parts.view();
         AllocationCursor now = change.now();
-        NamedAmounts limits = now.held().limits();
-        // A stopped allocation keeps its limits until its end is reported.
-        boolean mayFreeAccounts = hasFreed || (!limits.isEmpty() && now.isTerminal());
-        if (!isNew && !mayFreeAccounts && !FreedNodes.isRevived(change)) {
+        if (!isNew && !hasFreed && !FreedNodes.isRevived(change)) {
             return;
         }
         NodeRow node = view.node(now.nodeId());
         int ordinal = node == null ? -1 : node.ordinal();
-        List<AccountId> accounts = AccountId.of(now.job().namespace(), limits, view);
+        List<AccountId> accounts =
+                AccountId.of(now.job().namespace(), now.held().limits(), view);
         parts.calendar().onAllocation(now, ordinal, accounts);
-        parts.accounts().onAllocation(accounts, mayFreeAccounts);
+        parts.accounts().onAllocation(accounts, hasFreed);
         if (node == null) {
             return;
         }

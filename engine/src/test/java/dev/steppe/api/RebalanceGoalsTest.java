@@ -29,6 +29,7 @@ import dev.steppe.model.job.policy.Reschedule;
 import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Assignment;
 import dev.steppe.model.placement.Move;
 import dev.steppe.model.placement.MovePlan;
@@ -337,5 +338,19 @@ final class RebalanceGoalsTest {
                 .build()
                 .rebalance(RebalanceGoal.repair(), 10);
         assertEquals(List.of(liked), plan.moves().stream().map(Move::toNodeId).toList());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void repairMovesOnlyTheJobWhoseDistinctPropertyItsNodeLacks(boolean isPlainOlder) {
+        Job plain = job("plain", 1, 100);
+        Job apart =
+                job("apart", 1, 100).withConstraints(List.of(new Constraint("${meta.zone}", "distinct_property", "1")));
+        List<Node> nodes = List.of(nodes(2).get(0), nodes(2).get(1).withMeta("zone", "z"));
+        List<Job> jobs = isPlainOlder ? List.of(plain, apart) : List.of(apart, plain);
+
+        MovePlan plan = Planning.of(nodes, on(jobs, 0, 0)).rebalance(RebalanceGoal.repair(), 9);
+
+        assertEquals(List.of(new Move(new Allocation.Slot(apart.key(), "g", 0), "n0", "n1")), plan.moves());
     }
 }

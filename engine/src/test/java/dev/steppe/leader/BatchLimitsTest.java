@@ -52,7 +52,7 @@ final class BatchLimitsTest {
         log.commitFirst();
         assertEquals(1, submissions.doWork());
 
-        assertEquals(List.of(new NotLeader(1, -1), new Accepted(2, 2, 0)), responses);
+        assertEquals(List.of(new NotLeader(1, -1), new Accepted(2, log.view().index(), 0)), responses);
     }
 
     @Test

@@ -104,13 +104,14 @@ final class FollowerRequestsTest {
         connect();
         assertEquals(List.of(BEAT), members.sent);
 
-        server.receive(new LinkEvent.Answered(new Accepted(7, 2, -1)));
+        Accepted accepted = new Accepted(7, log.view().index() + 1, -1);
+        server.receive(new LinkEvent.Answered(accepted));
         assertNull(server.response());
         assertFalse(server.leader.isDormant());
         log.skip(1);
 
         assertEquals(2, server.leader.doWork());
-        assertEquals(new Accepted(7, 2, -1), server.response());
+        assertEquals(accepted, server.response());
         assertTrue(server.leader.isDormant());
     }
 

@@ -35,7 +35,7 @@ final class GroupRequestsTest {
     private static final Answer DONE = new Accepted(7, 0, -1);
     private static final Membership MEMBERS = ManualLog.group(2, 1);
 
-    private final ManualLog log = new ManualLog();
+    private final ManualLog log = ManualLog.withoutPast();
     private final GroupRequests group = new GroupRequests(log, log.inbox, log.published);
     private final List<Answer> responses = new ArrayList<>();
 

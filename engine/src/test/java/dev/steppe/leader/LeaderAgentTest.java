@@ -277,7 +277,7 @@ final class LeaderAgentTest {
 
         log.nowMs += 30_000;
 
-        assertEquals(4, leader.doWork(), "with the check of the members");
+        assertEquals(5, leader.doWork(), "with the check of the members and the sweep");
         assertEquals(1, log.changes.size());
         assertEquals(2, server.responses.size());
     }
@@ -366,11 +366,11 @@ final class LeaderAgentTest {
         List<StateView> settled = new ArrayList<>();
         log.place(ServerFixture.job(WEB, 1));
         log.write(new Command.CreateEvaluations(
-                List.of(new Command.CreateEvaluations.Asked(WEB, Evaluation.Trigger.SWEEP, 1_500, 0))));
+                List.of(new Command.CreateEvaluations.Asked(WEB, Evaluation.Trigger.SWEEP, log.nowMs + 500, 0))));
         if (leads) {
             server.lead();
         }
-        log.nowMs = 1_500;
+        log.nowMs += 500;
 
         leader.onAwaitSettled(new LeaderMessage.AwaitSettled(WEB, settled::add, Assertions::fail));
 

@@ -21,6 +21,7 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Plan;
+import dev.steppe.planner.Past;
 import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
 import dev.steppe.raft.api.ChangeListener;
@@ -81,22 +82,50 @@ final class ManualLog implements RaftServer<CommandOutcome> {
     private final List<Command> committed = new ArrayList<>();
     private final EngineFsm fsm = EngineFsm.ofLog(this::publish, HistorySink.NONE);
     private long lastIndex;
+    /** The plans of {@link #commit(Plan)} are numbered from this entry on. */
+    private long firstIndex;
 
     /** {@code request} is a {@link MembershipChange}, or the id of the next leader. */
     record Change(Object request, ChangeListener listener) {}
 
     private record Entry(Command command, ProposalListener<CommandOutcome> listener) {}
 
-    /** A region at the newest level. */
+    /** A region at the newest level, with a {@link Past}. */
     ManualLog() {
         this(ApplyRule.NEWEST_LEVEL);
+        lastIndex = Past.ENTRY_COUNT;
+        term--; // Each term numbers its plans anew.
+        Past.play(new Past.Region() {
+            @Override
+            public void settle(Command command) {
+                write(command);
+                Past.plansOf(view(), term).forEach(ManualLog.this::write);
+            }
+
+            @Override
+            public void pass(long ms) {
+                nowMs += ms;
+            }
+
+            @Override
+            public StateView view() {
+                return published.get();
+            }
+        });
+        term++;
+        firstIndex = lastIndex - 1;
     }
 
-    /** At level 0 the log is empty. */
+    /** A new region, without a past. At level 0 the log is empty. */
     ManualLog(int level) {
         if (level > 0) {
             write(new Command.RaiseLevel(level));
         }
+    }
+
+    /** For tests that name indexes or count rows. */
+    static ManualLog withoutPast() {
+        return new ManualLog(ApplyRule.NEWEST_LEVEL);
     }
 
     static ManualLog withNode(int level) {
@@ -106,7 +135,9 @@ final class ManualLog implements RaftServer<CommandOutcome> {
     }
 
     static ManualLog withNode() {
-        return withNode(ApplyRule.NEWEST_LEVEL);
+        ManualLog log = new ManualLog();
+        log.register("n1");
+        return log;
     }
 
     /** Voters from 1 on, and then learners; server n is at {@code host-n:4647}. */
@@ -158,7 +189,7 @@ final class ManualLog implements RaftServer<CommandOutcome> {
 
     /** The plan concludes its evaluation. */
     void commit(Plan plan) {
-        var numbered = new Command.CommitPlans.Numbered(lastIndex, plan.concludingAt(view().index()));
+        var numbered = new Command.CommitPlans.Numbered(lastIndex - firstIndex, plan.concludingAt(view().index()));
         write(new Command.CommitPlans(term, List.of(numbered)));
     }
 

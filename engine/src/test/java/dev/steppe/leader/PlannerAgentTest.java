@@ -394,8 +394,9 @@ final class PlannerAgentTest {
         assertSame(renewed, planner.planner());
     }
 
+    /** The job costs 19 rows, and the two jobs of the past 39. */
     @ParameterizedTest
-    @CsvSource({"false, 19", "true, 0"})
+    @CsvSource({"false, 58", "true, 0"})
     void examinesJobsOnlyWithoutOtherWork(boolean isBusy, long rowCount) {
         log.place(ServerFixture.job(WEB, 1));
         if (isBusy) {

@@ -43,7 +43,7 @@ final class ProxyRightsTest {
         respond(Busy::new);
         assertEquals(0, rights.doWork(relay, 1_249));
         assertEquals(1, rights.doWork(relay, 1_250));
-        respond(id -> new Accepted(id, 2, -1));
+        respond(id -> new Accepted(id, log.view().index() + 1, -1));
         assertFalse(rights.isUsable(log.view()));
 
         log.skip(1);

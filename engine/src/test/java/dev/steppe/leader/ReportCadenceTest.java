@@ -2,6 +2,7 @@ package dev.steppe.leader;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.steppe.access.Principal;
@@ -10,6 +11,7 @@ import dev.steppe.command.Command.ReportAllocations.Report;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Propose;
+import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.Coordination;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -43,9 +45,14 @@ final class ReportCadenceTest {
         server.lead();
         task = place(Job.batch("task", group(100)));
         service = place(Job.of("service", group(100)));
+        AllocationId earlier = place(Job.batch("earlier", group(100)));
         for (int i = 0; i < ReportCadence.BURST_COUNT; i++) {
             assertEquals(0, waitingAfter(service, ClientStatus.RUNNING));
         }
+        // An earlier batch has had an end, which nobody awaited.
+        assertEquals(1, waitingAfter(earlier, ClientStatus.COMPLETE));
+        server.pass(ReportCadence.INTERVAL_MS);
+        server.responses.clear();
         log.takeCommitted();
     }
 
@@ -153,6 +160,19 @@ final class ReportCadenceTest {
     @Test
     void neverDelaysTheEndOfAReplacedAllocation() {
         submit(Job.of("service", group(100).withTasks(List.of(Task.of("other", "docker", 100, 10)))));
+
+        assertEquals(0, waitingAfter(service, ClientStatus.COMPLETE));
+    }
+
+    @Test
+    void neverDelaysTheEndOfAnEvictedAllocationThatGetsNoSuccessor() {
+        SchedulerConfig.Preemption all = new SchedulerConfig.Preemption(true, true, true, true);
+        log.write(new Command.SetSchedulerConfig(
+                new SchedulerConfig(SchedulerConfig.Algorithm.BINPACK, all, false, false, false)));
+        submit(Job.of("urgent", group(4_000)).withPriority(90));
+        assertNotNull(log.view().allocation(service).history().preemptedBy());
+        List.of("task", "service").forEach(id -> log.write(new Command.StopJob(JobKey.of(id))));
+        server.settle();
 
         assertEquals(0, waitingAfter(service, ClientStatus.COMPLETE));
     }

@@ -53,13 +53,14 @@ final class StateBudgetTest {
         assertEquals(List.of(1, 0), List.of(check(log, 0), check(log, 250)));
         onResponse.accept(new Busy(0));
         log.write(Tables.STATE_BUDGETS.put(1, 4_000L, 0));
+        long storedIndex = log.view().index();
         assertEquals(List.of(0, 1), List.of(check(log, 499), check(log, 500)));
         onResponse.accept(new Busy(0));
         log.write(Tables.STATE_BUDGETS.put(1, 5_000L, Command.ANY_INDEX));
         assertEquals(0, check(log, 750));
 
         assertEquals(
-                Stream.of(0, 2)
+                Stream.of(0L, storedIndex)
                         .map(index -> new Propose(
                                 0, new Command.WriteKeyValues(List.of(Tables.STATE_BUDGETS.put(1, 5_000L, index)))))
                         .toList(),

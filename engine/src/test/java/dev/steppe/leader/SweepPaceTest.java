@@ -88,7 +88,9 @@ final class SweepPaceTest {
     @ParameterizedTest
     @CsvSource({"1000, 2000", "1001, 20000"})
     void beginsLaterInALargeRegionThatIsBusy(int nodeCount, long firstMs) {
-        log.register(IntStream.rangeClosed(2, nodeCount).mapToObj(i -> "n" + i).toArray(String[]::new));
+        log.register(IntStream.rangeClosed(log.view().nodeCount() + 1, nodeCount)
+                .mapToObj(i -> "n" + i)
+                .toArray(String[]::new));
         sweep.onLease(WEB);
 
         assertNull(next(firstMs - 1));
@@ -128,7 +130,7 @@ final class SweepPaceTest {
     @Test
     void endsASliceWithTheJobThatReachesAThousandRows() {
         // A job that awaits its evaluation costs 16 rows, and one for each evaluation.
-        ManualLog pending = new ManualLog();
+        ManualLog pending = ManualLog.withoutPast();
         IntStream.range(0, 60).forEach(i -> pending.submit(ServerFixture.job(JobKey.of("job-" + i), 1)));
         IntStream.range(0, 14).forEach(i -> pending.write(new Command.EvaluateJob(JobKey.of("job-0"), false)));
 
@@ -140,8 +142,8 @@ final class SweepPaceTest {
 
     @Test
     void chargesAJobThatWaitsForItsFailureAndForEveryNodeOfEachGroup() {
-        ManualLog full = ManualLog.withNode();
-        full.register("n2", "n3");
+        ManualLog full = ManualLog.withoutPast();
+        full.register("n1", "n2", "n3");
         TaskGroup huge = TaskGroup.of("a", 1, Task.of("t", "docker", 9_000, 10));
         full.submit(Job.batch("web", huge, huge.withName("b")));
         new ManualServer(full).lead();

@@ -49,16 +49,17 @@ final class WatchPaceTest {
     @Test
     void respondsToTheChangesOfTenMillisecondsTogether() {
         watch(0);
-        for (long dueMs : List.of(1_000, 1_010)) {
+        long nowMs = log.nowMs;
+        for (long dueMs : List.of(nowMs, nowMs + 10)) {
             watch(log.view().index());
             log.place(job("job-" + dueMs, 1));
-            assertEquals(0, dueMs == 1_000 ? 0 : nodes.doWork(log.view(), dueMs - 1));
+            assertEquals(0, dueMs == nowMs ? 0 : nodes.doWork(log.view(), dueMs - 1));
             assertEquals(1, nodes.doWork(log.view(), dueMs));
         }
         watch(log.view().index());
 
-        assertEquals(0, nodes.doWork(log.view(), 30_999));
-        assertEquals(1, nodes.doWork(log.view(), 31_000));
+        assertEquals(0, nodes.doWork(log.view(), nowMs + 29_999));
+        assertEquals(1, nodes.doWork(log.view(), nowMs + 30_000));
     }
 
     @ParameterizedTest

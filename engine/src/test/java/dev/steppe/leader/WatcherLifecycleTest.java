@@ -33,17 +33,17 @@ final class WatcherLifecycleTest {
 
     @Test
     void staysAwakeNearADeadlineAndCallsThePluginAtIt() {
-        plugin.deadlineMs = 1_051;
+        plugin.deadlineMs = log.nowMs + 51;
         deliver(START);
         assertTrue(agent.isDormant());
-        log.nowMs = 1_001;
+        log.nowMs += 1;
         assertFalse(agent.isDormant());
-        log.nowMs = 1_050;
+        log.nowMs += 49;
         assertEquals(0, agent.doWork());
-        log.nowMs = 1_051;
+        log.nowMs += 1;
 
         assertEquals(1, agent.doWork());
-        assertEquals(List.of("time 1051"), plugin.calls);
+        assertEquals(List.of("time " + log.nowMs), plugin.calls);
     }
 
     @Test

@@ -46,6 +46,32 @@ public final class EngineWorld {
         fsm = EngineFsm.ofLog(newer -> view = newer, HistorySink.NONE);
     }
 
+    /** A region at the newest apply level, with a {@link Past}. */
+    public static EngineWorld withPast() {
+        EngineWorld world = new EngineWorld();
+        world.index = Past.ENTRY_COUNT;
+        world.passedMs = -world.nowMs();
+        Past.play(new Past.Region() {
+            @Override
+            public void settle(Command command) {
+                world.apply(command);
+                Past.plansOf(world.view, TERM).forEach(world::apply);
+            }
+
+            @Override
+            public void pass(long ms) {
+                world.pass(ms);
+            }
+
+            @Override
+            public StateView view() {
+                return world.view;
+            }
+        });
+        world.sequence = world.index;
+        return world;
+    }
+
     /** A region at level 0, where apply behaves as in release e3bee49. */
     static EngineWorld atLevel0() {
         return new EngineWorld(StateStore.ofEmptyLog().view());

@@ -53,8 +53,13 @@ final class CalendarExampleTest {
         assertEquals(Set.of("four", "two", "service", "short"), world.running());
     }
 
+    /** From now. */
     private long startMs(int cores) {
         NodeAmounts need = NodeAmounts.of(Resources.cores(cores), Held.NONE);
-        return new Calendar(world.view(), new EvictionIndex()).outlook(0).startMs(need, 0);
+        long nowMs = world.view().logTimeMs();
+        long startMs = new Calendar(world.view(), new EvictionIndex())
+                .outlook(world.ordinalOf("n0"))
+                .startMs(need, nowMs);
+        return startMs == Ending.NEVER ? startMs : startMs - nowMs;
     }
 }

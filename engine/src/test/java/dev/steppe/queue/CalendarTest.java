@@ -23,6 +23,7 @@ import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.planner.Past;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -250,7 +251,7 @@ final class CalendarTest {
         world.run(batch("run", 1, 1), gang(batch("wide", 2, 1)), hours(1, batch("filler", 1, 1)));
         assertEquals(Set.of("run"), world.running());
 
-        world.run(hours(2, batch("run", 1, 1)));
+        world.run(limited(batch("run", 1, 1), Past.RUN_MS + 2 * HOUR_MS)); // It counts from the placement.
 
         assertEquals(Set.of("run", "filler"), world.running());
     }
@@ -350,11 +351,18 @@ final class CalendarTest {
         world.register(2, 8);
         IntStream.range(0, 16).forEach(i -> world.run(batch("small" + i, 1, 0.7 + 0.1 * (i % 5))));
         world.run(gang(batch("gang", 3, 3)));
-        NodeAmounts held = world.claims().on(0).reservations().get(0).amounts();
+        NodeAmounts held =
+                world.claims().on(world.ordinalOf("n0")).reservations().get(0).amounts();
 
         for (int ending : List.of(7, 15, 6, 14)) {
             world.finish("small" + ending);
-            assertEquals(held, world.claims().on(0).reservations().get(0).amounts());
+            assertEquals(
+                    held,
+                    world.claims()
+                            .on(world.ordinalOf("n0"))
+                            .reservations()
+                            .get(0)
+                            .amounts());
         }
     }
 

@@ -19,6 +19,7 @@ import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The queue treats a limit of the region like a quota. */
@@ -425,5 +427,51 @@ final class LimitQueueTest {
         world.finish("first");
 
         assertEquals(Set.of("web", "both"), world.running());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "true, false", "false, true", "true, true"})
+    void theSeatOfAStoppedJobGoesToTheNextOnceItsEndIsKnown(boolean wasReported, boolean isNodeLost) {
+        seats(1);
+        world.register(1, 1);
+        world.run(seated(batch("first", 1, 1), 1));
+        Allocation first = world.live("first").get(0);
+        if (wasReported) {
+            world.report(first, Allocation.ClientStatus.RUNNING);
+        }
+        world.register(QueueWorld.node("other", 1));
+        world.run(seated(batch("next", 1, 1), 1));
+        world.apply(new Command.StopJob(JobKey.of("first")));
+        world.settle();
+        assertEquals(Set.of(), world.running());
+
+        if (isNodeLost) {
+            world.status(NodeStatus.DOWN, "n0");
+        } else {
+            world.end(first);
+        }
+        world.settle();
+
+        assertEquals(Set.of("next"), world.running());
+        assertEquals(0, world.repairCount());
+    }
+
+    @Test
+    void aJobThatHasGotItsSeatsNoLongerWaitsBehindAJobThatLacksSeats() {
+        world.reserve(new ReservationConfig(HOUR_MS, true));
+        seats(3);
+        world.register(1, 5);
+        world.run(seated(batch("sweep", 3, 1), 1));
+        TaskGroup large = batch("mixed", 1, 4).groups().get(0);
+        TaskGroup licensed = seated(batch("mixed", 1, 0.5), 1).groups().get(0).withName("licensed");
+        world.run(Job.batch("mixed", large, licensed));
+        world.finish("sweep");
+        assertEquals(1, world.live("mixed").size());
+        world.run(seated(batch("urgent", 1, 0.1), 3).withPriority(90));
+
+        world.pass(HOUR_MS);
+        world.settle();
+
+        assertEquals(Map.of("n0", "mixed"), world.reservations());
     }
 }

@@ -194,7 +194,7 @@ final class QueueOrderTest {
         world.run(batch("first", 1, 1), batch("waiting", 1, 1));
         world.end(world.live("first").get(0));
         world.submit(batch("arrival", 1, 1).withPriority(60));
-        List.of(0, 1, 1, 3).forEach(world::step);
+        List.of(0, 2, 2, 3).forEach(world::step); // Planner 2 has the arrival, and is faster.
         world.settle();
         assertEquals(Set.of("arrival"), world.running());
     }

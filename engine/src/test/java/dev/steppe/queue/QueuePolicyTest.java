@@ -17,6 +17,7 @@ import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.keyvalue.KeyValue;
+import dev.steppe.model.node.NodeStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -262,5 +263,33 @@ final class QueuePolicyTest {
                 .count();
 
         assertEquals(30, countOfB, 2);
+    }
+
+    /** Half of the fleet for one half-life gives 0.25. A quarter of the doubled fleet then keeps that value. */
+    @ParameterizedTest
+    @CsvSource({"DOWN, false", "DOWN, true", "INITIALIZING, false"})
+    void pastUseIsAPartOfTheNodesThatWereReadyAtTheTime(NodeStatus away, boolean changesLeader) {
+        remember();
+        world.register(1, 2);
+        world.run(in("a", batch("long", 1, 1)));
+        world.register(QueueWorld.node("second", 2));
+        world.status(away, "second");
+        if (changesLeader) {
+            world.changeLeader();
+        }
+        world.settle();
+        assertEquals(0.25, pastUseAfter(8), 0.001);
+
+        world.status(NodeStatus.READY, "second");
+        world.settle();
+
+        assertEquals(0.25, pastUseAfter(8), 0.001);
+    }
+
+    private double pastUseAfter(int hours) {
+        world.pass(hours * HOUR_MS);
+        world.settle();
+        return PastUse.storedIn(world.view(), QueueSettings.of(world.view()))
+                .of("a", "default", world.view().logTimeMs());
     }
 }

@@ -25,10 +25,12 @@ import dev.steppe.model.node.DeviceGroup;
 import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.planner.Past;
 import dev.steppe.server.SteppedRegion;
 import dev.steppe.server.planning.ServerWatch;
 import dev.steppe.state.StateView;
@@ -44,10 +46,12 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.agrona.concurrent.Agent;
 
 /**
- * A stepped region with two planners, whose agents a test can interleave in any order. It begins without reservations.
+ * A stepped region with two planners, whose agents a test can interleave in any order. It begins without reservations,
+ * and with a {@link Past}. The first nodes of a scene have been down, and its first job runs for hours before the next.
  */
 final class QueueWorld implements ServerWatch, AutoCloseable {
     /** The choices of {@link #step} besides the planners 1 and 2. */
@@ -72,12 +76,31 @@ final class QueueWorld implements ServerWatch, AutoCloseable {
 
     private int attemptCount;
     private long hungMs;
+    private boolean hasJobs;
 
     QueueWorld() {
         region = assertDoesNotThrow(
                 () -> SteppedRegion.builder().racingPlanners(2).watch(this).open());
         logAgentCount = region.agents().stream().map(Agent::roleName).toList().indexOf("leader");
         view = region.view();
+        Past.play(new Past.Region() {
+            @Override
+            public void settle(Command command) {
+                apply(command);
+                QueueWorld.this.settle();
+            }
+
+            @Override
+            public void pass(long ms) {
+                QueueWorld.this.pass(ms);
+            }
+
+            @Override
+            public StateView view() {
+                return view;
+            }
+        });
+        attemptCount = 0;
         reserve(ReservationConfig.OFF);
         order(QueuePolicy.NONE);
         settle();
@@ -126,6 +149,10 @@ final class QueueWorld implements ServerWatch, AutoCloseable {
 
     StateView view() {
         return view;
+    }
+
+    int ordinalOf(String nodeId) {
+        return view.node(nodeId).ordinal();
     }
 
     /** {@code newCheck} sees the views before and after each commit. */
@@ -241,9 +268,15 @@ final class QueueWorld implements ServerWatch, AutoCloseable {
 
     void register(Node... nodes) {
         apply(new Command.RegisterNodes(List.of(nodes)));
+        if (!hasJobs) {
+            String[] ids = Stream.of(nodes).map(Node::id).toArray(String[]::new);
+            status(NodeStatus.DOWN, ids);
+            status(NodeStatus.READY, ids);
+        }
     }
 
     void submit(Job job) {
+        hasJobs = true;
         apply(new Command.SubmitJob(job, Command.ANY_INDEX, 0));
         assertEquals(job.groups(), view.job(job.key()).spec().groups());
     }
@@ -251,15 +284,36 @@ final class QueueWorld implements ServerWatch, AutoCloseable {
     /** Submits the jobs one after the other, each until it is placed or waits. */
     void run(Job... jobs) {
         for (Job job : jobs) {
+            boolean isFirst = !hasJobs;
             submit(job);
             settle();
+            if (isFirst && isTimeless(job)) {
+                pass(Past.RUN_MS);
+                settle();
+            }
         }
     }
 
+    /** Whether time changes nothing for the only job: it has no wait, deadline, time limit or past use. */
+    private boolean isTimeless(Job job) {
+        return blocked().isEmpty()
+                && view.activeDeployment(view.job(job.key())) == null
+                && job.groups().stream().allMatch(group -> group.policies().maxRunDurationMs() == 0)
+                && PastUse.halfLifeMsOf(QueueSettings.of(view)) == 0;
+    }
+
+    void status(NodeStatus status, String... nodeIds) {
+        apply(new Command.SetNodeStatus(List.of(nodeIds), status));
+    }
+
     void end(Allocation allocation) {
+        report(allocation, ClientStatus.COMPLETE);
+    }
+
+    void report(Allocation allocation, ClientStatus status) {
         apply(new Command.ReportAllocations(
                 allocation.nodeId(),
-                List.of(new Command.ReportAllocations.Report(allocation.id(), ClientStatus.COMPLETE, Health.UNKNOWN))));
+                List.of(new Command.ReportAllocations.Report(allocation.id(), status, Health.UNKNOWN))));
     }
 
     /** Ends the first live allocation of the job, and lets the queue react. */

@@ -141,10 +141,14 @@ final class ReservationPropertyTest {
 
             List<String> started = new ArrayList<>();
             for (int i = 0; i < 3; i++) {
-                world.finishAll(world.view().liveAllocationsOn(0).get(0).slot().job());
+                world.finishAll(world.view()
+                        .liveAllocationsOn(world.ordinalOf("n0"))
+                        .get(0)
+                        .slot()
+                        .job());
                 rest(world);
                 world.view()
-                        .liveAllocationsOn(0)
+                        .liveAllocationsOn(world.ordinalOf("n0"))
                         .forEach(live -> started.add(live.slot().job().id()));
                 assertEquals(i + 1, started.size(), "jobs wait for an idle node");
             }

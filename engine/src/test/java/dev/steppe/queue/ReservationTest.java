@@ -11,6 +11,7 @@ import dev.steppe.claim.QueueSettings;
 import dev.steppe.command.Command;
 import dev.steppe.keyvalue.Quota;
 import dev.steppe.model.condition.Constraint;
+import dev.steppe.model.config.NodePool;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.Job;
@@ -424,6 +425,7 @@ final class ReservationTest {
     @Test
     void followsTheSettingOfThePool() {
         world.reserve(AT_ONCE);
+        world.apply(new Command.PutNodePool(NodePool.of("free")));
         world.write(QueueSettings.OF_POOLS.put("free", ReservationConfig.OFF, Command.ANY_INDEX));
         world.register(node("n", 2), node("f", 2).toBuilder().nodePool("free").build());
         for (String pool : List.of("default", "free")) {

@@ -25,6 +25,7 @@ import dev.steppe.model.placement.Plan;
 import dev.steppe.model.retention.Cutoffs;
 import dev.steppe.move.MoveReport;
 import dev.steppe.planner.EngineWorld;
+import dev.steppe.planner.Past;
 import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
 import java.util.ArrayList;
@@ -36,16 +37,21 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The runner, the planner and apply, entry by entry, so that a test decides which of them is late. */
 final class MoveRunnerTest {
-    private final EngineWorld world = new EngineWorld();
+    private final EngineWorld world = EngineWorld.withPast();
     private final MoveRunner runner = new MoveRunner(new PluginChecks(List.of()), nodeId -> List.of());
 
-    /** Runs the job on node a, and adds node b. */
+    /** Runs the job on node a for hours, and adds node b. */
     private List<Allocation> run(Job job) {
         world.nodes(EngineWorld.node("a", 1 << 24));
         world.commit(planOf(world.submit(job)));
         world.heal(job.key());
+        world.pass(Past.RUN_MS);
         world.nodes(EngineWorld.node("b", 1 << 24));
         return world.live(job.key());
+    }
+
+    private List<Allocation> liveOn(String nodeId) {
+        return world.view().liveAllocationsOn(world.view().node(nodeId).ordinal());
     }
 
     private static Job web(int count, int cpuMhz, Update update) {
@@ -99,7 +105,7 @@ final class MoveRunnerTest {
             world.commit(nextPlan());
             runner.published(world.view());
             work();
-            Allocation successor = world.view().liveAllocationsOn(1).get(i);
+            Allocation successor = liveOn("b").get(i);
             world.report(successor, ClientStatus.RUNNING, Health.HEALTHY);
             runner.published(world.view());
             work();
@@ -142,8 +148,9 @@ final class MoveRunnerTest {
             world.commit(planOf(world.submit(job)).concludingAt(world.view().index()));
             world.heal(jobs.get(i));
         }
+        world.pass(Past.RUN_MS);
         world.nodes(EngineWorld.node("b", 1 << 24));
-        change(ChangeMoves.Step.QUEUE, world.view().liveAllocationsOn(0));
+        change(ChangeMoves.Step.QUEUE, liveOn("a"));
         runner.start(world.view());
         return jobs;
     }

@@ -15,6 +15,7 @@ import dev.steppe.model.job.Task;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Assignment;
 import dev.steppe.model.placement.Move;
+import dev.steppe.planner.Past;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -25,13 +26,36 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
-/** An engine with the nodes a to d, and the steps that tests of moves repeat. */
+/**
+ * An engine with the nodes a to d, and the steps that tests of moves repeat. The engine has a {@link Past}, its nodes
+ * have been down, and adopted work runs for hours before it is moved.
+ */
 abstract class MoveScene {
     ManualEngine manual = new ManualEngine();
 
     @BeforeEach
     void register() {
+        if (engine().view().nodes().isEmpty()) {
+            playPast();
+        }
         manual.register(node("a"), node("b"), node("c"), node("d"));
+    }
+
+    /** As much of the {@link Past} as an embedder's calls at any level give. */
+    private void playPast() {
+        manual.pass(Past.AGE_MS);
+        manual.register(Past.RETIRED);
+        manual.submit(ManualEngine.batch("former-batch", 2, task()), service("former-service", 1, task()));
+        manual.start("former-service");
+        manual.pass(Past.RUN_MS);
+        manual.complete("former-batch");
+        manual.must(engine().stop(JobKey.of("former-service")));
+        manual.report(engine().view().stoppingOn(Past.RETIRED.id()), AllocationReport::complete);
+        manual.must(engine().down(Past.RETIRED.id()));
+        for (String nodeId : List.of("a", "b", "c", "d")) {
+            manual.register(node(nodeId));
+            manual.must(engine().down(nodeId));
+        }
     }
 
     @AfterEach
@@ -70,6 +94,12 @@ abstract class MoveScene {
         manual.must(engine().adopt(IntStream.range(0, nodeIds.length)
                 .mapToObj(i -> Assignment.of(job, "g", i, nodeIds[i]))
                 .toList()));
+        boolean isAtRest = nodeIds.length == job.totalCount()
+                && engine().view().moves().isEmpty()
+                && engine().queue().jobs().isEmpty();
+        if (isAtRest) {
+            manual.pass(Past.RUN_MS);
+        }
     }
 
     Move move(String job, int ordinal, String toNodeId) {

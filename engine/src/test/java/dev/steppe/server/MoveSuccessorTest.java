@@ -67,6 +67,16 @@ final class MoveSuccessorTest extends MoveScene {
         assertEquals(StopCause.MOVED, causeOf(predecessor));
     }
 
+    @Test
+    void countsTheHealthyDeadlineFromThePlacementOfTheSuccessor() {
+        pair();
+
+        idle(Duration.ofSeconds(290));
+        assertEquals("moving", states());
+        idle(Duration.ofSeconds(15));
+        assertEquals("failed", states());
+    }
+
     @ParameterizedTest
     @CsvSource({
         "fails, failed, its successor has failed: no such image",
