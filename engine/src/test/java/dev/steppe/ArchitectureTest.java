@@ -31,7 +31,7 @@ final class ArchitectureTest extends ArchitectureContract {
                 model.job        | DETERMINISTIC | pattern model.condition model.job.need model.job.policy model.timetable
                 model.config     | DETERMINISTIC | model.job
                 model.node       | DETERMINISTIC | model.job
-                model.placement  | DETERMINISTIC | model.job model.job.policy model.job.need model.node
+                model.placement  | DETERMINISTIC | model.field model.job model.job.policy model.job.need model.node
                 model.quota      | DETERMINISTIC | model.placement model.job
                 model.retention  | DETERMINISTIC | model.placement
                 model.rollout    | DETERMINISTIC | model.job model.placement
@@ -60,7 +60,7 @@ final class ArchitectureTest extends ArchitectureContract {
                 claim            | DETERMINISTIC | model.* keyvalue rank.preempt state state.proposal state.table
                 fsm              | DETERMINISTIC | model.* apply capacity claim codec command feasible keyvalue move pipeline raft.api.machine reconcile state state.table verify worker
                 applier          | DETERMINISTIC | model.* command state
-                archive          | IO            | codec fsm model.job model.keyvalue model.placement model.retention raft.api.machine raft.storage.file runtime
+                archive          | IO            | codec fsm model.field model.job model.keyvalue model.placement model.retention raft.api.machine raft.storage.file runtime
                 gateway          | DETERMINISTIC | model.* codec command transport
                 access           | AGENT         | model.* command fsm gateway keyvalue state
                 planner          | DETERMINISTIC | model.* capacity claim feasible keyvalue move pipeline rank rank.preempt rank.score reconcile state state.proposal state.table

@@ -231,11 +231,12 @@ public final class Archive implements AutoCloseable {
             int end = 0;
             do {
                 int start = end;
-                int heldBytes = 0;
+                long heldBytes = 0;
                 while (end < rows.size() && heldBytes < ArchiveRequest.FULL_BYTES) {
-                    TaskStatesRow tasks = rows.get(end++).taskStates();
+                    CollectedAllocation row = rows.get(end++);
+                    TaskStatesRow tasks = row.taskStates();
                     int tasksBytes = tasks == null ? 0 : tasks.states().lengthBytes();
-                    heldBytes += ROW_HEAP_BYTES + tasksBytes;
+                    heldBytes += ROW_HEAP_BYTES + tasksBytes + row.fields().heapBytes();
                 }
                 submit(new ArchiveRequest.Collected(nextPosition, logTimeMs, List.copyOf(rows.subList(start, end))));
                 nextPosition += end - start;

@@ -7,6 +7,7 @@ import dev.steppe.codec.PlacementCodecs;
 import dev.steppe.codec.WireReader;
 import dev.steppe.codec.WireWriter;
 import dev.steppe.fsm.CollectedAllocation;
+import dev.steppe.model.field.Fields;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
@@ -25,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The binary form of an archived allocation: when it was collected (log time, milliseconds, 8 bytes), then the
  * allocation, which begins with its id. Its details follow if it has any: the name of the node, the evaluation, and a
- * byte for the form of its task states. As text, those have two indexes and a length, and fill the rest in the format
+ * byte for the form of its task states and for whether it has optional fields. The fields follow, which exist from
+ * level 5 on, and then the task states. As text, those have two indexes and a length, and fill the rest in the format
  * of zlib. Compact states, which exist from level 4 on, are stored as they are. One thread writes; reading is
  * stateless.
  */
@@ -36,6 +38,8 @@ final class RowCodec {
     private static final int ABSENT = 0;
     private static final int TEXT = 1;
     private static final int COMPACT = 2;
+    /** Added to the form. */
+    private static final int HAS_FIELDS = 16;
 
     private final Deflater deflater = new Deflater(Deflater.BEST_SPEED);
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(1_024);
@@ -47,7 +51,11 @@ final class RowCodec {
         TaskStatesRow tasks = collected.taskStates();
         int form = tasks == null ? ABSENT : tasks.states().isCompact() ? COMPACT : TEXT;
         if (collected.hasDetails()) {
-            out.text(collected.nodeName()).var(collected.evaluationId()).u8(form);
+            boolean hasFields = !collected.fields().isEmpty();
+            out.text(collected.nodeName()).var(collected.evaluationId()).u8(hasFields ? form | HAS_FIELDS : form);
+            if (hasFields) {
+                PlacementCodecs.ALLOCATION_FIELDS.put(collected.fields(), out);
+            }
         }
         int lengthBytes = tasks == null ? out.offset() : putTaskStates(tasks);
         return Arrays.copyOf(buffer.byteArray(), lengthBytes);
@@ -95,15 +103,19 @@ final class RowCodec {
             if (in.offset() == bytes.length) {
                 return CollectedAllocation.of(row);
             }
-            return new CollectedAllocation(row, in.text(), in.var(), takeTaskStates(in, bytes));
+            String nodeName = in.text();
+            long evaluationId = in.var();
+            int form = in.u8();
+            Fields fields = (form & HAS_FIELDS) == 0 ? Fields.NONE : PlacementCodecs.ALLOCATION_FIELDS.take(in);
+            return new CollectedAllocation(
+                    row, nodeName, evaluationId, takeTaskStates(form & ~HAS_FIELDS, in, bytes), fields);
         } catch (MalformedBytes | IOException e) {
             throw Invariant.broken("an archived row cannot be read", e.toString());
         }
     }
 
-    private static @Nullable TaskStatesRow takeTaskStates(WireReader in, byte[] bytes)
+    private static @Nullable TaskStatesRow takeTaskStates(int form, WireReader in, byte[] bytes)
             throws MalformedBytes, IOException {
-        int form = in.u8();
         return switch (form) {
             case ABSENT -> null;
             case TEXT -> takeText(in, bytes);

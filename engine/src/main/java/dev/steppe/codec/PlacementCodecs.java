@@ -1,8 +1,10 @@
 package dev.steppe.codec;
 
+import dev.steppe.model.field.Fields;
 import dev.steppe.model.job.AmountMeta;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.AllocationFields;
 import dev.steppe.model.placement.Blockage;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
@@ -129,6 +131,9 @@ public final class PlacementCodecs {
     /** An evaluation. */
     public static final ValueCodec<Evaluation> EVALUATION =
             ValueCodec.of(PlacementCodecs::putEvaluation, PlacementCodecs::takeEvaluation);
+
+    /** The optional fields of a stored allocation. */
+    public static final ValueCodec<Fields> ALLOCATION_FIELDS = FieldsCodec.of(AllocationFields.SET);
 
     /** Task states, undecoded. */
     public static final ValueCodec<PackedTaskStates> TASK_STATES =

@@ -68,7 +68,7 @@ import java.util.TreeMap;
  *   <li>{@code limit/NAME}: the amount of a limit of the region.
  *   <li>{@code move/ALLOCATION}: {@code StoredMove}. Owned by the allocation.
  *   <li>{@code moving/NAMESPACE/JOB/}: see {@code MovesUnderWay}. Deleted by apply.
- *   <li>{@code report-message/ALLOCATION}: the message of a worker's report. Owned by the allocation.
+ *   <li>{@code report-message/ALLOCATION}: the message of a report. Owned by the allocation. Written below level 5.
  *   <li>{@code worker-session/NODE}: the id of its worker's session. Owned by the node.
  *   <li>{@code worker-removed}: empty; has the index of the last removal of a node with a session.
  *   <li>{@code version-tag/NAMESPACE/JOB/VERSION}: {@code TagDetails}. Owned by the version.

@@ -84,7 +84,11 @@ final class CollectionCommands {
             PlacingEvaluations evaluations =
                     byJob.computeIfAbsent(row.slot().job(), key -> new PlacingEvaluations(state.evaluationsOfJob(key)));
             collected.add(new CollectedAllocation(
-                    row, node == null ? "" : node.node().name(), evaluations.of(row), state.taskStates(row.id())));
+                    row,
+                    node == null ? "" : node.node().name(),
+                    evaluations.of(row),
+                    state.taskStates(row.id()),
+                    state.allocationFields(row.id())));
         }
         return collected;
     }

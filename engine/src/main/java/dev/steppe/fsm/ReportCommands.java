@@ -16,6 +16,7 @@ import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.DesiredStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.Allocation.Outcome;
+import dev.steppe.model.placement.AllocationFields;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Evaluation.Trigger;
@@ -130,9 +131,18 @@ final class ReportCommands {
                     && row != null
                     && row.nodeId().equals(nodeId)
                     && !row.status().client().isTerminal()) {
-                entry.state()
-                        .putKeyValue(Tables.REPORT_MESSAGES.storedKey(row.id()), Opaque.of(message), entry.index());
+                storeMessage(entry, row.id(), message);
             }
+        }
+    }
+
+    private static void storeMessage(EntryTx entry, AllocationId id, String message) {
+        String key = Tables.REPORT_MESSAGES.storedKey(id);
+        if (entry.state().follows(ApplyRule.ALLOCATIONS_HAVE_FIELDS)) {
+            entry.state().dropKeyValue(key, entry.index());
+            entry.state().putAllocationField(id, AllocationFields.MESSAGE, message);
+        } else {
+            entry.state().putKeyValue(key, Opaque.of(message), entry.index());
         }
     }
 

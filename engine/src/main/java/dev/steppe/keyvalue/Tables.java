@@ -2,6 +2,7 @@ package dev.steppe.keyvalue;
 
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.ReportMessages;
 import dev.steppe.model.placement.TaskStateKeys;
 import dev.steppe.state.StateReads;
 
@@ -56,9 +57,12 @@ public final class Tables {
             RowCodec.TEXT,
             (state, id, row) -> state.allocation(id) == null);
 
-    /** The last message that an embedder's worker has reported for an allocation, which owns the row. */
+    /**
+     * The last reported message of an allocation, which owns the row, as levels below 5 store it.
+     * {@link StateReads#reportMessage} reads those of every level.
+     */
     public static final KeyValueTable<AllocationId, String> REPORT_MESSAGES =
-            new KeyValueTable<>("report-message/", TASK_STATES.keys(), RowCodec.TEXT, TASK_STATES.owner());
+            new KeyValueTable<>(ReportMessages.KEY_PREFIX, TASK_STATES.keys(), RowCodec.TEXT, TASK_STATES.owner());
 
     /** One row without a value, whose key is the empty text: the region has declared its namespaces. */
     public static final KeyValueTable<String, Opaque> NAMESPACES_DECLARED = new KeyValueTable<>(

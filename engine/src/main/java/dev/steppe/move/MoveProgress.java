@@ -1,10 +1,8 @@
 package dev.steppe.move;
 
 import dev.steppe.apply.ApplyTx;
-import dev.steppe.keyvalue.Tables;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
@@ -147,9 +145,9 @@ public final class MoveProgress {
         } else if (successor.status().desired() == Allocation.DesiredStatus.EVICT) {
             return "its successor was evicted";
         } else if (successor.status().client().isTerminal()) {
-            KeyValue message = Tables.REPORT_MESSAGES.stored(state, successor.id());
+            String message = state.reportMessage(successor.id());
             return "its successor has " + (successor.status().client() == ClientStatus.FAILED ? "failed" : "ended")
-                    + (message == null ? "" : ": " + message.value().text());
+                    + (message.isEmpty() ? "" : ": " + message);
         } else if (successor.isTerminal()) {
             return "its successor was stopped: " + successor.status().causeText();
         }

@@ -1,13 +1,11 @@
 package dev.steppe.pipeline;
 
-import dev.steppe.keyvalue.Tables;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
-import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
@@ -258,9 +256,9 @@ public final class ProgressReader {
         } else if (row.status().cause() == StopCause.HUNG) {
             return row.slot().name() + " has timed out, and did not end when it was stopped";
         }
-        KeyValue reported = Tables.REPORT_MESSAGES.stored(state, id);
-        return reported != null
-                ? reported.value().text()
+        String reported = state.reportMessage(id);
+        return !reported.isEmpty()
+                ? reported
                 : row.slot().name() + " has ended as "
                         + row.outcome().orElseThrow().text();
     }

@@ -5,7 +5,6 @@ import dev.steppe.base.Required;
 import dev.steppe.feasible.StartOrder;
 import dev.steppe.keyvalue.KnownAmounts;
 import dev.steppe.keyvalue.RegionLimits;
-import dev.steppe.keyvalue.Tables;
 import dev.steppe.model.config.NodePool;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -140,8 +139,7 @@ record EngineViewOf(StateView state) implements EngineView {
 
     @Override
     public Optional<String> message(AllocationId id) {
-        return Optional.ofNullable(Tables.REPORT_MESSAGES.stored(state, Required.value("id", id)))
-                .map(row -> row.value().text());
+        return Optional.of(state.reportMessage(Required.value("id", id))).filter(message -> !message.isEmpty());
     }
 
     @Override

@@ -3,7 +3,6 @@ package dev.steppe.server;
 import dev.steppe.api.AllocationReport;
 import dev.steppe.api.WorkerRequest;
 import dev.steppe.api.WorkerResponse.Start;
-import dev.steppe.keyvalue.Tables;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
@@ -11,6 +10,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.ReportMessages;
 import dev.steppe.state.StateView;
 import dev.steppe.worker.NodeWork;
 import dev.steppe.worker.WorkerSessions;
@@ -76,7 +76,7 @@ final class WorkerDifference {
                 || (running.health() != Health.UNKNOWN
                         && running.health() != row.status().health())
                 || (!running.message().isEmpty()
-                        && !running.message().equals(Tables.REPORT_MESSAGES.valueOr(view, row.id(), "")));
+                        && !ReportMessages.isStoredAs(running.message(), view.reportMessage(row.id())));
     }
 
     private void findStarts(NodeRow node) {

@@ -8,8 +8,8 @@ import java.util.List;
  *
  * <pre>
  *  image   HEAD, CONFIG?, PAST?, POOL*, VOLUME*, CLASS*, NODE*,
- *          (JOB, VERSION*, STAGED?)*, ALLOCATION*, TASK_STATES*, EVALUATION*, DEPLOYMENT*, KEY_VALUE*,
- *          EPOCH*, MARKS*, SHIFT?, END
+ *          (JOB, VERSION*, STAGED?)*, ALLOCATION*, TASK_STATES*, ALLOCATION_FIELDS*, EVALUATION*, DEPLOYMENT*,
+ *          KEY_VALUE*, EPOCH*, MARKS*, SHIFT?, END
  *  record  u8 kind, i32 length of the values, then the values in the encoding of {@code codec}
  * </pre>
  */
@@ -37,6 +37,8 @@ enum RecordKind {
     ALLOCATION(10),
     /** The id of an allocation, and its row in the column of task states; from format 6 on. */
     TASK_STATES(18),
+    /** The id of an allocation, and its optional fields if it has any; from format 7 on. */
+    ALLOCATION_FIELDS(19),
     EVALUATION(11),
     DEPLOYMENT(12),
     /** From format 3 on. */
@@ -50,10 +52,13 @@ enum RecordKind {
     END(13);
 
     /**
-     * Newest version of the format: defined by the list above and the values of every record. Only states with a column
-     * of task states, from level 4 on, are written in it, so that old builds can read all others.
+     * Newest version of the format: defined by the list above and the values of every record. Only states from level 5
+     * on, whose records may end in tagged fields, are written in it, so that old builds can read all others.
      */
-    static final int FORMAT_VERSION = 6;
+    static final int FORMAT_VERSION = 7;
+
+    /** The format before tagged fields; for states with a column of task states. */
+    static final int FORMAT_WITHOUT_FIELDS = 6;
 
     /** The format before that column; for states from level 3 on. */
     static final int FORMAT_WITHOUT_TASK_STATES = 5;
@@ -85,7 +90,7 @@ enum RecordKind {
     static final int MAX_BYTES = 64 << 20;
 
     /** Number of codes, from 0. */
-    static final int CODES = 19;
+    static final int CODES = 20;
 
     private static final List<RecordKind> IN_ORDER = List.of(values());
 
@@ -116,6 +121,7 @@ enum RecordKind {
         return switch (this) {
             case HEAD, VERSION, STAGED, SHIFT, END -> false;
             case TASK_STATES -> version > FORMAT_WITHOUT_TASK_STATES;
+            case ALLOCATION_FIELDS -> version > FORMAT_WITHOUT_FIELDS;
             case KEY_VALUE -> version > FORMAT_WITHOUT_KEY_VALUES;
             case EPOCH, MARKS -> version > FORMAT_WITHOUT_TIMELINE;
             default -> true;

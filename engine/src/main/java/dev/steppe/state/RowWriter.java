@@ -12,6 +12,7 @@ import dev.steppe.codec.ValueCodec;
 import dev.steppe.codec.WireWriter;
 import dev.steppe.model.config.NodePool;
 import dev.steppe.model.config.SchedulerConfig;
+import dev.steppe.model.field.Fields;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.keyvalue.KeyValue;
@@ -203,6 +204,13 @@ final class RowWriter {
         BasicCodecs.ALLOCATION_ID.put(id, out);
         PlacementCodecs.TASK_STATES_ROW.put(row, out);
         end(RecordKind.TASK_STATES);
+    }
+
+    void allocationFields(AllocationId id, Fields fields) {
+        begin();
+        BasicCodecs.ALLOCATION_ID.put(id, out);
+        PlacementCodecs.ALLOCATION_FIELDS.put(fields, out);
+        end(RecordKind.ALLOCATION_FIELDS);
     }
 
     void evaluation(Evaluation row) {

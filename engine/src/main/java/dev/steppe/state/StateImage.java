@@ -4,6 +4,7 @@ import dev.steppe.base.Invariant;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.NodePool;
+import dev.steppe.model.field.Field;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.node.Drains;
@@ -13,6 +14,7 @@ import dev.steppe.model.time.LogShift;
 import dev.steppe.model.volume.Volume;
 import dev.steppe.raft.api.machine.SnapshotImage;
 import dev.steppe.raft.api.machine.SnapshotSink;
+import dev.steppe.state.page.SparseColumn;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -68,16 +70,17 @@ public final class StateImage implements SnapshotImage {
         return switch (kind) {
             case JOB -> content.jobFrom(ordinal);
             case ALLOCATION -> content.allocationFrom(ordinal);
-            case TASK_STATES -> taskStatesFrom(ordinal);
+            case TASK_STATES -> allocationWithValue(view.taskStateColumn(), count(kind), ordinal);
+            case ALLOCATION_FIELDS -> allocationWithValue(view.allocationFieldColumn(), count(kind), ordinal);
             case EVALUATION -> content.evaluationFrom(ordinal);
             case DEPLOYMENT -> content.deploymentFrom(ordinal);
             default -> ordinal < count(kind) ? ordinal : StateContent.NONE;
         };
     }
 
-    private int taskStatesFrom(int from) {
-        int ordinal = view.taskStateCount() == 0 ? StateContent.NONE : content.allocationFrom(from);
-        while (ordinal != StateContent.NONE && view.taskStateColumn().at(ordinal) == null) {
+    private int allocationWithValue(SparseColumn<?> column, int valueCount, int from) {
+        int ordinal = valueCount == 0 ? StateContent.NONE : content.allocationFrom(from);
+        while (ordinal != StateContent.NONE && column.at(ordinal) == null) {
             ordinal = content.allocationFrom(ordinal + 1);
         }
         return ordinal;
@@ -97,6 +100,7 @@ public final class StateImage implements SnapshotImage {
             case VERSION, STAGED -> 0;
             case ALLOCATION -> content.allocationCount();
             case TASK_STATES -> view.taskStateCount();
+            case ALLOCATION_FIELDS -> view.allocationFieldCount();
             case EVALUATION -> content.evaluationCount();
             case DEPLOYMENT -> content.deploymentCount();
             case KEY_VALUE -> keyValues.size();
@@ -121,6 +125,10 @@ public final class StateImage implements SnapshotImage {
                 piece.taskStates(
                         content.allocationCursorAt(ordinal).id(),
                         Objects.requireNonNull(view.taskStateColumn().at(ordinal)));
+            case ALLOCATION_FIELDS ->
+                piece.allocationFields(
+                        view.cursorAt(ordinal).id(),
+                        Objects.requireNonNull(view.allocationFieldColumn().at(ordinal)));
             case EVALUATION -> piece.evaluation(content.evaluationAt(ordinal));
             case DEPLOYMENT -> piece.deployment(content.deploymentAt(ordinal));
             case KEY_VALUE -> piece.keyValue(keyValues.get(ordinal));
@@ -145,8 +153,11 @@ public final class StateImage implements SnapshotImage {
 
     /** The oldest format that can hold the state. */
     private int version() {
-        if (view.taskStateCount() > 0) {
+        if (view.level() >= Field.TAGGED_LEVEL) {
             return RecordKind.FORMAT_VERSION;
+        }
+        if (view.taskStateCount() > 0) {
+            return RecordKind.FORMAT_WITHOUT_FIELDS;
         }
         if (view.follows(ApplyRule.IMAGES_ARE_COMPACT)) {
             return RecordKind.FORMAT_WITHOUT_TASK_STATES;

@@ -152,6 +152,9 @@ public final class StateImageReader {
             case TASK_STATES ->
                 loader.putTaskStates(
                         BasicCodecs.ALLOCATION_ID.take(values), PlacementCodecs.TASK_STATES_ROW.take(values));
+            case ALLOCATION_FIELDS ->
+                loader.putAllocationFields(
+                        BasicCodecs.ALLOCATION_ID.take(values), PlacementCodecs.ALLOCATION_FIELDS.take(values));
             case EVALUATION -> loader.putEvaluation(rows.evaluation());
             case DEPLOYMENT -> loader.putDeployment(rows.deployment());
             case KEY_VALUE -> loader.putKeyValue(ConfigCodecs.KEY_VALUE.take(values));

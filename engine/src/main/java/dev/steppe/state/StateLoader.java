@@ -3,6 +3,7 @@ package dev.steppe.state;
 import dev.steppe.base.Invariant;
 import dev.steppe.model.config.NodePool;
 import dev.steppe.model.config.SchedulerConfig;
+import dev.steppe.model.field.Fields;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.keyvalue.KeyValue;
@@ -54,6 +55,7 @@ public final class StateLoader {
         view.forEachJobRow(job -> loader.putJob(job.key(), job.versions(), job.staged(), job.lastLaunchMs()));
         view.allocations().forEachOrdinal(ordinal -> loader.putAllocation(from.allocationAt(ordinal)));
         view.forEachInTaskStateColumn(loader::putTaskStates);
+        view.forEachWithFields(loader::putAllocationFields);
         view.evaluations().forEachOrdinal(ordinal -> loader.putEvaluation(from.evaluationAt(ordinal)));
         view.deployments().forEachOrdinal(ordinal -> loader.putDeployment(from.deploymentAt(ordinal)));
         from.keyValues().forEach(loader::putKeyValue);
@@ -123,6 +125,11 @@ public final class StateLoader {
     /** Adds the task states of an allocation. */
     void putTaskStates(AllocationId id, TaskStatesRow row) {
         tx.refillTaskStates(id, row);
+    }
+
+    /** Adds the optional fields of an allocation. */
+    void putAllocationFields(AllocationId id, Fields fields) {
+        tx.refillAllocationFields(id, fields);
     }
 
     /** Adds the next evaluation. */

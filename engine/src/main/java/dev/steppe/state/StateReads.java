@@ -4,6 +4,7 @@ import dev.steppe.base.Internal;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.NodePool;
 import dev.steppe.model.config.SchedulerConfig;
+import dev.steppe.model.field.Fields;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
@@ -13,9 +14,11 @@ import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.AllocationFields;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.PackedTaskStates;
+import dev.steppe.model.placement.ReportMessages;
 import dev.steppe.model.placement.TaskStateKeys;
 import dev.steppe.model.placement.TaskStatesRow;
 import dev.steppe.model.placement.Usage;
@@ -77,6 +80,11 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
 
     /** The number of key-value rows with task states, which levels below 4 have written. */
     abstract int taskStateKeyCount();
+
+    abstract SparseColumn<Fields> allocationFieldColumn();
+
+    /** The number of values in {@link #allocationFieldColumn}. */
+    abstract int allocationFieldCount();
 
     abstract QuotaAccounts quotaAccounts();
 
@@ -202,14 +210,38 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
     }
 
     final void forEachInTaskStateColumn(BiConsumer<AllocationId, TaskStatesRow> visitor) {
-        if (taskStateCount() > 0) {
+        forEachValue(taskStateColumn(), taskStateCount(), visitor);
+    }
+
+    final void forEachWithFields(BiConsumer<AllocationId, Fields> visitor) {
+        forEachValue(allocationFieldColumn(), allocationFieldCount(), visitor);
+    }
+
+    private <T> void forEachValue(SparseColumn<T> column, int valueCount, BiConsumer<AllocationId, T> visitor) {
+        if (valueCount > 0) {
             allocations().forEachOrdinal(ordinal -> {
-                TaskStatesRow row = taskStateColumn().at(ordinal);
-                if (row != null) {
-                    visitor.accept(cursorAt(ordinal).id(), row);
+                T value = column.at(ordinal);
+                if (value != null) {
+                    visitor.accept(cursorAt(ordinal).id(), value);
                 }
             });
         }
+    }
+
+    /** The allocation's {@link AllocationFields}; none if it does not exist. Allocates nothing. */
+    @Internal
+    public final Fields allocationFields(AllocationId id) {
+        int ordinal = allocationFieldCount() == 0 ? Rows.ABSENT : allocations().find(id.term(), id.sequence());
+        Fields fields = ordinal == Rows.ABSENT ? null : allocationFieldColumn().at(ordinal);
+        return fields == null ? Fields.NONE : fields;
+    }
+
+    /** The last message that was reported for the allocation, whichever level has stored it; empty if there is none. */
+    @Internal
+    public final String reportMessage(AllocationId id) {
+        String message = allocationFields(id).get(AllocationFields.MESSAGE);
+        KeyValue older = message.isEmpty() ? keyValue(ReportMessages.KEY_PREFIX + id) : null;
+        return older == null ? message : older.value().text();
     }
 
     /** Name of a computed class: {@code v1:} and 16 hexadecimal digits; the same in every region and every release. */

@@ -1,5 +1,6 @@
 package dev.steppe.state;
 
+import dev.steppe.model.field.Fields;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.NamedAmounts;
@@ -48,6 +49,8 @@ public final class StateView extends StateReads {
     private final SparseColumn<TaskStatesRow> taskStateColumn;
     private final int taskStateCount;
     private final int taskStateKeyCount;
+    private final SparseColumn<Fields> allocationFieldColumn;
+    private final int allocationFieldCount;
     private final QuotaAccounts quotaAccounts;
     private final NamedAmounts limitUsage;
     private final boolean hasGates;
@@ -78,6 +81,8 @@ public final class StateView extends StateReads {
         taskStateColumn = tx.taskStateColumn();
         taskStateCount = tx.taskStateCount();
         taskStateKeyCount = tx.taskStateKeyCount();
+        allocationFieldColumn = tx.allocationFieldColumn();
+        allocationFieldCount = tx.allocationFieldCount();
         quotaAccounts = tx.quotas.publish(tx);
         limitUsage = tx.limitUsage();
         hasGates = tx.hasGates();
@@ -305,6 +310,16 @@ public final class StateView extends StateReads {
     @Override
     int taskStateKeyCount() {
         return taskStateKeyCount;
+    }
+
+    @Override
+    SparseColumn<Fields> allocationFieldColumn() {
+        return allocationFieldColumn;
+    }
+
+    @Override
+    int allocationFieldCount() {
+        return allocationFieldCount;
     }
 
     @Override

@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.base.OperatingFault;
 import dev.steppe.fsm.CollectedAllocation;
+import dev.steppe.model.field.Fields;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.Opaque;
+import dev.steppe.model.placement.AllocationFields;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.PackedTaskStates;
 import dev.steppe.model.placement.TaskStateKeys;
@@ -65,6 +67,20 @@ final class DiskArchiveTest {
         try (Archive archive = start("a", MIB, HexFormat.of().parseHex(GOLDEN))) {
             assertEquals(Optional.of(row(3, 20)), archive.findWithDetails(id(3), 0));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void keepsTheFieldsOfAnAllocationBeforeItsTaskStates(int number) {
+        CollectedAllocation plain = row(number, 20);
+        Fields fields = Fields.NONE.with(AllocationFields.MESSAGE, "oom");
+        CollectedAllocation row = new CollectedAllocation(plain.row(), "machine", 77, plain.taskStates(), fields);
+
+        byte[] bytes = new RowCodec().encode(row, 0);
+
+        assertEquals(row, RowCodec.decode(bytes));
+        String form = number == 2 ? "12" : "11";
+        assertTrue(HexFormat.of().formatHex(bytes).contains("6d616368696e659a01" + form + "020208066f6f6d"));
     }
 
     @Test
@@ -201,6 +217,7 @@ final class DiskArchiveTest {
                 StateSamples.allocation(id(number), JOB, 0, "node", number + 1),
                 "machine",
                 77,
-                new TaskStatesRow(PackedTaskStates.wrap(bytes), 5, 6));
+                new TaskStatesRow(PackedTaskStates.wrap(bytes), 5, 6),
+                Fields.NONE);
     }
 }

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.model.field.Fields;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.OnFailure;
@@ -111,7 +112,7 @@ final class CollectionTest {
         assertEquals(
                 List.of(
                         keepsDetails
-                                ? new CollectedAllocation(row, "name-n1", evalId, states)
+                                ? new CollectedAllocation(row, "name-n1", evalId, states, Fields.NONE)
                                 : CollectedAllocation.of(row)),
                 archive.rows);
     }

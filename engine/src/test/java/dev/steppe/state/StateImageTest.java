@@ -24,6 +24,7 @@ import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.AllocationFields;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
@@ -124,7 +125,7 @@ final class StateImageTest {
     @Test
     void knowsEveryKindOfRecord() throws OperatingFault {
         Set<RecordKind> kinds = new TreeSet<>();
-        for (StateView view : List.of(everything(), keyValues(), timed(), shifted(), withTaskStates())) {
+        for (StateView view : List.of(everything(), keyValues(), timed(), shifted(), withSparseColumns())) {
             byte[] bytes = ImageBytes.of(new StateImage(view));
             for (int offset : recordOffsets(bytes)) {
                 kinds.add(RecordKind.of(bytes[offset]));
@@ -235,7 +236,7 @@ final class StateImageTest {
         byte[] bytes = ImageBytes.of(new StateImage(everything()));
         bytes[RecordKind.HEAD_BYTES] = RecordKind.FORMAT_VERSION + 1;
         MalformedBytes refusal = assertThrows(MalformedBytes.class, () -> restore(new StateStore(), bytes, 50));
-        assertTrue(String.valueOf(refusal.getMessage()).contains("has format 7"), refusal::toString);
+        assertTrue(String.valueOf(refusal.getMessage()).contains("has format 8"), refusal::toString);
     }
 
     @Test
@@ -446,9 +447,10 @@ final class StateImageTest {
         return store.commit(900, 9_000);
     }
 
-    private static StateView withTaskStates() {
+    private static StateView withSparseColumns() {
         StateStore store = StateStore.continuing(everything(ApplyRule.NEWEST_LEVEL));
         store.tx().putTaskStates(SECOND, new TaskStatesPacker().pack(), 901);
+        store.tx().putAllocationField(SECOND, AllocationFields.MESSAGE, "oom");
         return store.commit(901, 9_000);
     }
 

@@ -45,8 +45,9 @@ public final class StateRecount {
                     state.nodes().page(i >> NodeColumns.PAGE_SHIFT).nodeClass()[i & (NodeColumns.PAGE_ROWS - 1)];
             nodes += RowHash.of(state.nodeAt(i), nodeClass);
         }
-        long[] taskStates = {0};
-        state.forEachInTaskStateColumn((id, row) -> taskStates[0] += RowHash.of(id, row));
+        long[] columns = {0};
+        state.forEachInTaskStateColumn((id, row) -> columns[0] += RowHash.of(id, row));
+        state.forEachWithFields((id, fields) -> columns[0] += RowHash.of(id, fields));
         return RowHash.combined(
                 nodes,
                 sum(state.jobRows(), ordinal -> {
@@ -55,7 +56,7 @@ public final class StateRecount {
                             .slot();
                     return state.follows(ApplyRule.HASHES_SHAPES) ? ColumnHashes.of(slot) : RowHash.of(slot);
                 }),
-                taskStates[0]
+                columns[0]
                         + sum(
                                 state.allocations(),
                                 ordinal -> state.follows(ApplyRule.HASHES_SHAPES)

@@ -439,7 +439,12 @@ public enum ApplyRule {
      * Pausing the deployment of a gang that waits evaluates it, since the rest may fit without the new version's
      * allocations. Before, only resuming does.
      */
-    PAUSED_GANGS_ARE_EVALUATED(4);
+    PAUSED_GANGS_ARE_EVALUATED(4),
+    /**
+     * The message of a report is an optional field of its allocation. Before, it is a key-value row, which stays until
+     * it is replaced or collected.
+     */
+    ALLOCATIONS_HAVE_FIELDS(5);
 
     /** The newest level that this build supports; its leader raises the region to it. */
     public static final int NEWEST_LEVEL = 5;

@@ -9,6 +9,7 @@ import dev.steppe.codec.PlacementCodecs;
 import dev.steppe.codec.RolloutCodecs;
 import dev.steppe.codec.ValueCodec;
 import dev.steppe.codec.ValueWriter;
+import dev.steppe.model.field.Fields;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.node.Drains;
@@ -169,6 +170,11 @@ public final class RowHash implements ValueWriter {
             word = word << Byte.SIZE | (bytes[offset] & 0xff);
         }
         return mix(hash, word);
+    }
+
+    /** The hash of the optional fields of an allocation. */
+    public static long of(AllocationId id, Fields fields) {
+        return new RowHash(9).var(id.term()).var(id.sequence()).value(PlacementCodecs.ALLOCATION_FIELDS, fields).hash;
     }
 
     public static long of(Evaluation row) {

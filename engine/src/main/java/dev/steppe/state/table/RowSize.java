@@ -1,5 +1,6 @@
 package dev.steppe.state.table;
 
+import dev.steppe.model.field.Fields;
 import dev.steppe.model.job.HeapSize;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.node.Equipment;
@@ -27,6 +28,7 @@ public final class RowSize {
     private static final int SHAPE_BYTES = 144;
     private static final int EVALUATION_BYTES = 40;
     private static final int TASK_STATES_BYTES = 56;
+    private static final int SLOT_BYTES = 8;
     private static final int NODE_BYTES = 512;
     private static final int RECORD_BYTES = 128;
     private static final int ITEM_BYTES = 48;
@@ -98,6 +100,11 @@ public final class RowSize {
     /** The task states of an allocation, with their two objects and their place in the column. */
     public static long of(PackedTaskStates states) {
         return TASK_STATES_BYTES + HeapSize.ofArray(states.lengthBytes());
+    }
+
+    /** The optional fields of an allocation, with their place in the column. */
+    public static long of(Fields fields) {
+        return SLOT_BYTES + fields.heapBytes();
     }
 
     /** A row of the key-value table. */

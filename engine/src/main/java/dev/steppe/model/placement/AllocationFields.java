@@ -1,0 +1,24 @@
+package dev.steppe.model.placement;
+
+import dev.steppe.base.Internal;
+import dev.steppe.model.field.Field;
+import dev.steppe.model.field.FieldSet;
+import dev.steppe.model.field.FieldType;
+
+/**
+ * The optional fields of a stored allocation. They are a sparse column beside the rows, so an allocation without them
+ * costs nothing, and neither {@link Allocation} nor a plan has them. Apply writes them with
+ * {@code StateTx.putAllocationField}; their bytes in snapshot and archive, their hash and their size follow from the
+ * declarations below.
+ */
+@Internal
+public final class AllocationFields {
+    /** All of them. */
+    public static final FieldSet SET = new FieldSet("an allocation");
+
+    /** The last message that was reported; see {@link ReportMessages}. */
+    public static final Field<String> MESSAGE =
+            SET.declare(1, FieldType.TEXT, "", Field.TAGGED_LEVEL, "keep a message in its allocation");
+
+    private AllocationFields() {}
+}
