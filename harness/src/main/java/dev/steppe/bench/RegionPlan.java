@@ -46,7 +46,8 @@ final class RegionPlan {
             forks.add(new Fork.Own(words(compared, seed), comparedMetrics("Steppe")));
             forks.add(new Fork.Own(ofNomad, comparedMetrics("Nomad")));
             description += " The simulated nodes cannot join Nomad, so both systems are compared without nodes: three"
-                    + " new servers accept and evaluate the same jobs, and place nothing. " + phases(compared);
+                    + " new servers accept and evaluate the same jobs, and place nothing. Nomad's timed round also pays"
+                    + " for the purge of the round before it, so its figures are too low. " + phases(compared);
         }
         return new PartPlan(Part.REGION, description, forks);
     }

@@ -4,19 +4,25 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.steppe.codec.CommandCodec;
+import dev.steppe.command.Command;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.Job;
 import dev.steppe.processes.JavaCommand;
 import dev.steppe.processes.StartsProcesses;
 import java.io.File;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -115,31 +121,127 @@ final class RollingUpgradeTest {
                     () -> servers.request(3, "level").equals("level " + ApplyRule.NEWEST_LEVEL), "the newest level");
             lead(servers, 3, "of three new servers");
 
-            servers.await(load::stop, "the last responses");
-            Set<String> stored = new TreeSet<>();
-            for (Map.Entry<String, Long> job : load.acknowledged.entrySet()) {
-                servers.await(() -> isDone(servers, job.getKey(), job.getValue(), stored), "job " + job);
-            }
-            servers.verify();
-            assertEquals(List.of(), load.problems);
-            assertEquals(
-                    List.of(),
-                    load.started.stream().filter(id -> !stored.contains(id)).toList(),
-                    "started, but not stored");
-            System.out.println("RollingUpgradeTest: " + load.acknowledged.size() + " jobs, " + stored.size()
-                    + " allocations, " + servers.request(1, "status"));
+            verify(servers, load);
         }
+    }
+
+    /**
+     * The {@link LastingJobs} keep their versions and allocations under leaders of both builds, also when they are
+     * submitted again, and go on afterwards.
+     */
+    @Test
+    @Timeout(value = 15, unit = TimeUnit.MINUTES)
+    void startsAndStopsNothingOfTheLastRelease() throws Exception {
+        String old = classPathOf("3a3724e04");
+        String present = JavaCommand.ownClassPath();
+        try (ServerChildren servers = new ServerChildren(directory, old, SchedulingProcess.class)) {
+            servers.await(() -> servers.request(1, "level").equals("level 4"), "the level of the release");
+            String putLimit = "propose " + hexOf(LastingJobs.PUT_LIMIT, 4);
+            servers.await(() -> servers.request(1, putLimit).equals("proposed Accepted"), "the limit");
+            try (UpgradeLoad load = new UpgradeLoad(servers.ports())) {
+                servers.await(load.submitLastingJobs(), "the first submissions");
+                servers.await(() -> areUnderWay(lastingRows(servers, 1)), "the lasting jobs to be under way");
+                Lasting before = new Lasting(lastingRows(servers, 1), List.copyOf(load.lastingStarts));
+
+                servers.replace(1, present);
+                assertUnchangedUnder(1, before, servers, load, "with a new leader at the old level");
+                servers.replace(2, present);
+                assertUnchangedUnder(3, before, servers, load, "with an old leader and two new servers");
+                assertEquals("level 4", servers.request(1, "level"));
+                servers.replace(3, present);
+                String newest = "level " + ApplyRule.NEWEST_LEVEL;
+                servers.await(() -> servers.request(2, "level").equals(newest), "the newest level");
+                assertUnchangedUnder(2, before, servers, load, "at the newest level");
+                servers.replace(1, present);
+                assertUnchangedUnder(1, before, servers, load, "after a restart at the newest level");
+
+                load.finishFrames();
+                servers.await(() -> rows(servers, 1, LastingJobs.ENCODE).contains(",RUNNING,"), "the last step");
+                assertEquals(3, count(",COMPLETE,", rows(servers, 1, LastingJobs.RENDER)));
+                verify(servers, load);
+            }
+        }
+    }
+
+    /** What a server stores of each lasting job, and what the nodes have started. */
+    private record Lasting(List<String> rows, List<String> starts) {}
+
+    /** Lets {@code leader} lead under load, and submits the lasting jobs to it again. */
+    private static void assertUnchangedUnder(
+            int leader, Lasting before, ServerChildren servers, UpgradeLoad load, String when) throws Exception {
+        takeOver(servers, leader);
+        servers.await(load.submitLastingJobs(), "the submissions " + when);
+        servers.awaitCommonMark(when);
+        Lasting[] now = new Lasting[1];
+        servers.await(
+                () -> {
+                    now[0] = new Lasting(lastingRows(servers, leader), List.copyOf(load.lastingStarts));
+                    return now[0].rows().stream().allMatch(rows -> rows.contains(" pending=0"));
+                },
+                "the evaluations " + when);
+        assertEquals(before, now[0], when);
+    }
+
+    private static boolean areUnderWay(List<String> rows) {
+        List<Integer> counts = rows.stream()
+                .map(job -> count(",RUNNING,", job) + count(",COMPLETE,", job))
+                .toList();
+        return counts.equals(LastingJobs.ALLOCATION_COUNTS)
+                && rows.stream().allMatch(job -> job.startsWith("rows version=0 pending=0"));
+    }
+
+    private static int count(String word, String text) {
+        return text.split(word, -1).length - 1;
+    }
+
+    private static List<String> lastingRows(ServerChildren servers, int member) throws Exception {
+        List<String> rows = new ArrayList<>();
+        for (Job job : LastingJobs.ALL) {
+            rows.add(rows(servers, member, job));
+        }
+        return rows;
+    }
+
+    private static String rows(ServerChildren servers, int member, Job job) throws Exception {
+        return servers.request(member, "rows " + job.key().id());
+    }
+
+    private static String hexOf(Command command, int level) {
+        ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+        int length = new CommandCodec().encode(command, level, buffer, 0);
+        return HexFormat.of().formatHex(buffer.byteArray(), 0, length);
+    }
+
+    /** Stops the load. Every acknowledged job must be done, and every started allocation stored. */
+    private static void verify(ServerChildren servers, UpgradeLoad load) throws Exception {
+        servers.await(load::stop, "the last responses");
+        Set<String> stored = new TreeSet<>();
+        for (Map.Entry<String, Long> job : load.acknowledged.entrySet()) {
+            servers.await(() -> isDone(servers, job.getKey(), job.getValue(), stored), "job " + job);
+        }
+        servers.verify();
+        assertEquals(List.of(), load.problems);
+        assertEquals(
+                List.of(),
+                load.started.stream().filter(id -> !stored.contains(id)).toList(),
+                "started, but not stored");
+        System.out.println("RollingUpgradeTest: " + load.acknowledged.size() + " jobs, " + stored.size()
+                + " allocations, " + servers.request(1, "status"));
     }
 
     /** Makes a server the leader, and lets the load run until all have passed another hash mark. */
     private static void lead(ServerChildren servers, int member, String when) throws Exception {
+        takeOver(servers, member);
+        servers.awaitCommonMark(when);
+    }
+
+    private static void takeOver(ServerChildren servers, int member) throws Exception {
         servers.await(
                 () -> {
                     servers.request(member, "lead " + member);
                     return leads(servers, member);
                 },
                 "server " + member + " to lead");
-        servers.awaitCommonMark(when);
     }
 
     private static boolean leads(ServerChildren servers, int member) throws Exception {

@@ -1,9 +1,13 @@
 package dev.steppe.cluster;
 
+import dev.steppe.codec.CommandCodec;
+import dev.steppe.codec.MalformedBytes;
+import dev.steppe.command.Command;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Evaluation;
 import dev.steppe.raft.api.Member;
 import dev.steppe.raft.api.RaftConfig;
 import dev.steppe.raft.api.RaftStatus;
@@ -21,17 +25,20 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * A server process with three planners, which takes requests on the port after its Raft port. Uses only the API of
  * release 45d43702, since it also runs with that jar. Arguments, {@code stop}, {@code status} and {@code level} are
  * those of {@link ServerProcess}; {@code lead ID} requests a transfer of the leadership, and {@code job NAME} prints
- * {@code job VERSION}, followed by {@code ID,VERSION,STATUS} for each allocation. At every hash mark it prints
- * {@code mark INDEX HASH}.
+ * {@code job VERSION}, followed by {@code ID,VERSION,STATUS} for each allocation. {@code rows NAME} also prints the
+ * number of pending evaluations, and each allocation's node and desired status. {@code propose HEX} proposes an encoded
+ * command, and prints the kind of the response. At every hash mark it prints {@code mark INDEX HASH}.
  */
 public final class SchedulingProcess {
     static final String REGION = "upgrade";
@@ -96,12 +103,14 @@ public final class SchedulingProcess {
         }
     }
 
-    private static String respond(RegionServer server, String[] words) {
+    private static String respond(RegionServer server, String[] words) throws MalformedBytes {
         RaftStatus status = server.status();
         return switch (words[0]) {
             case "stop" -> "stopped";
             case "level" -> "level " + server.view().level();
             case "job" -> describe(server.view(), JobKey.of(words[1]));
+            case "rows" -> describeRows(server.view(), JobKey.of(words[1]));
+            case "propose" -> propose(server, HexFormat.of().parseHex(words[1]));
             case "lead" -> {
                 int target = Integer.parseInt(words[1]);
                 yield "lead "
@@ -113,6 +122,26 @@ public final class SchedulingProcess {
                 "status " + status.role() + " " + status.indexes().appliedIndex() + " "
                         + status.indexes().lastIndex() + " " + status.stateHash();
         };
+    }
+
+    private static String propose(RegionServer server, byte[] bytes) throws MalformedBytes {
+        Command command = new CommandCodec().decode(new UnsafeBuffer(bytes), 0, bytes.length);
+        Object response =
+                server.request(id -> new GatewayMessage.Propose(id, command)).join();
+        return "proposed " + response.getClass().getSimpleName();
+    }
+
+    private static String describeRows(StateView view, JobKey key) {
+        JobVersion job = view.job(key);
+        long pendingCount = view.evaluationsOfJob(key).stream()
+                .filter(evaluation -> evaluation.status() == Evaluation.Status.PENDING)
+                .count();
+        return "rows version=" + (job == null ? -1 : job.version()) + " pending=" + pendingCount
+                + view.allocationsOfJob(key).stream()
+                        .map(row -> describe(row) + "," + row.nodeId() + ","
+                                + row.status().desired())
+                        .sorted()
+                        .collect(Collectors.joining());
     }
 
     private static String describe(StateView view, JobKey key) {

@@ -26,7 +26,8 @@ import java.util.concurrent.TimeUnit;
 final class ServerChildren implements AutoCloseable {
     private static final long TIMEOUT_S = 120;
 
-    private static final List<String> RESPONSES = List.of("status ", "has ", "level ", "job ", "lead ", "stopped");
+    private static final List<String> RESPONSES =
+            List.of("status ", "has ", "level ", "job ", "rows ", "proposed ", "lead ", "stopped");
 
     private final Path directory;
     private final Class<?> main;

@@ -4,6 +4,7 @@ import dev.steppe.client.link.GatewayClient;
 import dev.steppe.command.Command;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
@@ -23,21 +24,25 @@ import dev.steppe.transport.tcp.TcpLoops;
 import dev.steppe.transport.tcp.TcpTransport;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.agrona.concurrent.Agent;
 
 /**
  * Keeps a {@link SimulatedFleet} full of short batch jobs, and updates services on it, over real links to
- * {@link SchedulingProcess}es. Has a thread of its own; any thread may read what it has recorded.
+ * {@link SchedulingProcess}es. Also submits and runs the {@link LastingJobs} on request. Has a thread of its own; any
+ * thread may read what it has recorded.
  */
 final class UpgradeLoad implements Agent, AutoCloseable {
     static final int BATCH_COUNT = 3;
     static final int SERVICE_COUNT = 6;
 
-    private static final int NODE_COUNT = 24;
+    static final int NODE_COUNT = 24;
     /** Allocations of batch jobs that are submitted and not started. */
     private static final int WAITING_MAX = 60;
 
@@ -48,8 +53,11 @@ final class UpgradeLoad implements Agent, AutoCloseable {
     /** The highest acknowledged version of each job. */
     final Map<String, Long> acknowledged = new ConcurrentHashMap<>();
 
-    /** The allocations that nodes were told to run, as {@code TERM/SEQUENCE}. */
+    /** The allocations of the load that nodes were told to run, as {@code TERM/SEQUENCE}. */
     final Set<String> started = ConcurrentHashMap.newKeySet();
+
+    /** Each start of an allocation of the lasting jobs, or of a new version of one. */
+    final List<String> lastingStarts = new CopyOnWriteArrayList<>();
 
     /** Refusals, and faults of the thread. */
     final List<String> problems = new CopyOnWriteArrayList<>();
@@ -58,7 +66,12 @@ final class UpgradeLoad implements Agent, AutoCloseable {
     private final GatewayClient client;
     private final SimulatedFleet fleet;
     private final AgentHost host;
+    /** The first job stays here until its submission is accepted. */
+    private final Queue<Job> requested = new ConcurrentLinkedQueue<>();
+
     private volatile boolean isStopped;
+    private volatile boolean areFramesDone;
+    private boolean isRequestOpen;
     private volatile int openCount;
     private int jobCount;
     private int waitingCount;
@@ -95,14 +108,35 @@ final class UpgradeLoad implements Agent, AutoCloseable {
         return openCount == 0;
     }
 
+    /** Submits the lasting jobs one after the other; the condition holds once all are accepted. */
+    ServerChildren.Condition submitLastingJobs() {
+        requested.addAll(LastingJobs.ALL);
+        return requested::isEmpty;
+    }
+
+    /** Lets the allocations of {@link LastingJobs#RENDER} succeed. */
+    void finishFrames() {
+        areFramesDone = true;
+        fleet.reconsider();
+    }
+
     private static Node node(int number) {
-        return Node.of("node-" + number, "dc1", new Resources(4_000, 8_192, 100_000));
+        return Node.of("node-" + number, "dc1", new Resources(4_000, 8_192, 100_000))
+                .withMeta("rack", "r" + number % 4)
+                .withAmount("mbit", 1_000);
     }
 
     private SimulatedFleet.Behaviour onStarted(GatewayMessage.Assignment assignment) {
+        JobKey job = assignment.slot().job();
+        if (LastingJobs.contains(job.id())) {
+            lastingStarts.add(assignment.slot().name() + " " + assignment.id() + " " + assignment.jobVersion());
+            boolean ends =
+                    job.equals(LastingJobs.FETCH.key()) || (areFramesDone && job.equals(LastingJobs.RENDER.key()));
+            return ends ? SimulatedFleet.Behaviour.ENDS : SimulatedFleet.Behaviour.RUNS;
+        }
         boolean isNew =
                 started.add(assignment.id().term() + "/" + assignment.id().sequence());
-        if (isService(assignment.slot().job().id())) {
+        if (isService(job.id())) {
             return SimulatedFleet.Behaviour.RUNS;
         }
         waitingCount -= isNew ? 1 : 0;
@@ -111,6 +145,13 @@ final class UpgradeLoad implements Agent, AutoCloseable {
 
     @Override
     public int doWork() {
+        if (fleet.isRegistered() && !isRequestOpen && !requested.isEmpty()) {
+            isRequestOpen = true;
+            submit(requested.element(), accepted -> {
+                requested.remove();
+                isRequestOpen = false;
+            });
+        }
         if (isStopped || !fleet.isRegistered() || waitingCount >= WAITING_MAX) {
             return 0;
         }
@@ -130,17 +171,21 @@ final class UpgradeLoad implements Agent, AutoCloseable {
         return Job.of(SERVICES.get(update % SERVICES.size()), group).withPriority(55);
     }
 
+    private void submit(Job job) {
+        submit(job, accepted -> acknowledged.merge(job.key().id(), accepted.version(), Math::max));
+    }
+
     /** Repeats the submission until it is accepted: an equal job creates no version. */
     @SuppressWarnings("NonAtomicVolatileUpdate") // Only the thread of the load writes.
-    private void submit(Job job) {
+    private void submit(Job job, Consumer<GatewayMessage.Accepted> onAccepted) {
         openCount++;
         client.request(id -> new GatewayMessage.Submit(id, job, Command.ANY_INDEX, 0), response -> {
             if (response instanceof GatewayMessage.Accepted accepted) {
-                acknowledged.merge(job.key().id(), accepted.version(), Math::max);
+                onAccepted.accept(accepted);
             } else if (response instanceof GatewayMessage.Refused refused) {
                 problems.add(refused.sentence());
             } else {
-                submit(job);
+                submit(job, onAccepted);
             }
             openCount--;
         });

@@ -3,6 +3,8 @@ package dev.steppe.docs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.MathContext;
@@ -23,6 +25,7 @@ import org.junit.jupiter.api.Test;
 final class ReadmeFiguresTest {
     private static final Path README = Path.of("../README.md");
     private static final Path PAGE = Path.of("../benchmarks/FIGURES.md");
+    private static final Path PEERS = Path.of("../benchmarks/src/main/resources/peers.json");
     private static final MathContext TWO_DIGITS = new MathContext(2);
     private static final Pattern QUOTE =
             Pattern.compile("\\[([^]]+)(]\\(benchmarks/FIGURES\\.md#([\\w-]+) \"([^\"]+)\"\\))");
@@ -78,6 +81,27 @@ final class ReadmeFiguresTest {
         }
         assertEquals(
                 quotes(expected), quotes(Files.readString(README)), "run this test with -Dsteppe.figures.update=true");
+    }
+
+    /** A comparison that is withdrawn from only one of the two would stay on the page, or return with the next run. */
+    @Test
+    void thePageHasExactlyTheComparisonsThatItsGeneratorSelects() throws IOException {
+        String page = Files.readString(PAGE);
+        for (JsonNode comparison : new JsonMapper().readTree(PEERS.toFile())) {
+            String section = section(
+                    page,
+                    comparison.path("title").asText().toLowerCase(Locale.ROOT).replace(' ', '-'));
+            List<String> labels = section.lines()
+                    .filter(line -> line.startsWith("| "))
+                    .skip(1)
+                    .map(line -> line.substring(2, line.indexOf(" |", 2)))
+                    .toList();
+            assertEquals(comparison.path("figures").findValuesAsText("label"), labels);
+            assertTrue(
+                    section.replace("\\", "")
+                            .contains(comparison.path("description").asText()),
+                    section);
+        }
     }
 
     @Test

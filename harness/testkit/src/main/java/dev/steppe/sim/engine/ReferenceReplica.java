@@ -108,7 +108,7 @@ final class ReferenceReplica {
         placement.check(entry);
         evictions.check(entry);
         deployments.check(entry);
-        if (world.setup().level() == ApplyRule.NEWEST_LEVEL) { // Plans from before an upgrade know no budget.
+        if (ApplyRule.MOVES_SECURE_SUCCESSORS.holdsAt(world.setup().level())) { // Earlier plans know no budget.
             budgets.check(entry);
         }
         queueHistory.follow(entry);

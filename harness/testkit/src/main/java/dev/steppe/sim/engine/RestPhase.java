@@ -38,6 +38,8 @@ final class RestPhase {
     private static final long REST_MAX_MS = 900_000;
     /** Where services have filled the fleet or a quota, hundreds of batch allocations may run one at a time. */
     private static final long FILLING_MAX_MS = 200_000;
+    /** An upgrade from a lower level may leave work for the next evaluation of a job. */
+    private static final int SETTLED_LEVEL = 4;
 
     private final EngineWorld world;
     private final SimFleet fleet;
@@ -101,9 +103,9 @@ final class RestPhase {
         world.findings().throwViolation();
     }
 
-    /** Evaluates every job once nothing has happened for a while. An upgrade may leave work for that evaluation. */
+    /** Evaluates every job once nothing has happened for a while, which must change nothing. */
     void evaluateAll() {
-        if (world.setup().level() < ApplyRule.NEWEST_LEVEL) {
+        if (world.setup().level() < SETTLED_LEVEL) {
             return;
         }
         long hash;
