@@ -12,6 +12,7 @@ import japicmp.model.JApiCompatibilityChange;
 import japicmp.model.JApiParameter;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
@@ -44,7 +45,7 @@ final class ApiComparison {
         options.setAccessModifier(AccessModifier.PROTECTED);
         options.setNoAnnotations(true);
         options.setClassPathMode(JarArchiveComparatorOptions.ClassPathMode.TWO_SEPARATE_CLASSPATHS);
-        options.setOldClassPath(List.of(release.jar().toString()));
+        options.setOldClassPath(release.classPath().stream().map(Path::toString).toList());
         options.setNewClassPath(CLASS_PATH);
         JarArchiveComparator comparator = new JarArchiveComparator(options);
         ClassPool released = new ClassPool();

@@ -3,14 +3,17 @@ package dev.steppe.release;
 import static dev.steppe.release.ApiMarks.ROOT;
 
 import dev.steppe.base.Api;
+import io.micrometer.core.instrument.binder.MeterBinder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -58,6 +61,20 @@ record Release(String commit) {
         return Path.of(System.getProperty("steppe.releases", "../../shared/compat"), commit, "steppe.jar");
     }
 
+    /** Its jar, and Micrometer, which the API names but the program does not contain. */
+    List<Path> classPath() {
+        URL micrometer = MeterBinder.class.getProtectionDomain().getCodeSource().getLocation();
+        return List.of(jar(), Path.of(URI.create(micrometer.toString())));
+    }
+
+    private URLClassLoader newLoader() throws IOException {
+        List<URL> urls = new ArrayList<>();
+        for (Path file : classPath()) {
+            urls.add(file.toUri().toURL());
+        }
+        return new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+    }
+
     /** Whether this name or signature contains a type that no embedder can use. */
     static boolean namesUnusableType(String signature) {
         return UNUSABLE.matcher(signature).find();
@@ -72,8 +89,7 @@ record Release(String commit) {
         Set<String> roots = new HashSet<>(MARKED.get(marked));
         roots.add(FORMERLY_OFFERED);
         SortedSet<String> promised = new TreeSet<>();
-        try (URLClassLoader loader =
-                new URLClassLoader(new URL[] {jar().toUri().toURL()}, ClassLoader.getPlatformClassLoader())) {
+        try (URLClassLoader loader = newLoader()) {
             Deque<Class<?>> unread = new ArrayDeque<>();
             for (String name : roots) {
                 if (loader.findResource(name.replace('.', '/') + ".class") != null) {
@@ -93,8 +109,7 @@ record Release(String commit) {
     private Set<String> markedTypes() throws IOException, ClassNotFoundException {
         Set<String> marked = new HashSet<>();
         try (ZipFile zip = new ZipFile(jar().toFile());
-                URLClassLoader loader =
-                        new URLClassLoader(new URL[] {jar().toUri().toURL()}, ClassLoader.getPlatformClassLoader())) {
+                URLClassLoader loader = newLoader()) {
             List<String> files = zip.stream()
                     .map(ZipEntry::getName)
                     .filter(file -> file.startsWith("dev/steppe/") && file.endsWith(".class") && !file.contains("$"))
