@@ -30,10 +30,6 @@ import dev.steppe.command.Command.PutVolume;
 import dev.steppe.command.Command.RaiseLevel;
 import dev.steppe.command.Command.RefreshStall;
 import dev.steppe.command.Command.RegisterNodes;
-import dev.steppe.command.Command.ReportAllocations;
-import dev.steppe.command.Command.ReportAllocations.Report;
-import dev.steppe.command.Command.ReportNodes;
-import dev.steppe.command.Command.ReportWithStates;
 import dev.steppe.command.Command.RestoreSnapshot;
 import dev.steppe.command.Command.RevertJob;
 import dev.steppe.command.Command.ScaleGroup;
@@ -84,8 +80,6 @@ public final class CommandFormats {
             format(CreateEvaluations.class, CommandWriter::createEvaluations);
     public static final CommandFormat<ConcludeEvaluations> CONCLUDE_EVALUATIONS =
             format(ConcludeEvaluations.class, CommandWriter::concludeEvaluations);
-    public static final CommandFormat<ReportAllocations> REPORT_ALLOCATIONS =
-            format(ReportAllocations.class, CommandWriter::reportAllocations);
     public static final CommandFormat<FailDeployment> FAIL_DEPLOYMENT =
             format(FailDeployment.class, CommandWriter::failDeployment);
     public static final CommandFormat<RefreshStall> REFRESH_STALL =
@@ -278,34 +272,6 @@ public final class CommandFormats {
             WriteKeyValues.class,
             (command, out) -> WRITES.put(command.writes(), out),
             in -> new WriteKeyValues(WRITES.take(in)));
-
-    private static final ValueCodec<List<Report>> REPORTS = ValueCodec.<Report>of(
-                    (report, out) -> {
-                        BasicCodecs.ALLOCATION_ID.put(report.id(), out);
-                        EnumCodec.CLIENT_STATUS.put(report.client(), out);
-                        EnumCodec.HEALTH.put(report.health(), out);
-                        HistoryCodecs.TASKS.put(report.tasks(), out);
-                    },
-                    in -> new Report(
-                            BasicCodecs.ALLOCATION_ID.take(in),
-                            EnumCodec.CLIENT_STATUS.take(in),
-                            EnumCodec.HEALTH.take(in),
-                            HistoryCodecs.TASKS.take(in)))
-            .rows();
-
-    private static final ValueCodec<List<ReportAllocations>> NODE_REPORTS = ValueCodec.<ReportAllocations>of(
-                    (report, out) -> {
-                        out.text(report.nodeId());
-                        REPORTS.put(report.reports(), out);
-                    },
-                    in -> new ReportAllocations(in.text(), REPORTS.take(in)))
-            .rows();
-
-    public static final CommandFormat<ReportNodes> REPORT_NODES = rare(
-            20,
-            ReportNodes.class,
-            (command, out) -> NODE_REPORTS.put(command.reports(), out),
-            in -> new ReportNodes(NODE_REPORTS.take(in)));
 
     public static final CommandFormat<MarkVersion> MARK_VERSION = rare(
             21,
@@ -517,45 +483,6 @@ public final class CommandFormats {
             (command, out) -> out.text(command.nodeId()),
             in -> new Command.PurgeNode(in.text()));
 
-    private static final ValueCodec<Command.ReportWithMessages> MESSAGES = ValueCodec.of(
-            (command, out) -> {
-                REPORTS.put(
-                        command.reports().reports(), out.text(command.reports().nodeId()));
-                BasicCodecs.TEXTS.put(command.messages(), out);
-            },
-            in -> new Command.ReportWithMessages(
-                    new ReportAllocations(in.text(), REPORTS.take(in)), BasicCodecs.TEXTS.take(in)));
-
-    public static final CommandFormat<Command.ReportWithMessages> REPORT_WITH_MESSAGES =
-            rare(60, Command.ReportWithMessages.class, MESSAGES::put, MESSAGES::take);
-
-    private static final ValueCodec<List<ReportWithStates.States>> STATES = ValueCodec.<ReportWithStates.States>of(
-                    (states, out) -> {
-                        BasicCodecs.ALLOCATION_ID.put(states.id(), out);
-                        PlacementCodecs.TASK_STATES.put(states.packed(), out);
-                    },
-                    in -> new ReportWithStates.States(
-                            BasicCodecs.ALLOCATION_ID.take(in), PlacementCodecs.TASK_STATES.take(in)))
-            .rows();
-
-    private static final ValueCodec<ReportWithStates> WITH_STATES = ValueCodec.of(
-            (command, out) -> {
-                MESSAGES.put(command.reported(), out);
-                STATES.put(command.states(), out);
-            },
-            in -> new ReportWithStates(MESSAGES.take(in), STATES.take(in)));
-
-    private static final ValueCodec<List<ReportWithStates>> NODES_WITH_STATES = WITH_STATES.rows();
-
-    public static final CommandFormat<ReportWithStates> REPORT_WITH_STATES =
-            rare(90, ReportWithStates.class, WITH_STATES::put, WITH_STATES::take);
-
-    public static final CommandFormat<Command.ReportNodesWithStates> REPORT_NODES_WITH_STATES = rare(
-            91,
-            Command.ReportNodesWithStates.class,
-            (command, out) -> NODES_WITH_STATES.put(command.reports(), out),
-            in -> new Command.ReportNodesWithStates(NODES_WITH_STATES.take(in)));
-
     public static final CommandFormat<Command.HoldJob> HOLD_JOB =
             rare(61, Command.HoldJob.class, WorkCodecs.HOLD::put, WorkCodecs.HOLD::take);
 
@@ -584,14 +511,20 @@ public final class CommandFormats {
                     out.text(command.nodeId()).text(command.session()).var(command.seenIndex())),
             in -> new Command.OpenSession(in.text(), in.text(), in.var(), SESSION_IDS.take(in)));
 
-    public static final CommandFormat<Command.SyncSession> SYNC_SESSION = rare(
-            81,
-            Command.SyncSession.class,
-            (command, out) -> {
-                MESSAGES.put(command.reported(), out.text(command.session()).var(command.seenIndex()));
-                SESSION_IDS.put(command.claimed(), out);
-            },
-            in -> new Command.SyncSession(in.text(), in.var(), MESSAGES.take(in), SESSION_IDS.take(in)));
+    public static final CommandFormat<Command.Report> REPORT = format(Command.Report.class, ReportCodec::encode);
+
+    public static final CommandFormat<Command.SyncSession> SYNC_SESSION =
+            format(Command.SyncSession.class, ReportCodec::encodeSync);
+
+    static {
+        read(ReportCodec.REPORT_CODE, ReportCodec.REPORT::take);
+        read(ReportCodec.SYNC_CODE, ReportCodec.SYNC::take);
+        read(OldReportForms.NODES_CODE, OldReportForms::takeNodes);
+        read(OldReportForms.WITH_MESSAGES_CODE, OldReportForms::takeWithMessages);
+        read(OldReportForms.WITH_STATES_CODE, OldReportForms::takeWithStates);
+        read(OldReportForms.NODES_WITH_STATES_CODE, OldReportForms::takeNodesWithStates);
+        read(OldReportForms.SYNC_CODE, OldReportForms::takeSync);
+    }
 
     private CommandFormats() {}
 

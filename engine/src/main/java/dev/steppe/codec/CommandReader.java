@@ -9,8 +9,6 @@ import dev.steppe.command.Command.FailDeployment;
 import dev.steppe.command.Command.MoveRollout;
 import dev.steppe.command.Command.RefreshStall;
 import dev.steppe.command.Command.RegisterNodes;
-import dev.steppe.command.Command.ReportAllocations;
-import dev.steppe.command.Command.ReportAllocations.Report;
 import dev.steppe.command.Command.SetNodeStatus;
 import dev.steppe.command.Command.StageJob;
 import dev.steppe.command.Command.StopJob;
@@ -26,7 +24,6 @@ import dev.steppe.command.sbe.RareCommandDecoder;
 import dev.steppe.command.sbe.RefreshStallDecoder;
 import dev.steppe.command.sbe.RegisterNodesDecoder;
 import dev.steppe.command.sbe.ReportAllocationsDecoder;
-import dev.steppe.command.sbe.ReportAllocationsDecoder.ReportsDecoder;
 import dev.steppe.command.sbe.SetNodeStatusDecoder;
 import dev.steppe.command.sbe.StageJobDecoder;
 import dev.steppe.command.sbe.StopJobDecoder;
@@ -35,14 +32,11 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.OnFailure;
 import dev.steppe.model.node.Node;
-import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
-import dev.steppe.model.placement.History;
 import dev.steppe.model.rollout.RolloutMembership;
 import dev.steppe.model.rollout.RolloutVerb;
 import dev.steppe.model.rollout.StatusReason;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import org.agrona.DirectBuffer;
 
@@ -59,7 +53,7 @@ final class CommandReader {
             case StopJobDecoder.TEMPLATE_ID -> stopJob(cursor, buffer, offset);
             case CreateEvaluationsDecoder.TEMPLATE_ID -> createEvaluations(cursor, buffer, offset);
             case ConcludeEvaluationsDecoder.TEMPLATE_ID -> concludeEvaluations(cursor, buffer, offset);
-            case ReportAllocationsDecoder.TEMPLATE_ID -> reportAllocations(cursor, buffer, offset);
+            case ReportAllocationsDecoder.TEMPLATE_ID -> OldReportForms.decode(cursor, buffer, offset);
             case FailDeploymentDecoder.TEMPLATE_ID -> failDeployment(cursor, buffer, offset);
             case RefreshStallDecoder.TEMPLATE_ID -> refreshStall(cursor, buffer, offset);
             case StageJobDecoder.TEMPLATE_ID -> stageJob(cursor, buffer, offset);
@@ -138,33 +132,6 @@ final class CommandReader {
         }
         cursor.end(message);
         return new ConcludeEvaluations(message.term(), conclusions);
-    }
-
-    private static Command reportAllocations(WireCursor cursor, DirectBuffer buffer, int offset) throws MalformedBytes {
-        ReportAllocationsDecoder message = new ReportAllocationsDecoder()
-                .wrapAndApplyHeader(buffer, offset, cursor.block(ReportAllocationsDecoder.BLOCK_LENGTH));
-        int rowCount = cursor.rows(message, ReportsDecoder.sbeBlockLength());
-        ReportsDecoder rows = message.reports();
-        List<Report> reports = new ArrayList<>(rowCount);
-        for (int i = 0; i < rowCount; i++) {
-            rows.next();
-            reports.add(new Report(
-                    new AllocationId(rows.term(), rows.sequence()),
-                    EnumCodec.CLIENT_STATUS.constant(rows.client()),
-                    EnumCodec.HEALTH.constant(rows.health())));
-        }
-        String nodeId = cursor.text(message);
-        List<History.Tasks> tasks =
-                cursor.value(message, HistoryCodecs.REPORTED, Collections.nCopies(rowCount, History.Tasks.UNHEARD));
-        cursor.end(message);
-        if (tasks.size() != rowCount) {
-            throw new MalformedBytes("tasks of " + tasks.size() + " allocations in " + rowCount + " reports");
-        }
-        for (int i = 0; i < rowCount; i++) {
-            Report report = reports.get(i);
-            reports.set(i, new Report(report.id(), report.client(), report.health(), tasks.get(i)));
-        }
-        return new ReportAllocations(nodeId, reports);
     }
 
     private static Command failDeployment(WireCursor cursor, DirectBuffer buffer, int offset) throws MalformedBytes {

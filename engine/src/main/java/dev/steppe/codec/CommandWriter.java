@@ -11,13 +11,13 @@ import dev.steppe.command.Command.FailDeployment;
 import dev.steppe.command.Command.MoveRollout;
 import dev.steppe.command.Command.RefreshStall;
 import dev.steppe.command.Command.RegisterNodes;
-import dev.steppe.command.Command.ReportAllocations;
-import dev.steppe.command.Command.ReportAllocations.Report;
 import dev.steppe.command.Command.SetNodeStatus;
 import dev.steppe.command.Command.StageJob;
 import dev.steppe.command.Command.StopJob;
 import dev.steppe.command.Command.SubmitJob;
 import dev.steppe.command.Command.SubmitJobs;
+import dev.steppe.command.NodeReport;
+import dev.steppe.command.ReportItem;
 import dev.steppe.command.sbe.ConcludeEvaluationsEncoder;
 import dev.steppe.command.sbe.ConcludeEvaluationsEncoder.ConclusionsEncoder;
 import dev.steppe.command.sbe.CreateEvaluationsEncoder;
@@ -171,15 +171,17 @@ final class CommandWriter {
         return message.limit();
     }
 
-    int reportAllocations(ReportAllocations command, MutableDirectBuffer buffer, int offset) {
+    /** The oldest of the {@link OldReportForms}. */
+    int reportAllocations(NodeReport command, MutableDirectBuffer buffer, int offset) {
         ReportAllocationsEncoder message = new ReportAllocationsEncoder().wrapAndApplyHeader(buffer, offset, header);
         ReportsEncoder rows =
-                message.reportsCount(WireCursor.rowCount(command.reports().size()));
+                message.reportsCount(WireCursor.rowCount(command.items().size()));
         boolean isUnheard = true;
-        List<History.Tasks> tasks = new ArrayList<>(command.reports().size());
-        for (Report report : command.reports()) {
-            tasks.add(report.tasks());
-            isUnheard &= report.tasks().equals(History.Tasks.UNHEARD);
+        List<History.Tasks> tasks = new ArrayList<>(command.items().size());
+        for (ReportItem report : command.items()) {
+            History.Tasks spelled = OldReportForms.spelledTasks(report);
+            tasks.add(spelled);
+            isUnheard &= spelled.equals(History.Tasks.UNHEARD);
             rows.next()
                     .term(report.id().term())
                     .sequence(report.id().sequence())

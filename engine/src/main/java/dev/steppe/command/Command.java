@@ -4,6 +4,9 @@ import dev.steppe.base.Internal;
 import dev.steppe.base.Required;
 import dev.steppe.model.config.NodePool;
 import dev.steppe.model.config.SchedulerConfig;
+import dev.steppe.model.field.Field;
+import dev.steppe.model.field.FieldSet;
+import dev.steppe.model.field.Fields;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Opaque;
@@ -13,13 +16,11 @@ import dev.steppe.model.node.DrainSpec;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
-import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.History;
-import dev.steppe.model.placement.PackedTaskStates;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Waiting;
 import dev.steppe.model.retention.Cutoffs;
@@ -202,72 +203,56 @@ public sealed interface Command {
         }
     }
 
-    /** What the client of a node reports about its allocations; allocations that are not on this node are skipped. */
-    record ReportAllocations(String nodeId, List<Report> reports) implements OfClient {
+    /**
+     * What the clients of nodes report, in this order.
+     *
+     * @param isBatch whether the leader has collected requests, so that they cost one entry. A request has one node.
+     */
+    record Report(List<NodeReport> nodes, boolean isBatch, Fields fields) implements OfClient {
+        /** The fields of this command and of {@link SyncSession}. */
+        public static final FieldSet FIELDS = new FieldSet("a report");
+
         /** Takes an ordered copy. */
-        public ReportAllocations {
-            Required.value("ReportAllocations.nodeId", nodeId);
-            reports = Required.list("ReportAllocations.reports", reports);
+        public Report {
+            nodes = Required.list("Report.nodes", nodes);
+            Required.value("Report.fields", fields);
+            if (!isBatch && nodes.size() != 1) {
+                throw new IllegalArgumentException("a request reports for one node, not for " + nodes.size());
+            }
         }
 
-        /**
-         * Client status and health of one allocation; the statuses LOST and UNKNOWN are ignored.
-         *
-         * <p>An {@link #ending()} is spelled as a negative {@code tasks.runningSinceMs}, which an allocation that has
-         * ended does not need. So servers of every release decode the report, and act on its client status alone if
-         * they know no outcomes.
-         */
-        public record Report(
-                AllocationId id, Allocation.ClientStatus client, Allocation.Health health, History.Tasks tasks) {
-            /** Spelled -1, -2 and -3; may only grow at the end. */
-            private static final List<Allocation.Outcome> ENDINGS =
-                    List.of(Allocation.Outcome.TIMED_OUT, Allocation.Outcome.STOPPED, Allocation.Outcome.LOST);
-
-            /** Refuses null. */
-            public Report {
-                Required.value("Report.id", id);
-                Required.value("Report.client", client);
-                Required.value("Report.health", health);
-                Required.value("Report.tasks", tasks);
-            }
-
-            /** Without the state of tasks. */
-            public Report(AllocationId id, Allocation.ClientStatus client, Allocation.Health health) {
-                this(id, client, health, History.Tasks.UNHEARD);
-            }
-
-            /** The allocation has ended with this outcome. */
-            public static Report ended(AllocationId id, Allocation.Outcome outcome) {
-                Allocation.ClientStatus client = outcome == Allocation.Outcome.SUCCEEDED
-                        ? Allocation.ClientStatus.COMPLETE
-                        : Allocation.ClientStatus.FAILED;
-                return new Report(id, client, Allocation.Health.UNKNOWN).withEnding(outcome);
-            }
-
-            /** This report of an end, with {@code outcome} if that is an {@link #ending()}. */
-            public Report withEnding(Allocation.@Nullable Outcome outcome) {
-                int position = outcome == null ? -1 : ENDINGS.indexOf(outcome);
-                return position < 0
-                        ? this
-                        : new Report(
-                                id, client, health, new History.Tasks(tasks.finishedAtMs(), false, -1L - position));
-            }
-
-            /** TIMED_OUT, STOPPED or LOST; null if the client status says everything. */
-            public Allocation.@Nullable Outcome ending() {
-                long position = -1 - tasks.runningSinceMs();
-                return client.isTerminal() && position >= 0 && position < ENDINGS.size()
-                        ? ENDINGS.get((int) position)
-                        : null;
-            }
+        /** The collected requests of these nodes. */
+        public static Report batch(List<NodeReport> nodes) {
+            return new Report(nodes, true, Fields.NONE);
         }
-    }
 
-    /** What the clients of several nodes report, in this order. The leader collects it, so that it costs one entry. */
-    record ReportNodes(List<ReportAllocations> reports) implements Command {
-        /** Takes an ordered copy. */
-        public ReportNodes {
-            reports = Required.list("ReportNodes.reports", reports);
+        /** The request of one node. */
+        public static Report of(NodeReport report) {
+            return new Report(List.of(report), false, Fields.NONE);
+        }
+
+        /** The request of one node. */
+        public static Report of(String nodeId, List<ReportItem> items) {
+            return of(new NodeReport(nodeId, items));
+        }
+
+        /** Whether any item has this field of {@link ReportItem}. */
+        public boolean has(Field<?> field) {
+            for (int i = 0; i < nodes.size(); i++) {
+                if (nodes.get(i).has(field)) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        /** The first field of the command or an item that a region at {@code level} does not accept, or null. */
+        public @Nullable Field<?> firstAbove(int level) {
+            Field<?> field = fields.firstAbove(level);
+            for (int i = 0; field == null && i < nodes.size(); i++) {
+                field = nodes.get(i).firstAbove(level);
+            }
+            return field;
         }
     }
 
@@ -805,53 +790,6 @@ public sealed interface Command {
         }
     }
 
-    /** Reports with a message each, in the same order; an empty message keeps the one before. */
-    @Internal
-    record ReportWithMessages(ReportAllocations reports, List<String> messages) implements OfClient {
-        /** The longest message. */
-        public static final int MESSAGE_MAX_CHARS = 4_096;
-    }
-
-    /**
-     * The task states of a node's allocations, and then its reports, so that nobody sees a status ahead of its tasks.
-     * Allocations that are not on this node are skipped.
-     */
-    @Internal
-    record ReportWithStates(ReportWithMessages reported, List<States> states) implements OfClient {
-        /** Takes an ordered copy. */
-        public ReportWithStates {
-            Required.value("ReportWithStates.reported", reported);
-            states = Required.list("ReportWithStates.states", states);
-        }
-
-        /** Without messages. */
-        public static ReportWithStates of(ReportAllocations reports, List<States> states) {
-            return new ReportWithStates(new ReportWithMessages(reports, List.of()), states);
-        }
-
-        public ReportAllocations reports() {
-            return reported.reports();
-        }
-
-        /** Whether it has states and no report. These tell nothing about the node, which need not even exist. */
-        public boolean hasOnlyStates() {
-            return !states.isEmpty() && reports().reports().isEmpty();
-        }
-
-        /** The states of one allocation; {@link PackedTaskStates#NONE} deletes them. */
-        @Internal
-        public record States(AllocationId id, PackedTaskStates packed) {}
-    }
-
-    /** Like {@link ReportNodes}, if any of the nodes has sent task states. */
-    @Internal
-    record ReportNodesWithStates(List<ReportWithStates> reports) implements Command {
-        /** Takes an ordered copy. */
-        public ReportNodesWithStates {
-            reports = Required.list("ReportNodesWithStates.reports", reports);
-        }
-    }
-
     /**
      * Opens a worker's session, unless another was opened after {@code seenIndex}. The node's started allocations that
      * are not {@code kept} are lost.
@@ -861,8 +799,15 @@ public sealed interface Command {
 
     /** What the worker of an open session reports and claims; it has seen the state at {@code seenIndex}. */
     @Internal
-    record SyncSession(String session, long seenIndex, ReportWithMessages reported, List<AllocationId> claimed)
-            implements OfOperator {}
+    record SyncSession(String session, long seenIndex, NodeReport reported, List<AllocationId> claimed, Fields fields)
+            implements OfOperator {
+        public static final FieldSet FIELDS = Report.FIELDS;
+
+        /** Without optional fields. */
+        public SyncSession(String session, long seenIndex, NodeReport reported, List<AllocationId> claimed) {
+            this(session, seenIndex, reported, claimed, Fields.NONE);
+        }
+    }
 
     /** Keeps a job from starting allocations, or lets it again. */
     @Internal

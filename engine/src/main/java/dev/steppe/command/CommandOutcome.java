@@ -18,7 +18,7 @@ public sealed interface CommandOutcome {
     }
 
     /**
-     * The reports of {@link Command.ReportNodes} were applied.
+     * A {@linkplain Command.Report#batch batch of reports} was applied.
      *
      * @param unknownNodeIds nodes that do not exist, and whose reports were skipped
      */

@@ -153,38 +153,6 @@ public final class CommandRules {
         return refusal != null ? refusal : name("job id", command.job().id());
     }
 
-    static @Nullable Refusal report(Command.ReportAllocations command, ValidationContext context) {
-        Refusal refusal = name("node id", command.nodeId());
-        return refusal != null ? refusal : rows("allocations", command.reports().size());
-    }
-
-    static @Nullable Refusal reportWithMessages(Command.ReportWithMessages command, ValidationContext context) {
-        int limit = Command.ReportWithMessages.MESSAGE_MAX_CHARS;
-        for (String message : command.messages()) {
-            if (message.length() > limit) {
-                return Refusal.of(RefusalCode.NAME_TOO_LONG, "message", message.length(), limit);
-            }
-        }
-        return report(command.reports(), context);
-    }
-
-    /** Apply stores the states unread, and a few compact bytes can stand for a long text. */
-    static @Nullable Refusal reportWithStates(Command.ReportWithStates command, ValidationContext context) {
-        Refusal refusal = rows("allocations", command.states().size());
-        for (int i = 0; refusal == null && i < command.states().size(); i++) {
-            Command.ReportWithStates.States states = command.states().get(i);
-            int jsonBytes = states.packed().isNone() ? 0 : states.packed().jsonBytes();
-            if (jsonBytes < 0 || jsonBytes > TaskStateKeys.VALUE_MAX_BYTES) {
-                String fault = jsonBytes < 0
-                        ? " are malformed; send them as JSON"
-                        : " have " + jsonBytes + " bytes as JSON; they may have at most "
-                                + TaskStateKeys.VALUE_MAX_BYTES;
-                refusal = Refusal.of(RefusalCode.COMMAND_UNREADABLE, "the task states of " + states.id() + fault);
-            }
-        }
-        return refusal != null ? refusal : reportWithMessages(command.reported(), context);
-    }
-
     static @Nullable Refusal marks(Command.MarkAllocations command, ValidationContext context) {
         Refusal refusal = rows("allocations", command.ids().size());
         return refusal != null
@@ -299,11 +267,11 @@ public final class CommandRules {
         return ids.size() == 1 ? Refusal.of(ofOne, ids.get(0)) : Refusal.of(ofSeveral, ids.get(0), ids.size() - 1);
     }
 
-    private static @Nullable Refusal rows(String rows, int rowCount) {
+    static @Nullable Refusal rows(String rows, int rowCount) {
         return rowCount > ROWS_MAX ? Refusal.of(RefusalCode.TOO_MANY_ROWS, rowCount, rows, ROWS_MAX) : null;
     }
 
-    private static @Nullable Refusal name(String kind, String name) {
+    static @Nullable Refusal name(String kind, String name) {
         return name.length() > NAME_MAX_CHARS
                 ? Refusal.of(RefusalCode.NAME_TOO_LONG, kind, name.length(), NAME_MAX_CHARS)
                 : null;

@@ -139,12 +139,10 @@ public final class CommandTable {
             row(CommandFormats.CONCLUDE_EVALUATIONS, Role.LEADER).appliedBy(EvaluationCommands::conclude),
             row(CommandFormats.COMMIT_PLANS, Role.LEADER)
                     .appliedWith((handlers, entry, command) -> handlers.plans.commit(entry, command)),
-            row(CommandFormats.REPORT_ALLOCATIONS, Role.NODE)
-                    .validatedBy(CommandRules::report)
-                    .scopedBy((command, scope) -> scope.checkNode(command.nodeId()))
-                    .appliedBy(ReportCommands::report),
-            row(CommandFormats.REPORT_NODES, Role.LEADER)
-                    .since(ApplyRule.REPORTS_SHARE_ENTRIES, "take reports of several nodes")
+            row(CommandFormats.REPORT, Role.NODE)
+                    .withFields(Command.Report::firstAbove)
+                    .validatedBy(ReportRules::report)
+                    .scopedBy(ReportRules::ownNode)
                     .appliedBy(ReportCommands::report),
             row(CommandFormats.MARK_ALLOCATIONS, Role.OPERATOR)
                     .since(
@@ -153,29 +151,14 @@ public final class CommandTable {
                             command -> command.transition().noShutdownDelay())
                     .validatedBy(CommandRules::marks)
                     .appliedBy(ReportCommands::mark),
-            row(CommandFormats.REPORT_WITH_MESSAGES, Role.NODE)
-                    .since(ApplyRule.ADOPTS_AND_MOVES, "keep the messages of reports")
-                    .validatedBy(CommandRules::reportWithMessages)
-                    .scopedBy((command, scope) ->
-                            scope.checkNode(command.reports().nodeId()))
-                    .appliedBy(ReportCommands::report),
-            row(CommandFormats.REPORT_WITH_STATES, Role.NODE)
-                    .since(ApplyRule.TASK_STATES_ARE_A_COLUMN, ReportCommands.STATES_ACTION)
-                    .validatedBy(CommandRules::reportWithStates)
-                    .scopedBy((command, scope) ->
-                            scope.checkNode(command.reports().nodeId()))
-                    .appliedBy(ReportCommands::report),
-            row(CommandFormats.REPORT_NODES_WITH_STATES, Role.LEADER)
-                    .since(ApplyRule.TASK_STATES_ARE_A_COLUMN, ReportCommands.STATES_ACTION)
-                    .appliedBy(ReportCommands::report),
             row(CommandFormats.OPEN_SESSION, Role.OPERATOR)
                     .since(ApplyRule.WORKERS_HAVE_SESSIONS, "serve workers")
                     .appliedBy((entry, command) ->
                             SessionCommands.open(entry, command, reports -> ReportCommands.report(entry, reports))),
             row(CommandFormats.SYNC_SESSION, Role.OPERATOR)
                     .since(ApplyRule.WORKERS_HAVE_SESSIONS, "serve workers")
-                    .validatedBy((command, context) ->
-                            CommandRules.report(command.reported().reports(), context))
+                    .withFields((command, level) -> command.reported().firstAbove(level))
+                    .validatedBy(ReportRules::sync)
                     .appliedBy((entry, command) ->
                             SessionCommands.sync(entry, command, reports -> ReportCommands.report(entry, reports))),
             row(CommandFormats.CHANGE_MOVES, Role.OPERATOR)

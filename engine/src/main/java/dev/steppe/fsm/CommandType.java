@@ -7,6 +7,7 @@ import dev.steppe.command.Role;
 import dev.steppe.model.acl.Capability;
 import dev.steppe.model.acl.Rights;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.field.Field;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.state.StateView;
@@ -34,12 +35,19 @@ public final class CommandType<C extends Command> {
         CommandOutcome apply(CommandHandlers handlers, EntryTx entry, C command);
     }
 
+    /** Returns the first field of a command that a region at {@code level} does not accept, or null. */
+    interface FieldLevels<C> {
+        @Nullable
+        Field<?> firstAbove(C command, int level);
+    }
+
     /** The commands for which {@code needsRule} holds cannot be decoded by the builds before {@code rule}. */
     private record Level<C>(ApplyRule rule, String action, Predicate<C> needsRule) {}
 
     private final Class<C> type;
     private final Role role;
     private final @Nullable Level<C> level;
+    private final FieldLevels<C> fields;
     private final Check<C, ValidationContext> validation;
     private final Check<C, NodeScope> nodeScope;
     private final Grant<C> grant;
@@ -49,6 +57,7 @@ public final class CommandType<C extends Command> {
         type = builder.format.type();
         role = builder.role;
         level = builder.level;
+        fields = builder.fields;
         validation = builder.validation;
         nodeScope = builder.nodeScope;
         grant = builder.grant;
@@ -71,11 +80,13 @@ public final class CommandType<C extends Command> {
 
     /** Why the log of a region at {@code regionLevel} may not have the command; null if it may. */
     public @Nullable Refusal checkLevel(Command command, int regionLevel) {
-        return level == null
-                        || level.rule().holdsAt(regionLevel)
-                        || !level.needsRule().test(type.cast(command))
-                ? null
-                : Refusal.of(RefusalCode.LEVEL_TOO_LOW, level.action());
+        if (level != null
+                && !level.rule().holdsAt(regionLevel)
+                && level.needsRule().test(type.cast(command))) {
+            return Refusal.of(RefusalCode.LEVEL_TOO_LOW, level.action());
+        }
+        Field<?> field = fields.firstAbove(type.cast(command), regionLevel);
+        return field == null ? null : Refusal.of(RefusalCode.LEVEL_TOO_LOW, field.action());
     }
 
     /** Why the leader does not propose the command; null if it does. */
@@ -105,6 +116,7 @@ public final class CommandType<C extends Command> {
         private final CommandFormat<C> format;
         private final Role role;
         private @Nullable Level<C> level;
+        private FieldLevels<C> fields = (command, regionLevel) -> null;
         private Check<C, ValidationContext> validation = (command, context) -> null;
         private Check<C, NodeScope> nodeScope = (command, scope) -> scope.forbidden();
         private Grant<C> grant = (command, rights, view) -> false;
@@ -121,6 +133,12 @@ public final class CommandType<C extends Command> {
 
         Builder<C> since(ApplyRule rule, String action, Predicate<C> needsRule) {
             level = new Level<>(rule, action, needsRule);
+            return this;
+        }
+
+        /** Refuses a command below the level of any of its optional fields. */
+        Builder<C> withFields(FieldLevels<C> levels) {
+            fields = levels;
             return this;
         }
 

@@ -4,6 +4,8 @@ import dev.steppe.command.Command;
 import dev.steppe.command.Command.CommitPlans.Numbered;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.command.CommandOutcome.PlanOutcome;
+import dev.steppe.command.NodeReport;
+import dev.steppe.command.ReportItem;
 import dev.steppe.feasible.PluginChecks;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
@@ -182,14 +184,8 @@ public final class ReplayAudit {
     private void onReaction(Command command) {
         if (command instanceof Command.WithKeyValues combined) {
             onReaction(combined.command());
-        } else if (command instanceof Command.ReportNodes nodes) {
-            nodes.reports().forEach(this::onReport);
-        } else if (command instanceof Command.ReportNodesWithStates nodes) {
-            nodes.reports().forEach(this::onReaction);
-        } else if (command instanceof Command.ReportWithStates report) {
-            onReport(report.reports());
-        } else if (command instanceof Command.ReportAllocations report) {
-            onReport(report);
+        } else if (command instanceof Command.Report report) {
+            report.nodes().forEach(this::onReport);
         } else if (command instanceof Command.ConcludeEvaluations conclude) {
             for (Command.ConcludeEvaluations.Conclusion conclusion : conclude.conclusions()) {
                 confirm(conclusion.evalId(), doubt -> doubt.isConfirmedBy(conclusion));
@@ -197,9 +193,9 @@ public final class ReplayAudit {
         }
     }
 
-    private void onReport(Command.ReportAllocations command) {
-        for (Command.ReportAllocations.Report report : command.reports()) {
-            Doubt doubt = refused.get(report.id());
+    private void onReport(NodeReport command) {
+        for (ReportItem report : command.items()) {
+            Doubt doubt = report.hasStatus() ? refused.get(report.id()) : null;
             if (provenLoss == null && doubt != null && doubt.pairing().nodeId().equals(command.nodeId())) {
                 provenLoss = doubt.describe() + ", but the node has reported that allocation, " + report.id();
             }

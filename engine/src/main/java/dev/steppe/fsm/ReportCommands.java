@@ -1,7 +1,10 @@
 package dev.steppe.fsm;
 
+import dev.steppe.codec.OldReportForms;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.command.NodeReport;
+import dev.steppe.command.ReportItem;
 import dev.steppe.feasible.PlacementConstraints;
 import dev.steppe.keyvalue.Tables;
 import dev.steppe.model.config.ApplyRule;
@@ -21,6 +24,7 @@ import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.placement.History;
+import dev.steppe.model.placement.PackedTaskStates;
 import dev.steppe.model.placement.StopCause;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.state.AllocationCursor;
@@ -46,9 +50,6 @@ import org.jspecify.annotations.Nullable;
  * removed and has registered again, only its end is recorded. The end of an outdated allocation also evaluates the job.
  */
 final class ReportCommands {
-    /** What a region below level 4 cannot do. */
-    static final String STATES_ACTION = "take task states with reports";
-
     private final EntryTx entry;
     private final DeploymentDeltas deltas = new DeploymentDeltas();
     private final TreeMap<JobKey, Trigger> triggers = new TreeMap<>();
@@ -57,78 +58,60 @@ final class ReportCommands {
         this.entry = entry;
     }
 
-    static CommandOutcome report(EntryTx entry, Command.ReportAllocations command) {
-        NodeRow node = entry.state().node(command.nodeId());
-        if (node == null) {
-            return entry.refused(RefusalCode.NODE_NOT_FOUND, command.nodeId());
-        }
-        ReportCommands reports = new ReportCommands(entry);
-        reports.apply(command, node);
-        reports.deltas.flush(entry);
-        reports.createEvaluation();
-        return entry.done();
-    }
-
-    static CommandOutcome report(EntryTx entry, Command.ReportWithMessages command) {
-        storeMessages(entry, command);
-        return report(entry, command.reports());
-    }
-
-    static CommandOutcome report(EntryTx entry, Command.ReportWithStates command) {
-        CommandOutcome outcome = report(entry, new Command.ReportNodesWithStates(List.of(command)));
-        if (!(outcome instanceof CommandOutcome.NodesReported reported)) {
-            return outcome;
-        }
-        return reported.unknownNodeIds().isEmpty()
-                ? entry.done()
-                : entry.refused(RefusalCode.NODE_NOT_FOUND, command.reports().nodeId());
-    }
-
-    static CommandOutcome report(EntryTx entry, Command.ReportNodesWithStates command) {
-        if (!entry.state().follows(ApplyRule.TASK_STATES_ARE_A_COLUMN)) {
-            return entry.refused(RefusalCode.LEVEL_TOO_LOW, STATES_ACTION);
+    static CommandOutcome report(EntryTx entry, Command.Report command) {
+        if (!entry.state().follows(ApplyRule.TASK_STATES_ARE_A_COLUMN) && needsLevel4(command)) {
+            return entry.refused(RefusalCode.LEVEL_TOO_LOW, ReportItem.TASK_STATES.action());
         }
         ReportCommands reports = new ReportCommands(entry);
         Set<String> unknownNodeIds = new HashSet<>(); // never iterated here
-        for (Command.ReportWithStates report : command.reports()) {
-            NodeRow node = entry.state().node(report.reports().nodeId());
-            if (report.hasOnlyStates()) {
+        for (NodeReport report : command.nodes()) {
+            NodeRow node = entry.state().node(report.nodeId());
+            if (node != null) {
                 storeStates(entry, report);
-            } else if (node == null) {
-                unknownNodeIds.add(report.reports().nodeId());
+                storeMessages(entry, report);
+                reports.apply(report, node);
+            } else if (report.hasOnlyStates()) {
+                storeStates(entry, report);
             } else {
-                storeStates(entry, report);
-                storeMessages(entry, report.reported());
-                reports.apply(report.reports(), node);
+                unknownNodeIds.add(report.nodeId());
             }
         }
         reports.deltas.flush(entry);
         reports.createEvaluation();
-        return new CommandOutcome.NodesReported(entry.index(), unknownNodeIds);
+        if (command.isBatch()) {
+            return new CommandOutcome.NodesReported(entry.index(), unknownNodeIds);
+        }
+        return unknownNodeIds.isEmpty()
+                ? entry.done()
+                : entry.refused(
+                        RefusalCode.NODE_NOT_FOUND, command.nodes().get(0).nodeId());
     }
 
-    private static void storeStates(EntryTx entry, Command.ReportWithStates command) {
-        for (int i = 0; i < command.states().size(); i++) {
-            Command.ReportWithStates.States states = command.states().get(i);
-            AllocationEdit row = entry.state().editAllocation(states.id());
-            if (row != null && row.nodeId().equals(command.reports().nodeId())) {
-                entry.state().putTaskStates(states.id(), states.packed(), entry.index());
+    /** A leader's entry can overtake the one that raises the level, if the log has declined that one. */
+    private static boolean needsLevel4(Command.Report command) {
+        return command.has(ReportItem.TASK_STATES) || (command.isBatch() && command.has(ReportItem.MESSAGE));
+    }
+
+    private static void storeStates(EntryTx entry, NodeReport report) {
+        for (int i = 0; i < report.items().size(); i++) {
+            ReportItem item = report.items().get(i);
+            PackedTaskStates states = item.taskStates();
+            AllocationEdit row = states == null ? null : entry.state().editAllocation(item.id());
+            if (states != null && row != null && row.nodeId().equals(report.nodeId())) {
+                entry.state().putTaskStates(item.id(), states, entry.index());
             }
         }
     }
 
     /** The message of an allocation that has ended stays, like its status. */
-    private static void storeMessages(EntryTx entry, Command.ReportWithMessages command) {
-        String nodeId = command.reports().nodeId();
-        List<Command.ReportAllocations.Report> reports = command.reports().reports();
-        int count = command.messages().isEmpty() || entry.state().node(nodeId) == null
-                ? 0
-                : Math.min(reports.size(), command.messages().size());
-        for (int i = 0; i < count; i++) {
-            AllocationCursor row = entry.state().cursorAt(reports.get(i).id());
-            String message = command.messages().get(i);
-            if (!message.isEmpty()
-                    && row != null
+    private static void storeMessages(EntryTx entry, NodeReport report) {
+        String nodeId = report.nodeId();
+        for (int i = 0; i < report.items().size(); i++) {
+            String message = report.items().get(i).message();
+            AllocationCursor row = message.isEmpty()
+                    ? null
+                    : entry.state().cursorAt(report.items().get(i).id());
+            if (row != null
                     && row.nodeId().equals(nodeId)
                     && !row.status().client().isTerminal()) {
                 storeMessage(entry, row.id(), message);
@@ -146,34 +129,18 @@ final class ReportCommands {
         }
     }
 
-    static CommandOutcome report(EntryTx entry, Command.ReportNodes command) {
-        ReportCommands reports = new ReportCommands(entry);
-        Set<String> unknownNodeIds = new HashSet<>(); // never iterated here
-        for (Command.ReportAllocations report : command.reports()) {
-            NodeRow node = entry.state().node(report.nodeId());
-            if (node == null) {
-                unknownNodeIds.add(report.nodeId());
-            } else {
-                reports.apply(report, node);
-            }
-        }
-        reports.deltas.flush(entry);
-        reports.createEvaluation();
-        return new CommandOutcome.NodesReported(entry.index(), unknownNodeIds);
-    }
-
-    private void apply(Command.ReportAllocations command, NodeRow node) {
-        for (Command.ReportAllocations.Report report : command.reports()) {
-            AllocationEdit row = entry.state().editAllocation(report.id());
-            boolean isForClients = report.client() != ClientStatus.LOST && report.client() != ClientStatus.UNKNOWN;
-            if (isForClients && row != null && row.nodeId().equals(command.nodeId()) && !isTooLate(row, report, node)) {
-                apply(row, report, node.status());
+    private void apply(NodeReport report, NodeRow node) {
+        for (ReportItem item : report.items()) {
+            boolean isForClients = item.client() != ClientStatus.LOST && item.client() != ClientStatus.UNKNOWN;
+            AllocationEdit row = isForClients ? entry.state().editAllocation(item.id()) : null;
+            if (row != null && row.nodeId().equals(report.nodeId()) && !isTooLate(row, item, node)) {
+                apply(row, item, node.status());
             }
         }
     }
 
     /** A node that was removed and has registered again awaits no earlier allocation, so only its end is recorded. */
-    private boolean isTooLate(AllocationCursor row, Command.ReportAllocations.Report report, NodeRow node) {
+    private boolean isTooLate(AllocationCursor row, ReportItem report, NodeRow node) {
         return row.isServerTerminal()
                 && node.createIndex() > row.createIndex()
                 && !report.client().isTerminal()
@@ -203,7 +170,7 @@ final class ReportCommands {
         });
     }
 
-    private void apply(AllocationEdit row, Command.ReportAllocations.Report report, NodeStatus nodeStatus) {
+    private void apply(AllocationEdit row, ReportItem report, NodeStatus nodeStatus) {
         Allocation.Status before = row.status();
         boolean wasLive = !row.isTerminal();
         Outcome ending = entry.state().follows(ApplyRule.ALLOCATIONS_HAVE_OUTCOMES) ? report.ending() : null;
@@ -221,9 +188,9 @@ final class ReportCommands {
         ClientStatus client = client(before.client(), isFailedAttempt ? ClientStatus.FAILED : report.client());
         Health health = health(row, client, report.health());
         History.Tasks tasks = ending == null
-                ? report.tasks()
+                ? OldReportForms.spelledTasks(report)
                 : new History.Tasks(report.tasks().finishedAtMs(), false, 0);
-        boolean hasTasks = !before.client().isTerminal() && !report.tasks().equals(History.Tasks.UNHEARD);
+        boolean hasTasks = !before.client().isTerminal() && (ending != null || !tasks.equals(History.Tasks.UNHEARD));
         boolean isSame = client == before.client() && health == before.health();
         if (isSame && (!hasTasks || tasks.equals(row.tasks()))) {
             return;

@@ -1,6 +1,7 @@
 package dev.steppe.gateway;
 
 import dev.steppe.command.Command;
+import dev.steppe.command.ReportItem;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.gateway.GatewayMessage.ChangeMembers;
@@ -95,7 +96,8 @@ final class OlderPeers {
         }
         Ask carried = request instanceof GatewayMessage.Envelope envelope ? envelope.request() : request;
         return carried instanceof GatewayMessage.Propose propose
-                && propose.command() instanceof Command.ReportWithStates;
+                && propose.command() instanceof Command.Report report
+                && report.has(ReportItem.TASK_STATES);
     }
 
     /** Whether the peer knows {@code WithEffect} and {@code ViaFollower}. */

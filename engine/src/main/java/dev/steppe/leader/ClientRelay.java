@@ -2,6 +2,7 @@ package dev.steppe.leader;
 
 import dev.steppe.access.Principal;
 import dev.steppe.command.Command;
+import dev.steppe.command.ReportItem;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
@@ -114,7 +115,8 @@ final class ClientRelay {
     private static boolean hasOlderForm(Ask request, Answer response) {
         return response instanceof Refused
                 && request instanceof GatewayMessage.Propose propose
-                && propose.command() instanceof Command.ReportWithStates;
+                && propose.command() instanceof Command.Report report
+                && report.has(ReportItem.TASK_STATES);
     }
 
     private static boolean isDeadEnd(Answer response) {

@@ -2,6 +2,7 @@ package dev.steppe.leader;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.command.NodeReport;
 import dev.steppe.fsm.CommandRules;
 import dev.steppe.leader.job.DependencyWatcher;
 import dev.steppe.leader.job.DeploymentWatcher;
@@ -183,7 +184,7 @@ final class LeaderTasks {
     }
 
     /** A report on the allocations of a node is about to be proposed. */
-    void beforeReport(Command.ReportAllocations report) {
+    void beforeReport(NodeReport report) {
         if (heartbeats != null) {
             heartbeats.beforeReport(report, nowMs, proposer);
         }

@@ -2,7 +2,8 @@ package dev.steppe.leader;
 
 import dev.steppe.access.Principal;
 import dev.steppe.command.Command;
-import dev.steppe.command.Command.ReportAllocations.Report;
+import dev.steppe.command.NodeReport;
+import dev.steppe.command.ReportItem;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
@@ -71,13 +72,8 @@ final class ReportCadence {
         boolean isOfClient = sender == Principal.Kind.NODE || sender == Principal.Kind.CLIENT;
         Command command =
                 isOfClient && request.message() instanceof GatewayMessage.Propose propose ? propose.command() : null;
-        if (command instanceof Command.ReportAllocations report) {
-            note(report.reports());
-        } else if (command instanceof Command.ReportWithStates report) {
-            note(report.reports().reports());
-            if (report.hasOnlyStates()) {
-                report.states().forEach(states -> noteTaskStates(states.id()));
-            }
+        if (command instanceof Command.Report report) {
+            report.nodes().forEach(this::note);
         } else if (command instanceof Command.WriteKeyValues states) {
             states.writes().forEach(write -> noteTaskStates(TaskStateKeys.allocationOf(write.key())));
         } else {
@@ -90,14 +86,17 @@ final class ReportCadence {
         return isHolding;
     }
 
-    private void note(List<Report> reports) {
-        allocationCount += reports.size();
-        for (int i = 0; i < reports.size(); i++) {
-            Report report = reports.get(i);
-            if (report.client() == ClientStatus.FAILED) {
+    private void note(NodeReport report) {
+        boolean hasOnlyStates = report.hasOnlyStates();
+        for (int i = 0; i < report.items().size(); i++) {
+            ReportItem item = report.items().get(i);
+            allocationCount += item.hasStatus() ? 1 : 0;
+            if (hasOnlyStates) {
+                noteTaskStates(item.id());
+            } else if (item.client() == ClientStatus.FAILED) {
                 isUrgent = true;
-            } else if (report.client().isTerminal()) {
-                ends.add(report.id());
+            } else if (item.client().isTerminal()) {
+                ends.add(item.id());
             }
         }
     }

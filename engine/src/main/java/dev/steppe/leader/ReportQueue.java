@@ -1,15 +1,14 @@
 package dev.steppe.leader;
 
 import dev.steppe.command.Command;
-import dev.steppe.command.Command.ReportAllocations;
-import dev.steppe.command.Command.ReportNodes;
-import dev.steppe.command.Command.ReportNodesWithStates;
-import dev.steppe.command.Command.ReportWithStates;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.command.CommandOutcome.NodesReported;
+import dev.steppe.command.NodeReport;
+import dev.steppe.command.ReportItem;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Refused;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.placement.PackedTaskStates;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import java.util.ArrayDeque;
@@ -38,7 +37,7 @@ final class ReportQueue {
     private long waitingBytes;
     private boolean isProposed;
 
-    private record Waiting(long requestId, ReportWithStates report, int sizeBytes, Consumer<Answer> onResponse) {}
+    private record Waiting(long requestId, NodeReport report, int sizeBytes, Consumer<Answer> onResponse) {}
 
     /** {@code bytesMax}: longest command with the reports of several nodes. */
     ReportQueue(Proposals proposals, LeaderTasks tasks, int bytesMax) {
@@ -57,32 +56,25 @@ final class ReportQueue {
     }
 
     /** Queues a report that was validated. */
-    void add(long requestId, ReportAllocations report, Consumer<Answer> onResponse) {
-        add(requestId, ReportWithStates.of(report, List.of()), onResponse);
-    }
-
-    /** The same with task states. */
-    void add(long requestId, ReportWithStates report, Consumer<Answer> onResponse) {
+    void add(long requestId, NodeReport report, Consumer<Answer> onResponse) {
         int sizeBytes = sizeBytes(report);
         waiting.addLast(new Waiting(requestId, report, sizeBytes, onResponse));
         waitingBytes += sizeBytes;
     }
 
     /** Whether the report is certainly short enough for an entry. */
-    boolean fits(ReportWithStates report) {
+    boolean fits(NodeReport report) {
         return sizeBytes(report) <= bytesMax;
     }
 
     /** An upper bound of the bytes in an entry. */
-    private static int sizeBytes(ReportWithStates report) {
-        List<String> messages = report.reported().messages();
-        int sizeBytes = ROW_BYTES * (1 + report.reports().reports().size())
-                + 3 * report.reports().nodeId().length();
-        for (int i = 0; i < messages.size(); i++) {
-            sizeBytes += 3 * (1 + messages.get(i).length());
-        }
-        for (int i = 0; i < report.states().size(); i++) {
-            sizeBytes += ROW_BYTES + report.states().get(i).packed().lengthBytes();
+    private static int sizeBytes(NodeReport report) {
+        int sizeBytes = ROW_BYTES + 3 * report.nodeId().length();
+        for (int i = 0; i < report.items().size(); i++) {
+            ReportItem item = report.items().get(i);
+            PackedTaskStates states = item.taskStates();
+            sizeBytes += item.hasStatus() ? ROW_BYTES + 3 * item.message().length() : 0;
+            sizeBytes += states == null ? 0 : ROW_BYTES + states.lengthBytes();
         }
         return sizeBytes;
     }
@@ -96,48 +88,49 @@ final class ReportQueue {
         int proposedCount = 0;
         while (!waiting.isEmpty() && !isProposed) {
             isProposed = ApplyRule.REPORTS_SHARE_ENTRIES.holdsAt(level);
-            List<Waiting> batch = next(isProposed ? bytesMax : 0);
+            List<Waiting> batch = next(level);
             proposedCount += batch.size();
             propose(batch);
         }
         return proposedCount;
     }
 
-    /** Removes the first report, and those after it that fit into {@code limitBytes} with it. */
-    private List<Waiting> next(int limitBytes) {
+    /** Removes the first report, and those after it that can share its entry. */
+    private List<Waiting> next(int level) {
         List<Waiting> batch = new ArrayList<>();
+        boolean isShared = mayShare(waiting.getFirst(), level);
         int sizeBytes = 0;
         do {
             sizeBytes += waiting.getFirst().sizeBytes();
             batch.add(waiting.removeFirst());
-        } while (!waiting.isEmpty() && sizeBytes + waiting.getFirst().sizeBytes() <= limitBytes);
+        } while (isShared
+                && !waiting.isEmpty()
+                && sizeBytes + waiting.getFirst().sizeBytes() <= bytesMax
+                && mayShare(waiting.getFirst(), level));
         waitingBytes -= sizeBytes;
         return batch;
     }
 
-    private void propose(List<Waiting> batch) {
-        List<ReportWithStates> reports = batch.stream().map(Waiting::report).toList();
-        for (ReportWithStates report : reports) {
-            tasks.beforeReport(report.reports());
-        }
-        proposals.propose(commandOf(reports), new BatchHandler(batch));
-        for (ReportWithStates report : reports) {
-            if (!report.hasOnlyStates()) { // A node that returns is awaited until it has reported a status.
-                tasks.afterReport(report.reports().nodeId());
-            }
-        }
+    /** Below level 4, no form of an entry has the messages of several nodes. */
+    private static boolean mayShare(Waiting waiter, int level) {
+        return ApplyRule.TASK_STATES_ARE_A_COLUMN.holdsAt(level)
+                || (ApplyRule.REPORTS_SHARE_ENTRIES.holdsAt(level)
+                        && !waiter.report().has(ReportItem.MESSAGE));
     }
 
-    /** The command of the lowest level that has everything. */
-    private static Command commandOf(List<ReportWithStates> reports) {
-        List<ReportAllocations> plain = new ArrayList<>(reports.size());
-        for (ReportWithStates report : reports) {
-            if (!report.states().isEmpty() || !report.reported().messages().isEmpty()) {
-                return reports.size() == 1 ? report : new ReportNodesWithStates(reports);
-            }
-            plain.add(report.reports());
+    private void propose(List<Waiting> batch) {
+        List<NodeReport> reports = batch.stream().map(Waiting::report).toList();
+        for (NodeReport report : reports) {
+            tasks.beforeReport(report);
         }
-        return plain.size() == 1 ? plain.get(0) : new ReportNodes(plain);
+        Command.Report command =
+                reports.size() == 1 ? Command.Report.of(reports.get(0)) : Command.Report.batch(reports);
+        proposals.propose(command, new BatchHandler(batch));
+        for (NodeReport report : reports) {
+            if (!report.hasOnlyStates()) { // A node that returns is awaited until it has reported a status.
+                tasks.afterReport(report.nodeId());
+            }
+        }
     }
 
     /** Answers the clients whose reports were in one entry. */
@@ -152,7 +145,7 @@ final class ReportQueue {
         public void applied(CommandOutcome outcome) {
             isProposed = false;
             for (Waiting waiter : batch) {
-                String nodeId = waiter.report().reports().nodeId();
+                String nodeId = waiter.report().nodeId();
                 boolean isUnknown = outcome instanceof NodesReported all
                         && all.unknownNodeIds().contains(nodeId)
                         && !waiter.report().hasOnlyStates();

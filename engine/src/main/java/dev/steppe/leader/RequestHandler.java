@@ -308,8 +308,9 @@ final class RequestHandler {
         Refusal refusal = CommandRules.levelOf(command, view, level);
         if (refusal == null) {
             // A report that came over a link has been decoded, and can be again.
-            boolean isSmallReport = command instanceof Command.ReportAllocations
-                    || (command instanceof Command.ReportWithStates report && reports.fits(report));
+            boolean isSmallReport = command instanceof Command.Report report
+                    && !report.isBatch()
+                    && reports.fits(report.nodes().get(0));
             refusal = sender.kind() != Principal.Kind.SERVER && isSmallReport
                     ? validator.violation(command, view, pendingRegistrations)
                     : validator.refusal(command, view, pendingRegistrations);
@@ -342,26 +343,22 @@ final class RequestHandler {
 
     /** Task states that a client has written as JSON become a report with compact states; other commands stay. */
     private Command translated(Command command, StateView view, int level) {
-        Command.ReportWithStates report = ApplyRule.TASK_STATES_ARE_A_COLUMN.holdsAt(level)
+        Command.Report report = ApplyRule.TASK_STATES_ARE_A_COLUMN.holdsAt(level)
                         && command instanceof Command.WriteKeyValues write
                         && TaskStateQueue.accepts(write)
                 ? TaskStateQueue.asReport(write, view)
                 : null;
-        return report != null && reports.fits(report) ? report : command;
+        return report != null && reports.fits(report.nodes().get(0)) ? report : command;
     }
 
     /** Proposes the command that was validated last, alone or with others of its kind. */
     private void enqueue(long requestId, Command command, int level, Consumer<Answer> onResponse) {
         if (command instanceof Command.RegisterNodes register) {
             register(requestId, register, onResponse);
-        } else if (command instanceof Command.ReportAllocations report) {
-            reports.add(requestId, report, onResponse);
-        } else if (command instanceof Command.ReportWithStates report) {
-            reports.add(requestId, report, onResponse);
-        } else if (command instanceof Command.ReportWithMessages report) {
-            proposeReport(requestId, command, report.reports(), level, onResponse);
+        } else if (command instanceof Command.Report report) {
+            reports.add(requestId, report.nodes().get(0), onResponse);
         } else if (command instanceof Command.SyncSession sync) {
-            proposeReport(requestId, command, sync.reported().reports(), level, onResponse);
+            proposeSync(requestId, sync, level, onResponse);
         } else if (command instanceof Command.WriteKeyValues write && TaskStateQueue.accepts(write)) {
             taskStates.add(requestId, write, onResponse);
         } else if (ApplyRule.DISPATCHES_SHARE_ENTRIES.holdsAt(level)
@@ -376,13 +373,12 @@ final class RequestHandler {
         }
     }
 
-    /** Proposes a command that contains {@code report}, after the plain reports that came before. */
-    private void proposeReport(
-            long requestId, Command command, Command.ReportAllocations report, int level, Consumer<Answer> onResponse) {
+    /** Proposes the call of a worker, after the reports that came before. */
+    private void proposeSync(long requestId, Command.SyncSession sync, int level, Consumer<Answer> onResponse) {
         reports.doWork(level);
-        tasks.beforeReport(report);
-        propose(requestId, command, onResponse);
-        tasks.afterReport(report.nodeId());
+        tasks.beforeReport(sync.reported());
+        propose(requestId, sync, onResponse);
+        tasks.afterReport(sync.reported().nodeId());
     }
 
     private boolean isKnown(String nodeId, StateView view) {

@@ -1,10 +1,10 @@
 package dev.steppe.leader;
 
 import dev.steppe.command.Command;
-import dev.steppe.command.Command.ReportWithStates;
 import dev.steppe.command.Command.WriteKeyValues;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.command.ReportItem;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.PackedTaskStates;
@@ -56,9 +56,9 @@ final class TaskStateQueue {
      * The writes of a command that this queue {@link #accepts} as a report with compact states; null unless they are
      * for allocations of one node that {@code view} has.
      */
-    static @Nullable ReportWithStates asReport(WriteKeyValues command, StateView view) {
+    static Command.@Nullable Report asReport(WriteKeyValues command, StateView view) {
         String nodeId = null;
-        List<ReportWithStates.States> states = new ArrayList<>();
+        List<ReportItem> states = new ArrayList<>();
         for (Write write : command.writes()) {
             AllocationId id = TaskStateKeys.allocationOf(write.key());
             AllocationCursor row = id == null ? null : view.cursorAt(id);
@@ -67,10 +67,10 @@ final class TaskStateQueue {
             }
             nodeId = row.nodeId();
             boolean isPut = write.kind() == WriteKeyValues.Kind.PUT;
-            states.add(new ReportWithStates.States(
+            states.add(ReportItem.ofTaskStates(
                     row.id(), isPut ? PackedTaskStates.ofJson(write.value()) : PackedTaskStates.NONE));
         }
-        return nodeId == null ? null : ReportWithStates.of(new Command.ReportAllocations(nodeId, List.of()), states);
+        return nodeId == null ? null : Command.Report.of(nodeId, states);
     }
 
     int waitingCount() {

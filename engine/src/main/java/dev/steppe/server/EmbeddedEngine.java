@@ -25,6 +25,7 @@ import dev.steppe.claim.QueueSettings;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.AdoptWork.Work;
 import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.command.ReportItem;
 import dev.steppe.fsm.TokenRules;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.MemberChange;
@@ -452,8 +453,7 @@ final class EmbeddedEngine implements Engine, Metered {
     @Override
     public CompletableFuture<EngineAnswer> report(String nodeId, List<AllocationReport> reports) {
         List<AllocationReport> all = Required.list("reports", reports);
-        Command.ReportWithMessages whole = Reports.withMessages(Required.value("nodeId", nodeId), all);
-        Command command = whole.messages().stream().allMatch(String::isEmpty) ? whole.reports() : whole;
+        Command command = Command.Report.of(Reports.of(Required.value("nodeId", nodeId), all));
         StateView newest = server.view();
         if (!sender.hasToken() && all.stream().allMatch(report -> nodeId.equals(nodeOf(report, newest)))) {
             return propose(command); // An allocation never changes its node, so any view that has it will do.
@@ -494,10 +494,9 @@ final class EmbeddedEngine implements Engine, Metered {
                 Capability.SET_ALLOC_HEALTH_DEPLOYMENT,
                 (row, view) -> row.isTerminal()
                         ? refused(RefusalCode.ALLOCATION_TERMINAL, allocation)
-                        : proposeChecked(new Command.ReportAllocations(
+                        : proposeChecked(Command.Report.of(
                                 row.nodeId(),
-                                List.of(new Command.ReportAllocations.Report(
-                                        allocation, row.status().client(), health))))));
+                                List.of(new ReportItem(allocation, row.status().client(), health))))));
     }
 
     @Override

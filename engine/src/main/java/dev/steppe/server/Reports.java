@@ -1,22 +1,21 @@
 package dev.steppe.server;
 
 import dev.steppe.api.AllocationReport;
-import dev.steppe.command.Command.ReportAllocations;
-import dev.steppe.command.Command.ReportAllocations.Report;
-import dev.steppe.command.Command.ReportWithMessages;
+import dev.steppe.command.NodeReport;
+import dev.steppe.command.ReportItem;
 import java.util.List;
 
-/** Translates the reports of an embedder into a command. */
+/** Translates the reports of an embedder into those of a command. */
 final class Reports {
     private Reports() {}
 
-    static ReportWithMessages withMessages(String nodeId, List<AllocationReport> reports) {
-        return new ReportWithMessages(
-                new ReportAllocations(nodeId, reports.stream().map(Reports::of).toList()),
-                reports.stream().map(AllocationReport::message).toList());
+    static NodeReport of(String nodeId, List<AllocationReport> reports) {
+        return new NodeReport(nodeId, reports.stream().map(Reports::itemOf).toList());
     }
 
-    private static Report of(AllocationReport report) {
-        return new Report(report.id(), report.client(), report.health()).withEnding(report.ending());
+    private static ReportItem itemOf(AllocationReport report) {
+        return new ReportItem(report.id(), report.client(), report.health())
+                .withEnding(report.ending())
+                .withMessage(report.message());
     }
 }

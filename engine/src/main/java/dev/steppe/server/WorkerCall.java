@@ -148,7 +148,7 @@ public final class WorkerCall {
         Command command = new Command.SyncSession(
                 request.session(),
                 request.index(),
-                Reports.withMessages(request.nodeId(), news.subList(from, end)),
+                Reports.of(request.nodeId(), news.subList(from, end)),
                 isLast ? difference.claimable() : List.of());
         return proposeInSession(
                 command,

@@ -2,9 +2,8 @@ package dev.steppe.worker;
 
 import dev.steppe.apply.ApplyTx;
 import dev.steppe.command.Command;
-import dev.steppe.command.Command.ReportAllocations;
-import dev.steppe.command.Command.ReportAllocations.Report;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.command.ReportItem;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.node.NodeRow;
@@ -16,9 +15,7 @@ import dev.steppe.model.placement.History;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.state.AllocationCursor;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 
@@ -33,7 +30,7 @@ public final class SessionCommands {
     /** Applies the reports of a node in the entry of the command. */
     @FunctionalInterface
     public interface Reporter {
-        CommandOutcome report(Command.ReportWithMessages reports);
+        CommandOutcome report(Command.Report reports);
     }
 
     private SessionCommands() {}
@@ -52,47 +49,38 @@ public final class SessionCommands {
             return entry.refused(RefusalCode.SESSION_NOT_OPEN, command.session(), nodeId);
         }
         Set<AllocationId> kept = new HashSet<>(command.kept()); // look-up only
-        List<Report> losses = NodeWork.startedOn(node, entry.state())
+        List<ReportItem> losses = NodeWork.startedOn(node, entry.state())
                 .filter(row -> !kept.contains(row.id()))
-                .map(row -> Report.ended(row.id(), Allocation.Outcome.LOST))
+                .map(row -> ReportItem.ended(row.id(), Allocation.Outcome.LOST).withMessage(FORGOTTEN))
                 .toList();
         if (losses.size() > entry.evaluationsLeft()) {
             return entry.refused(RefusalCode.TOO_MANY_NODES_CHANGE, 1, losses.size());
         }
         entry.state().putKeyValue(key, Opaque.of(command.session()), entry.index());
-        return report(reporter, nodeId, losses, Collections.nCopies(losses.size(), FORGOTTEN));
+        return reporter.report(Command.Report.of(nodeId, losses));
     }
 
     public static CommandOutcome sync(ApplyTx entry, Command.SyncSession command, Reporter reporter) {
-        String nodeId = command.reported().reports().nodeId();
+        String nodeId = command.reported().nodeId();
         NodeRow node = entry.state().node(nodeId);
         if (node == null || !WorkerSessions.isOpen(entry.state(), nodeId, command.session())) {
             return entry.refused(RefusalCode.SESSION_NOT_OPEN, command.session(), nodeId);
         }
-        List<Report> reports = new ArrayList<>();
-        List<String> messages = new ArrayList<>();
-        Iterator<String> givenMessages = command.reported().messages().iterator();
-        for (Report report : command.reported().reports().reports()) {
-            String message = givenMessages.hasNext() ? givenMessages.next() : "";
+        List<ReportItem> reports = new ArrayList<>();
+        for (ReportItem report : command.reported().items()) {
             AllocationCursor row = entry.state().cursorAt(report.id());
             // An end is final, but a late call must not undo a newer health.
             if (report.client().isTerminal() || (row != null && row.modifyIndex() <= command.seenIndex())) {
                 reports.add(report);
-                messages.add(message);
             }
         }
         History.Tasks started = new History.Tasks(0, false, Math.max(1, entry.nowMs()));
         for (AllocationId id : command.claimed()) {
             Allocation row = entry.state().allocation(id);
             if (row != null && NodeWork.awaitsStart(row, node)) {
-                reports.add(new Report(id, ClientStatus.RUNNING, Health.UNKNOWN, started));
+                reports.add(new ReportItem(id, ClientStatus.RUNNING, Health.UNKNOWN, started));
             }
         }
-        return report(reporter, nodeId, reports, messages);
-    }
-
-    private static CommandOutcome report(
-            Reporter reporter, String nodeId, List<Report> reports, List<String> messages) {
-        return reporter.report(new Command.ReportWithMessages(new ReportAllocations(nodeId, reports), messages));
+        return reporter.report(Command.Report.of(nodeId, reports));
     }
 }

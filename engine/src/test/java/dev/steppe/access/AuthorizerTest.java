@@ -52,9 +52,7 @@ final class AuthorizerTest {
             "ReadPredecessors",
             "ReadAllocationStates",
             "RegisterNodes",
-            "ReportAllocations",
-            "ReportWithMessages",
-            "ReportWithStates");
+            "Report");
     private static final Set<String> OF_JOB_OWNERS = Set.of(
             "Submit",
             "SubmitRollout",
@@ -185,9 +183,7 @@ final class AuthorizerTest {
 
         for (Object request : List.of(
                 new Command.RegisterNodes(List.of(unnamed)),
-                new Command.ReportAllocations("n1", List.of()),
-                new Command.ReportWithMessages(new Command.ReportAllocations("n1", List.of()), List.of()),
-                Command.ReportWithStates.of(new Command.ReportAllocations("n1", List.of()), List.of()),
+                Command.Report.of("n1", List.of()),
                 new GatewayMessage.Renew(1, List.of("other", "n1")),
                 new GatewayMessage.WatchServices(1, "n1", List.of()),
                 new GatewayMessage.WatchVariables(1, "n1", List.of()))) {

@@ -3,6 +3,7 @@ package dev.steppe.applier;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.steppe.command.Command;
+import dev.steppe.command.ReportItem;
 import dev.steppe.feasible.StartOrder;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.need.VolumeAsk;
@@ -128,8 +129,7 @@ final class CaseClients {
     }
 
     private void report(Allocation row, ClientStatus client) {
-        region.apply(new Command.ReportAllocations(
-                row.nodeId(),
-                List.of(new Command.ReportAllocations.Report(row.id(), client, Health.HEALTHY, STARTED))));
+        region.apply(
+                Command.Report.of(row.nodeId(), List.of(new ReportItem(row.id(), client, Health.HEALTHY, STARTED))));
     }
 }

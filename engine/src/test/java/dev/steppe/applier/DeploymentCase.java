@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.steppe.cases.CaseLine;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.command.ReportItem;
 import dev.steppe.leader.job.DeploymentWatcher;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -174,8 +175,7 @@ final class DeploymentCase {
                     && row.status().health() != health
                     && (group.isEmpty() || row.slot().group().equals(group));
             if (isRequested && left-- > 0) {
-                region.write(new Command.ReportAllocations(
-                        row.nodeId(), List.of(new Command.ReportAllocations.Report(row.id(), client, health))));
+                region.write(Command.Report.of(row.nodeId(), List.of(new ReportItem(row.id(), client, health))));
                 region.applyUpToPlans();
                 watcher.published(region.view(), region.nowMs(), region::write);
             }

@@ -3,7 +3,7 @@ package dev.steppe.applier;
 import dev.steppe.cases.CaseFile;
 import dev.steppe.cases.CaseLine;
 import dev.steppe.command.Command;
-import dev.steppe.command.Command.ReportAllocations.Report;
+import dev.steppe.command.ReportItem;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.node.DrainSpec;
 import dev.steppe.model.node.NodeRow;
@@ -105,8 +105,7 @@ final class DrainCasesTest {
         }
 
         private void report(Allocation row, ClientStatus client) {
-            region.append(
-                    new Command.ReportAllocations(row.nodeId(), List.of(new Report(row.id(), client, Health.HEALTHY))));
+            region.append(Command.Report.of(row.nodeId(), List.of(new ReportItem(row.id(), client, Health.HEALTHY))));
         }
 
         private List<AllocationId> firstOf(CaseLine line) {

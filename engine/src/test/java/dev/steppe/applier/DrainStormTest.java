@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.cases.CaseLine;
 import dev.steppe.command.Command;
-import dev.steppe.command.Command.ReportAllocations.Report;
+import dev.steppe.command.ReportItem;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.DrainSpec;
@@ -95,8 +95,7 @@ final class DrainStormTest {
         NodeRow node = region.view().node(row.nodeId());
         if (!row.status().client().isTerminal() && node != null && node.status() == NodeStatus.READY) {
             ClientStatus client = row.isServerTerminal() ? ClientStatus.COMPLETE : ClientStatus.RUNNING;
-            region.append(
-                    new Command.ReportAllocations(row.nodeId(), List.of(new Report(row.id(), client, Health.HEALTHY))));
+            region.append(Command.Report.of(row.nodeId(), List.of(new ReportItem(row.id(), client, Health.HEALTHY))));
         }
     }
 

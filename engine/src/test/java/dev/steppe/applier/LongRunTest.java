@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.command.Command;
-import dev.steppe.command.Command.ReportAllocations.Report;
+import dev.steppe.command.ReportItem;
 import dev.steppe.effort.ScaledTries;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -146,7 +146,7 @@ final class LongRunTest {
                 return;
             }
             StateView view = region.view();
-            List<Report> reports = new ArrayList<>();
+            List<ReportItem> reports = new ArrayList<>();
             for (Allocation allocation :
                     view.liveAllocationsOn(view.node(nodeId).ordinal())) {
                 JobVersion version = view.jobVersion(
@@ -155,12 +155,12 @@ final class LongRunTest {
                 boolean isCrashing = isBad && allocation.slot().ordinal() % 3 == 2;
                 Health health = isBad ? Health.UNHEALTHY : Health.HEALTHY;
                 if (allocation.status().health() != health) {
-                    reports.add(new Report(
+                    reports.add(new ReportItem(
                             allocation.id(), isCrashing ? ClientStatus.FAILED : ClientStatus.RUNNING, health));
                 }
             }
             if (!reports.isEmpty()) {
-                region.append(new Command.ReportAllocations(nodeId, reports));
+                region.append(Command.Report.of(nodeId, reports));
             }
         }
 

@@ -3,6 +3,7 @@ package dev.steppe.applier;
 import dev.steppe.cases.CaseFile;
 import dev.steppe.cases.CaseLine;
 import dev.steppe.command.Command;
+import dev.steppe.command.ReportItem;
 import dev.steppe.leader.node.HeartbeatConfig;
 import dev.steppe.leader.node.HeartbeatMonitor;
 import dev.steppe.model.job.JobKey;
@@ -76,12 +77,13 @@ final class NodeCasesTest {
         }
 
         private void report(String nodeId) {
-            List<Command.ReportAllocations.Report> reports =
-                    region.view().liveAllocationsOn(region.view().node(nodeId).ordinal()).stream()
-                            .map(row -> new Command.ReportAllocations.Report(
-                                    row.id(), ClientStatus.RUNNING, Health.HEALTHY))
-                            .toList();
-            region.write(new Command.ReportAllocations(nodeId, reports));
+            List<ReportItem> reports = region
+                    .view()
+                    .liveAllocationsOn(region.view().node(nodeId).ordinal())
+                    .stream()
+                    .map(row -> new ReportItem(row.id(), ClientStatus.RUNNING, Health.HEALTHY))
+                    .toList();
+            region.write(Command.Report.of(nodeId, reports));
             monitor.afterReport(nodeId, region.nowMs(), region::write);
         }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.command.Command;
+import dev.steppe.command.ReportItem;
 import dev.steppe.effort.Effort;
 import dev.steppe.effort.ScaledTries;
 import dev.steppe.model.job.Job;
@@ -185,9 +186,9 @@ final class PlacementInterleavingTest {
         for (int i = 0; i < 6; i++) {
             for (Allocation allocation : region.view().allocationsOfJob(JobKey.of("job" + i))) {
                 if (!allocation.isTerminal() && allocation.status().health() != Allocation.Health.HEALTHY) {
-                    region.append(new Command.ReportAllocations(
+                    region.append(Command.Report.of(
                             allocation.nodeId(),
-                            List.of(new Command.ReportAllocations.Report(
+                            List.of(new ReportItem(
                                     allocation.id(), Allocation.ClientStatus.RUNNING, Allocation.Health.HEALTHY))));
                 }
             }

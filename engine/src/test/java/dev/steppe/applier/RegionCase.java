@@ -2,6 +2,7 @@ package dev.steppe.applier;
 
 import dev.steppe.cases.CaseLine;
 import dev.steppe.command.Command;
+import dev.steppe.command.ReportItem;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.node.NodeRow;
@@ -140,10 +141,8 @@ final class RegionCase {
         if (word.equals("FAILS")) {
             for (Allocation row : region.view().allocationsOfJob(JobKey.of(line.word(1)))) {
                 if (!row.isTerminal() && row.nodeId().equals(line.word(2))) {
-                    region.writeFirst(new Command.ReportAllocations(
-                            row.nodeId(),
-                            List.of(new Command.ReportAllocations.Report(
-                                    row.id(), ClientStatus.FAILED, Health.UNHEALTHY))));
+                    region.writeFirst(Command.Report.of(
+                            row.nodeId(), List.of(new ReportItem(row.id(), ClientStatus.FAILED, Health.UNHEALTHY))));
                 }
             }
             return "";
@@ -213,9 +212,8 @@ final class RegionCase {
             for (Allocation row : region.view().allocationsOfJob(key)) {
                 if (!row.isTerminal()) {
                     Health health = line.has("good") ? Health.HEALTHY : Health.UNHEALTHY;
-                    region.writeFirst(new Command.ReportAllocations(
-                            row.nodeId(),
-                            List.of(new Command.ReportAllocations.Report(row.id(), ClientStatus.RUNNING, health))));
+                    region.writeFirst(Command.Report.of(
+                            row.nodeId(), List.of(new ReportItem(row.id(), ClientStatus.RUNNING, health))));
                 }
             }
         }

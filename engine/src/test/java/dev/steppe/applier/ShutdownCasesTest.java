@@ -3,6 +3,7 @@ package dev.steppe.applier;
 import dev.steppe.cases.CaseFile;
 import dev.steppe.cases.CaseLine;
 import dev.steppe.command.Command;
+import dev.steppe.command.ReportItem;
 import dev.steppe.feasible.StartOrder;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.JobKey;
@@ -134,9 +135,8 @@ final class ShutdownCasesTest {
 
         private void reportStatusOnly(JobKey job) {
             for (Allocation row : region.view().allocationsOfJob(job)) {
-                region.append(new Command.ReportAllocations(
-                        row.nodeId(),
-                        List.of(new Command.ReportAllocations.Report(row.id(), ClientStatus.RUNNING, Health.HEALTHY))));
+                region.append(Command.Report.of(
+                        row.nodeId(), List.of(new ReportItem(row.id(), ClientStatus.RUNNING, Health.HEALTHY))));
             }
         }
 

@@ -1,5 +1,6 @@
 package dev.steppe.codec;
 
+import dev.steppe.model.field.Fields;
 import dev.steppe.model.job.Coordination;
 import dev.steppe.model.job.MemberLoss;
 import dev.steppe.model.job.NamedAmounts;
@@ -187,7 +188,9 @@ public final class AnyRecords {
             Object[] parts = new Object[members.length];
             for (int part = 0; part < parts.length; part++) {
                 boolean isAbsent = isNullable(members[part].getAnnotatedType()) && random.nextBoolean();
-                parts[part] = isAbsent ? null : draw(members[part].getGenericType());
+                parts[part] = members[part].getType() == Fields.class
+                        ? AnyFields.of(type, random)
+                        : isAbsent ? null : draw(members[part].getGenericType());
             }
             Object built = build(type, parts);
             if (built != null) {

@@ -17,8 +17,6 @@ import dev.steppe.command.Command.FailDeployment;
 import dev.steppe.command.Command.MoveRollout;
 import dev.steppe.command.Command.RefreshStall;
 import dev.steppe.command.Command.RegisterNodes;
-import dev.steppe.command.Command.ReportAllocations;
-import dev.steppe.command.Command.ReportAllocations.Report;
 import dev.steppe.command.Command.SetNodeStatus;
 import dev.steppe.command.Command.StageJob;
 import dev.steppe.command.Command.StopJob;
@@ -53,7 +51,6 @@ import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
-import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Blockage;
 import dev.steppe.model.placement.Evaluation;
@@ -61,7 +58,6 @@ import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.Plan;
-import dev.steppe.model.placement.TaskStatesPacker;
 import dev.steppe.model.placement.Waiting;
 import dev.steppe.model.retention.Cutoffs;
 import dev.steppe.model.rollout.RolloutMembership;
@@ -92,7 +88,9 @@ final class CommandGoldenTest {
     @Test
     void hasOneOfEveryKind() {
         assertEquals(
-                CommandTypes.all(), commands().stream().map(Object::getClass).collect(Collectors.toSet()));
+                CommandTypes.all(),
+                Stream.concat(commands().stream().map(Object::getClass), ReportFormsTest.TYPES.stream())
+                        .collect(Collectors.toSet()));
     }
 
     @Test
@@ -194,20 +192,8 @@ final class CommandGoldenTest {
         AllocationId id = AllocationId.of(4, 12, 1);
         Held amounts = new Held(
                 held().ports(), List.of(), List.of(), 0, NamedAmounts.of("mbit", 150), NamedAmounts.of("licences", 2));
-        Report failed = new Report(id, Allocation.ClientStatus.FAILED, Allocation.Health.UNKNOWN);
-        var withStates = new Command.ReportWithStates(
-                new Command.ReportWithMessages(new ReportAllocations("node-1", List.of(failed)), List.of("exit 1")),
-                List.of(new Command.ReportWithStates.States(id, new TaskStatesPacker().pack())));
         return List.of(
-                withStates,
-                new Command.ReportNodesWithStates(List.of(withStates)),
-                new Command.ReportWithMessages(new ReportAllocations("node-1", List.of(failed)), List.of("exit 1")),
                 new Command.OpenSession("node-1", "first", 7, List.of(id)),
-                new Command.SyncSession(
-                        "first",
-                        8,
-                        new Command.ReportWithMessages(new ReportAllocations("node-1", List.of(failed)), List.of("")),
-                        List.of(id)),
                 new Command.HoldJob(SHOP, true),
                 new Command.SubmitStep(
                         new Command.SubmitPreserving(
@@ -259,22 +245,6 @@ final class CommandGoldenTest {
                                         List.of(failure()),
                                         new Waiting(blockage(), "node-1", Evaluation.Trigger.QUEUED_ALLOCS)),
                                 new Conclusion(78, Evaluation.Status.COMPLETE, 1_000, List.of()))),
-                new ReportAllocations(
-                        "node-1",
-                        List.of(new Report(
-                                AllocationId.of(4, 12, 1),
-                                Allocation.ClientStatus.RUNNING,
-                                Allocation.Health.HEALTHY,
-                                new History.Tasks(0, false, 61_000)))),
-                new Command.ReportNodes(List.of(
-                        new ReportAllocations("node-1", List.of()),
-                        new ReportAllocations(
-                                "node-2",
-                                List.of(new Report(
-                                        AllocationId.of(4, 12, 1),
-                                        Allocation.ClientStatus.RUNNING,
-                                        Allocation.Health.HEALTHY,
-                                        new History.Tasks(0, false, 61_000)))))),
                 new FailDeployment(9, StatusReason.UNHEALTHY, "allocation 1 of web"),
                 new RefreshStall("rollout-1", SHOP),
                 new StageJob(job(), 3, 41, membership(), 1_764_000_000_000L),

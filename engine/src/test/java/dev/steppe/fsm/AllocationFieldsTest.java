@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.command.ReportItem;
 import dev.steppe.keyvalue.Tables;
 import dev.steppe.model.field.Fields;
 import dev.steppe.model.job.Job;
@@ -130,10 +131,7 @@ final class AllocationFieldsTest {
 
     private void report(AllocationId id, ClientStatus status, String message) {
         world.apply(
-                new Command.ReportWithMessages(
-                        new Command.ReportAllocations(
-                                "n1", List.of(new Command.ReportAllocations.Report(id, status, Health.UNKNOWN))),
-                        List.of(message)),
+                Command.Report.of("n1", List.of(new ReportItem(id, status, Health.UNKNOWN).withMessage(message))),
                 CommandOutcome.Done.class);
     }
 

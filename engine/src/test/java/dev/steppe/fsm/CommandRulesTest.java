@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.command.ReportItem;
 import dev.steppe.keyvalue.AclTables;
 import dev.steppe.keyvalue.KnownAmounts;
 import dev.steppe.keyvalue.RegionLimits;
@@ -95,7 +96,7 @@ final class CommandRulesTest {
         assertNull(validate(new Command.StopJob(new JobKey(LONG.substring(1), LONG.substring(1)))));
         assertEquals(tooLong("namespace"), validate(new Command.StopJob(new JobKey(LONG, "web"))));
         assertEquals(tooLong("job id"), validate(new Command.DeregisterJob(JobKey.of(LONG), false, 0, false)));
-        assertEquals(tooLong("node id"), validate(new Command.ReportAllocations(LONG, List.of())));
+        assertEquals(tooLong("node id"), validate(Command.Report.of(LONG, List.of())));
         assertEquals(tooLong("node id"), validate(new Command.SetNodeStatus(List.of("n1", LONG), NodeStatus.DOWN)));
         assertEquals(tooLong("node id"), CommandRules.notRegistered(List.of(LONG)));
     }
@@ -103,15 +104,12 @@ final class CommandRulesTest {
     @Test
     void aCommandHasAtMostTenThousandRows() {
         AllocationId id = AllocationId.of(1, 1, 0);
-        Command.ReportAllocations.Report report =
-                new Command.ReportAllocations.Report(id, ClientStatus.RUNNING, Health.UNKNOWN);
+        ReportItem report = new ReportItem(id, ClientStatus.RUNNING, Health.UNKNOWN);
 
         assertNull(CommandRules.nodeIds(Collections.nCopies(10_000, "n1")));
         assertEquals(tooMany("nodes"), CommandRules.nodeIds(Collections.nCopies(10_001, "n1")));
         assertEquals(tooMany("allocations"), validate(marks(Collections.nCopies(10_001, id))));
-        assertEquals(
-                tooMany("allocations"),
-                validate(new Command.ReportAllocations("n1", Collections.nCopies(10_001, report))));
+        assertEquals(tooMany("allocations"), validate(Command.Report.of("n1", Collections.nCopies(10_001, report))));
         assertEquals(tooMany("keys"), validate(new Command.WriteKeyValues(Collections.nCopies(10_001, put("k", 0)))));
     }
 

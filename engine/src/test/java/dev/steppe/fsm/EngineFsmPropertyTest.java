@@ -176,7 +176,7 @@ final class EngineFsmPropertyTest {
                 "MoveRollout REFUSED",
                 "FailDeployment Done",
                 "FailDeployment WRONG_STATE",
-                "ReportAllocations Done",
+                "Report Done",
                 "ConcludeEvaluations Done",
                 "RefreshStall Done",
                 "a stable version",

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.command.ReportItem;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -189,8 +190,7 @@ final class FsmWorld {
 
     void report(Allocation row, ClientStatus client, Health health) {
         apply(
-                new Command.ReportAllocations(
-                        row.nodeId(), List.of(new Command.ReportAllocations.Report(row.id(), client, health))),
+                Command.Report.of(row.nodeId(), List.of(new ReportItem(row.id(), client, health))),
                 CommandOutcome.Done.class);
     }
 

@@ -1,6 +1,7 @@
 package dev.steppe.fsm;
 
 import dev.steppe.command.Command;
+import dev.steppe.command.ReportItem;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -137,20 +138,20 @@ final class RandomCommands {
             live.addAll(state.liveAllocationsOn(i));
         }
         if (live.isEmpty()) {
-            return new Command.ReportAllocations("n0", List.of());
+            return Command.Report.of("n0", List.of());
         }
         String nodeId = live.get(random.nextInt(live.size())).nodeId();
-        List<Command.ReportAllocations.Report> reports = new ArrayList<>();
+        List<ReportItem> reports = new ArrayList<>();
         for (Allocation row : live) {
             if (row.nodeId().equals(nodeId)) {
                 boolean isOver = random.nextInt(12) == 0;
                 ClientStatus client = isOver ? ClientStatus.FAILED : ClientStatus.RUNNING;
                 Health health = random.nextInt(10) == 0 ? Health.UNHEALTHY : Health.HEALTHY;
-                reports.add(new Command.ReportAllocations.Report(row.id(), client, health));
+                reports.add(new ReportItem(row.id(), client, health));
             }
         }
-        Command.ReportAllocations report = new Command.ReportAllocations(nodeId, reports);
-        return reports.size() % 2 == 0 ? report : new Command.ReportNodes(List.of(report));
+        Command.Report report = Command.Report.of(nodeId, reports);
+        return reports.size() % 2 == 0 ? report : Command.Report.batch(report.nodes());
     }
 
     private Command rollout(StateReads state) {

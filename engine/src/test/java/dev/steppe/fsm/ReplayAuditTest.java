@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.command.Command;
+import dev.steppe.command.NodeReport;
+import dev.steppe.command.ReportItem;
 import dev.steppe.feasible.FeasibilityCheck;
 import dev.steppe.feasible.PluginChecks;
 import dev.steppe.model.job.Job;
@@ -92,8 +94,8 @@ final class ReplayAuditTest {
     }
 
     private static Command report(String nodeId, AllocationId id) {
-        return new Command.ReportNodes(List.of(new Command.ReportAllocations(
-                nodeId, List.of(new Command.ReportAllocations.Report(id, ClientStatus.RUNNING, Health.UNKNOWN)))));
+        return Command.Report.batch(
+                List.of(new NodeReport(nodeId, List.of(new ReportItem(id, ClientStatus.RUNNING, Health.UNKNOWN)))));
     }
 
     private Plan plan(String nodeId, int ordinal) {

@@ -5,9 +5,10 @@ import static dev.steppe.state.StateSamples.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.steppe.command.Command;
-import dev.steppe.command.Command.ReportAllocations.Report;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.command.CommandOutcome.Refused.Code;
+import dev.steppe.command.NodeReport;
+import dev.steppe.command.ReportItem;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.node.NodeStatus;
@@ -63,27 +64,27 @@ final class ReportCommandsTest {
     }
 
     private List<Allocation> reportRunningSince(long... sinceMs) {
-        List<Report> reports = new ArrayList<>();
+        List<ReportItem> reports = new ArrayList<>();
         for (Allocation row : world.state().allocationsOfJob(WEB.key())) {
             History.Tasks tasks = new History.Tasks(0, false, sinceMs[reports.size()]);
-            reports.add(new Report(row.id(), ClientStatus.RUNNING, Health.UNKNOWN, tasks));
+            reports.add(new ReportItem(row.id(), ClientStatus.RUNNING, Health.UNKNOWN, tasks));
         }
-        world.apply(new Command.ReportAllocations("n1", reports));
+        world.apply(Command.Report.of("n1", reports));
         return world.state().allocationsOfJob(WEB.key());
     }
 
     @Test
     void takesTheReportsOfSeveralNodesTogether() {
-        List<Command.ReportAllocations> reports = new ArrayList<>();
+        List<NodeReport> reports = new ArrayList<>();
         for (Allocation row : world.state().allocationsOfJob(WEB.key())) {
-            Report report = new Report(row.id(), ClientStatus.FAILED, Health.UNHEALTHY);
-            reports.add(new Command.ReportAllocations(row.nodeId(), List.of(report)));
+            ReportItem report = new ReportItem(row.id(), ClientStatus.FAILED, Health.UNHEALTHY);
+            reports.add(new NodeReport(row.nodeId(), List.of(report)));
         }
-        reports.add(new Command.ReportAllocations("n9", List.of()));
+        reports.add(new NodeReport("n9", List.of()));
         int evaluationCount = world.state().evaluationsOfJob(WEB.key()).size();
         assertEquals(
                 new CommandOutcome.NodesReported(world.index() + 1, Set.of("n9")),
-                world.apply(new Command.ReportNodes(reports)));
+                world.apply(Command.Report.batch(reports)));
         assertEquals(
                 List.of(),
                 world.state().allocationsOfJob(WEB.key()).stream()
@@ -147,10 +148,10 @@ final class ReportCommandsTest {
     void ignoresReportsThatClientsMayNotMake() {
         Allocation before = first();
         world.report(before, ClientStatus.LOST, Health.UNHEALTHY);
-        world.apply(new Command.ReportAllocations(
-                "n2", List.of(new Report(before.id(), ClientStatus.RUNNING, Health.HEALTHY))));
+        world.apply(
+                Command.Report.of("n2", List.of(new ReportItem(before.id(), ClientStatus.RUNNING, Health.HEALTHY))));
         assertEquals(before, first());
-        world.refuses(new Command.ReportAllocations("nx", List.of()), Code.NOT_FOUND);
+        world.refuses(Command.Report.of("nx", List.of()), Code.NOT_FOUND);
     }
 
     @Test

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
 import dev.steppe.command.Command;
-import dev.steppe.command.Command.ReportAllocations.Report;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.command.ReportItem;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -121,9 +121,10 @@ final class RunEndsTest {
     void workThatItsClientHasInterruptedFailsAlthoughItsTasksExitedWell() {
         run(job("first"));
         AllocationId id = world.state().allocationsOfJob(FIRST).get(0).id();
-        Report report = new Report(id, ClientStatus.COMPLETE, Health.UNKNOWN).withEnding(Allocation.Outcome.STOPPED);
+        ReportItem report =
+                new ReportItem(id, ClientStatus.COMPLETE, Health.UNKNOWN).withEnding(Allocation.Outcome.STOPPED);
 
-        world.apply(new Command.ReportAllocations("n1", List.of(report)));
+        world.apply(Command.Report.of("n1", List.of(report)));
 
         assertEquals("first.g[0] has ended as stopped", stored(FIRST).message());
     }
@@ -193,10 +194,10 @@ final class RunEndsTest {
             world.commitFully(world.plan(evalId, FIRST, places, List.of(), Plan.DeploymentChange.NONE));
         }
         List<Allocation> rows = world.state().allocationsOfJob(FIRST);
-        world.apply(new Command.ReportAllocations(
+        world.apply(Command.Report.of(
                 "large",
                 rows.subList(1, rows.size()).stream()
-                        .map(row -> new Report(row.id(), ClientStatus.FAILED, Health.UNKNOWN))
+                        .map(row -> new ReportItem(row.id(), ClientStatus.FAILED, Health.UNKNOWN))
                         .toList()));
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 

@@ -5,8 +5,8 @@ import static dev.steppe.state.StateSamples.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.steppe.command.Command;
-import dev.steppe.command.Command.ReportAllocations;
-import dev.steppe.command.Command.ReportAllocations.Report;
+import dev.steppe.command.NodeReport;
+import dev.steppe.command.ReportItem;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
@@ -37,8 +37,8 @@ final class SessionCommandsTest {
         seenIndex = world.index();
     }
 
-    private Command sync(List<AllocationId> claimed, Report... reports) {
-        var reported = new Command.ReportWithMessages(new ReportAllocations("n1", List.of(reports)), List.of());
+    private Command sync(List<AllocationId> claimed, ReportItem... reports) {
+        var reported = new NodeReport("n1", List.of(reports));
         return new Command.SyncSession("first", seenIndex, reported, claimed);
     }
 
@@ -84,11 +84,11 @@ final class SessionCommandsTest {
 
     @Test
     void aNewerReportPreventsAnOlderHealthButNoEnd() {
-        world.apply(sync(List.of(), new Report(id, ClientStatus.RUNNING, Health.UNHEALTHY)));
-        world.apply(sync(List.of(), new Report(id, ClientStatus.RUNNING, Health.HEALTHY)));
+        world.apply(sync(List.of(), new ReportItem(id, ClientStatus.RUNNING, Health.UNHEALTHY)));
+        world.apply(sync(List.of(), new ReportItem(id, ClientStatus.RUNNING, Health.HEALTHY)));
         assertEquals(Health.UNHEALTHY, status().health());
 
-        world.apply(sync(List.of(), new Report(id, ClientStatus.FAILED, Health.UNKNOWN)));
+        world.apply(sync(List.of(), new ReportItem(id, ClientStatus.FAILED, Health.UNKNOWN)));
         assertEquals(ClientStatus.FAILED, status().client());
     }
 }

@@ -8,11 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.base.OperatingFault;
 import dev.steppe.command.Command;
-import dev.steppe.command.Command.ReportAllocations;
-import dev.steppe.command.Command.ReportAllocations.Report;
-import dev.steppe.command.Command.ReportWithStates;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.command.NodeReport;
+import dev.steppe.command.ReportItem;
 import dev.steppe.keyvalue.Tables;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.placement.Allocation;
@@ -67,11 +66,12 @@ final class TaskStatesTest {
         second = rows.get(1).id();
     }
 
-    private static ReportWithStates report(
-            String nodeId, AllocationId id, ClientStatus status, PackedTaskStates states) {
-        return ReportWithStates.of(
-                new ReportAllocations(nodeId, List.of(new Report(id, status, Health.UNKNOWN))),
-                List.of(new ReportWithStates.States(id, states)));
+    private static Command.Report report(String nodeId, AllocationId id, ClientStatus status, PackedTaskStates states) {
+        return Command.Report.of(ofNode(nodeId, id, status, states));
+    }
+
+    private static NodeReport ofNode(String nodeId, AllocationId id, ClientStatus status, PackedTaskStates states) {
+        return new NodeReport(nodeId, List.of(new ReportItem(id, status, Health.UNKNOWN).withTaskStates(states)));
     }
 
     private static Write json(AllocationId id, PackedTaskStates states, long ifIndex) {
@@ -102,10 +102,10 @@ final class TaskStatesTest {
     @Test
     void oneEntryStoresStatesMessageAndStatusWithoutAKeyForTheStates() {
         runAtLevel(4);
-        ReportWithStates plain = report("n1", first, ClientStatus.FAILED, DEAD);
+        ReportItem failed = new ReportItem(first, ClientStatus.FAILED, Health.UNKNOWN);
 
         world.apply(
-                new ReportWithStates(new Command.ReportWithMessages(plain.reports(), List.of("oom")), plain.states()),
+                Command.Report.of("n1", List.of(failed.withMessage("oom").withTaskStates(DEAD))),
                 CommandOutcome.Done.class);
 
         StateView view = world.view();
@@ -148,11 +148,11 @@ final class TaskStatesTest {
         runAtLevel(4);
         world.refuses(report("gone", first, ClientStatus.RUNNING, RUNS), RefusalCode.NODE_NOT_FOUND);
 
-        CommandOutcome outcome = world.apply(new Command.ReportNodesWithStates(List.of(
-                report("n2", first, ClientStatus.RUNNING, RUNS),
-                report("gone", first, ClientStatus.RUNNING, RUNS),
-                report("n1", AllocationId.of(9, 9, 9), ClientStatus.RUNNING, RUNS),
-                report("n1", second, ClientStatus.RUNNING, RUNS))));
+        CommandOutcome outcome = world.apply(Command.Report.batch(List.of(
+                ofNode("n2", first, ClientStatus.RUNNING, RUNS),
+                ofNode("gone", first, ClientStatus.RUNNING, RUNS),
+                ofNode("n1", AllocationId.of(9, 9, 9), ClientStatus.RUNNING, RUNS),
+                ofNode("n1", second, ClientStatus.RUNNING, RUNS))));
 
         assertEquals(new CommandOutcome.NodesReported(world.index(), Set.of("gone")), outcome);
         assertEquals(List.of(second), withStates(world.view()));

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.steppe.base.OperatingFault;
 import dev.steppe.command.Command;
-import dev.steppe.command.Command.ReportAllocations.Report;
+import dev.steppe.command.ReportItem;
 import dev.steppe.leader.SteppedCluster.Server;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Allocation;
@@ -60,8 +60,8 @@ final class FailedTransferTest {
         region.until(() -> leader.view().allocationCountOf(WEB) == 1);
         region.settledLeader();
         Allocation row = leader.view().allocationsOfJob(WEB).get(0);
-        Report healthy = new Report(row.id(), Allocation.ClientStatus.RUNNING, Allocation.Health.HEALTHY);
-        leader.propose(new Command.ReportAllocations(row.nodeId(), List.of(healthy)));
+        ReportItem healthy = new ReportItem(row.id(), Allocation.ClientStatus.RUNNING, Allocation.Health.HEALTHY);
+        leader.propose(Command.Report.of(row.nodeId(), List.of(healthy)));
         beginTransfer();
         region.until(() -> leader.view().deploymentsOfJob(WEB).get(0).status() == DeploymentStatus.SUCCESSFUL);
         assertEquals(term, leader.node.status().term());

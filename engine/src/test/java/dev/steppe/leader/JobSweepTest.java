@@ -7,7 +7,7 @@ import dev.steppe.base.OperatingFault;
 import dev.steppe.claim.Claims;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
-import dev.steppe.command.Command.ReportAllocations.Report;
+import dev.steppe.command.ReportItem;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -109,8 +109,8 @@ final class JobSweepTest {
             run(job.withGroups(List.of(job.groups().get(0).withUpdate(new Update(1, 500, 5_000, 60_000, false)))));
             assertEquals(cpuMhz == 500 ? 2 : 3, region.view().allocationCountOf(WEB));
             for (Allocation row : region.view().allocationsOfJob(WEB)) {
-                Report started = new Report(row.id(), ClientStatus.RUNNING, Health.UNKNOWN);
-                region.write(new Command.ReportAllocations(row.nodeId(), List.of(started)));
+                ReportItem started = new ReportItem(row.id(), ClientStatus.RUNNING, Health.UNKNOWN);
+                region.write(Command.Report.of(row.nodeId(), List.of(started)));
             }
             region.settle();
         }
@@ -142,8 +142,8 @@ final class JobSweepTest {
         run(job("huge", 1, 9_000));
         run(job("once", 1, 100).withType(JobType.SYSBATCH));
         Allocation once = region.view().allocationsOfJob(JobKey.of("once")).get(0);
-        Report done = new Report(once.id(), Allocation.ClientStatus.COMPLETE, Allocation.Health.UNKNOWN);
-        region.write(new Command.ReportAllocations("n1", List.of(done)));
+        ReportItem done = new ReportItem(once.id(), Allocation.ClientStatus.COMPLETE, Allocation.Health.UNKNOWN);
+        region.write(Command.Report.of("n1", List.of(done)));
         register("n2");
         long index = region.settle().tableIndexes().of(Table.EVALUATIONS);
         pass(30_000);
@@ -322,14 +322,14 @@ final class JobSweepTest {
         register("n1");
         region.settle();
 
-        Report started = new Report(row.id(), ClientStatus.RUNNING, Health.UNKNOWN);
-        region.write(new Command.ReportAllocations("n1", List.of(started)));
+        ReportItem started = new ReportItem(row.id(), ClientStatus.RUNNING, Health.UNKNOWN);
+        region.write(Command.Report.of("n1", List.of(started)));
         region.write(new Command.SetNodeStatus(List.of("n1"), NodeStatus.DOWN));
         pass(10_000);
 
         assertEquals(List.of(), repairs);
-        Report ended = new Report(row.id(), ClientStatus.COMPLETE, Health.UNKNOWN);
-        region.write(new Command.ReportAllocations("n1", List.of(ended)));
+        ReportItem ended = new ReportItem(row.id(), ClientStatus.COMPLETE, Health.UNKNOWN);
+        region.write(Command.Report.of("n1", List.of(ended)));
         assertEquals(
                 ClientStatus.COMPLETE,
                 region.view().allocation(row.id()).status().client());

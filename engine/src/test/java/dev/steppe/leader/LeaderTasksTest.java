@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.command.Command;
-import dev.steppe.command.Command.ReportAllocations.Report;
 import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.command.ReportItem;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Accepted;
 import dev.steppe.gateway.GatewayMessage.Ask;
@@ -117,9 +117,8 @@ final class LeaderTasksTest {
         log.write(new Command.SetNodeStatus(List.of("n1"), NodeStatus.DISCONNECTED));
         server.lead();
         log.takeCommitted();
-        var report = new Command.ReportAllocations(
-                "n1", List.of(new Report(row.id(), Allocation.ClientStatus.RUNNING, Allocation.Health.UNKNOWN)));
-        Command command = hasMessages ? new Command.ReportWithMessages(report, List.of("up")) : report;
+        var item = new ReportItem(row.id(), Allocation.ClientStatus.RUNNING, Allocation.Health.UNKNOWN);
+        Command command = Command.Report.of("n1", List.of(item.withMessage(hasMessages ? "up" : "")));
 
         server.propose(command);
 

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import dev.steppe.codec.CommandCodec;
 import dev.steppe.command.Command;
-import dev.steppe.command.Command.ReportAllocations.Report;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.command.ReportItem;
 import dev.steppe.fsm.EngineFsm;
 import dev.steppe.fsm.HistorySink;
 import dev.steppe.keyvalue.AclTables;
@@ -205,8 +205,7 @@ final class ManualLog implements RaftServer<CommandOutcome> {
     }
 
     void report(Allocation row, Allocation.ClientStatus client) {
-        write(new Command.ReportAllocations(
-                row.nodeId(), List.of(new Report(row.id(), client, Allocation.Health.UNKNOWN))));
+        write(Command.Report.of(row.nodeId(), List.of(new ReportItem(row.id(), client, Allocation.Health.UNKNOWN))));
     }
 
     /** Publishes one view for so many entries that change no row. */

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.steppe.access.Principal;
 import dev.steppe.command.Command;
-import dev.steppe.command.Command.ReportAllocations.Report;
 import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.command.ReportItem;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Propose;
 import dev.steppe.model.config.SchedulerConfig;
@@ -130,13 +130,12 @@ final class ReportCadenceTest {
     @Test
     void delaysTaskStatesOfEveryFormUnlessTheyMayEndWhatIsAwaited() {
         Opaque json = Opaque.of("{}");
-        var states = List.of(new Command.ReportWithStates.States(task, PackedTaskStates.ofJson(json)));
-        var end = (Command.ReportAllocations)
-                report(1, task, ClientStatus.COMPLETE).command();
+        PackedTaskStates states = PackedTaskStates.ofJson(json);
+        ReportItem end = new ReportItem(task, ClientStatus.COMPLETE, Health.UNKNOWN);
         List<Command> forms = List.of(
                 new Command.WriteKeyValues(List.of(Write.put(TaskStateKeys.of(task), json, Command.ANY_INDEX))),
-                Command.ReportWithStates.of(new Command.ReportAllocations("n1", List.of()), states),
-                Command.ReportWithStates.of(end, states));
+                Command.Report.of("n1", List.of(ReportItem.ofTaskStates(task, states))),
+                Command.Report.of("n1", List.of(end.withTaskStates(states))));
         forms.forEach(command -> assertNull(server.ask(Principal.LOCAL_CLIENT, new Propose(7, command))));
 
         submit(Job.batch("too-large", group(9_000)));
@@ -212,9 +211,7 @@ final class ReportCadenceTest {
 
     private static Propose report(int count, AllocationId id, ClientStatus status) {
         return new Propose(
-                7,
-                new Command.ReportAllocations(
-                        "n1", Collections.nCopies(count, new Report(id, status, Health.UNKNOWN))));
+                7, Command.Report.of("n1", Collections.nCopies(count, new ReportItem(id, status, Health.UNKNOWN))));
     }
 
     private static GatewayMessage.Submit submission(Job job) {

@@ -8,8 +8,9 @@ import dev.steppe.access.Principal;
 import dev.steppe.api.AllocationReport;
 import dev.steppe.codec.CommandCodec;
 import dev.steppe.command.Command;
-import dev.steppe.command.Command.ReportAllocations.Report;
 import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.command.NodeReport;
+import dev.steppe.command.ReportItem;
 import dev.steppe.fsm.CommandRules;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Accepted;
@@ -274,9 +275,9 @@ final class RequestHandlerTest {
         assertEquals(4, server.leader.doWork(), "with the view of the nodes, as appended and as committed");
         server.post(new Propose(2, report("n2")));
         server.post(new Propose(3, report("n3")));
-        assertEquals("ReportAllocations", entries());
+        assertEquals(List.of(1), nodeCounts());
         log.commit();
-        assertEquals("ReportNodes", entries());
+        assertEquals(List.of(2), nodeCounts());
 
         log.write(new Command.SetNodeStatus(List.of("n3"), NodeStatus.DOWN));
         log.write(new Command.PurgeNode("n3"));
@@ -292,19 +293,20 @@ final class RequestHandlerTest {
         List.of(1, 2).forEach(id -> server.post(new Propose(id, report("n1"))));
 
         assertEquals(4, server.leader.doWork());
-        assertEquals("ReportAllocations ReportAllocations", entries());
+        assertEquals("Report Report", entries());
     }
 
     @Test
     void putsOnlyAsManyReportsTogetherAsFitIntoHalfAnEntry() {
         log.register("n".repeat(64));
-        Report row = new Report(new AllocationId(1, 1), Allocation.ClientStatus.RUNNING, Allocation.Health.UNKNOWN);
+        ReportItem row =
+                new ReportItem(new AllocationId(1, 1), Allocation.ClientStatus.RUNNING, Allocation.Health.UNKNOWN);
         // A report counts as 64 bytes, 64 more for each row, and 3 for each character of its node.
-        Command quarter = new Command.ReportAllocations("n".repeat(64), Collections.nCopies(4_092, row));
+        Command quarter = Command.Report.of("n".repeat(64), Collections.nCopies(4_092, row));
         List.of(quarter, quarter, report("n1")).forEach(command -> server.post(new Propose(7, command)));
         server.work();
 
-        assertEquals(2, ((Command.ReportNodes) log.open().get(0)).reports().size());
+        assertEquals(2, ((Command.Report) log.open().get(0)).nodes().size());
     }
 
     @Test
@@ -329,23 +331,54 @@ final class RequestHandlerTest {
     }
 
     @Test
-    void proposesAReportWithMessagesAfterTheEarlierReports() {
-        server.post(new Propose(1, report("n1")));
-        server.post(new Propose(2, new Command.ReportWithMessages(report("n1"), List.of())));
+    void givesAReportWithAMessageItsOwnEntryAtLevel3AndKeepsTheOrder() {
+        open(3);
+        List<Command> requests = List.of(report("n1"), withMessage("up"), report("n1"), report("n1"));
+        requests.forEach(command -> server.post(new Propose(7, command)));
+        server.settle();
 
-        assertEquals("ReportAllocations ReportWithMessages", entries());
+        NodeReport plain = report("n1").nodes().get(0);
+        assertEquals(
+                List.of(report("n1"), withMessage("up"), Command.Report.batch(List.of(plain, plain))),
+                log.takeCommitted());
+    }
+
+    @Test
+    void refusesAMessageBelowLevel3AndABatchAtAnyLevel() {
+        assertEquals(
+                "the command cannot be read: only the leader collects reports; send one for each node",
+                ((GatewayMessage.Refused) server.ask(
+                                new Propose(1, Command.Report.batch(report("n1").nodes()))))
+                        .sentence());
+        open(2);
+        assertEquals(
+                new Refused(2, Refusal.of(RefusalCode.LEVEL_TOO_LOW, "keep the messages of reports")),
+                server.ask(new Propose(2, withMessage("up"))));
+    }
+
+    private static Command withMessage(String message) {
+        ReportItem item = ReportItem.ended(new AllocationId(1, 1), Allocation.Outcome.FAILED);
+        return Command.Report.of("n1", List.of(item.withMessage(message)));
+    }
+
+    /** The number of nodes in each open entry. */
+    private List<Integer> nodeCounts() {
+        server.work();
+        return log.open().stream()
+                .map(command -> ((Command.Report) command).nodes().size())
+                .toList();
     }
 
     @Test
     void refusesAMessageThatIsLongerThanAWorkersMayBe() {
         String longest = "x".repeat(AllocationReport.MESSAGE_MAX_CHARS);
-        var tooLong = new Propose(2, new Command.ReportWithMessages(report("n1"), List.of(longest + "x")));
+        var tooLong = new Propose(2, withMessage(longest + "x"));
         assertEquals(
                 "a message has 4097 characters; it may have at most 4096",
                 ((GatewayMessage.Refused) server.ask(tooLong)).sentence());
 
-        server.post(new Propose(1, new Command.ReportWithMessages(report("n1"), List.of(longest))));
-        assertEquals("ReportWithMessages", entries());
+        server.post(new Propose(1, withMessage(longest)));
+        assertEquals("Report", entries());
     }
 
     @Test
@@ -542,8 +575,8 @@ final class RequestHandlerTest {
         return new Command.DispatchJob(WEB, new TreeMap<>(), Opaque.NONE, 0);
     }
 
-    private static Command.ReportAllocations report(String nodeId) {
-        return new Command.ReportAllocations(nodeId, List.of());
+    private static Command.Report report(String nodeId) {
+        return Command.Report.of(nodeId, List.of());
     }
 
     /** The kinds of the entries that are open once the agents are idle. */

@@ -11,6 +11,7 @@ import com.sun.management.ThreadMXBean;
 import dev.steppe.codec.CommandCodec;
 import dev.steppe.codec.MalformedBytes;
 import dev.steppe.command.Command;
+import dev.steppe.command.ReportItem;
 import dev.steppe.fsm.EngineFsm;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Submit;
@@ -157,9 +158,9 @@ final class RequestValidatorTest {
     }
 
     private static Command reports(String nodeId, int count) {
-        Command.ReportAllocations.Report report = new Command.ReportAllocations.Report(
-                new AllocationId(1, 1), Allocation.ClientStatus.RUNNING, Allocation.Health.HEALTHY);
-        return new Command.ReportAllocations(nodeId, Collections.nCopies(count, report));
+        ReportItem report =
+                new ReportItem(new AllocationId(1, 1), Allocation.ClientStatus.RUNNING, Allocation.Health.HEALTHY);
+        return Command.Report.of(nodeId, Collections.nCopies(count, report));
     }
 
     static Stream<Arguments> absurdities() {

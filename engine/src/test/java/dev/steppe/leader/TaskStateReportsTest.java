@@ -5,10 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import dev.steppe.access.Principal;
 import dev.steppe.command.Command;
-import dev.steppe.command.Command.ReportAllocations;
-import dev.steppe.command.Command.ReportAllocations.Report;
-import dev.steppe.command.Command.ReportWithStates;
 import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.command.NodeReport;
+import dev.steppe.command.ReportItem;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Accepted;
 import dev.steppe.gateway.GatewayMessage.Answer;
@@ -28,6 +27,7 @@ import dev.steppe.server.ServerFixture;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** What a leader makes of the task states of old and new clients. */
@@ -56,19 +56,16 @@ final class TaskStateReportsTest {
         log.takeCommitted();
     }
 
-    private ReportWithStates report(PackedTaskStates states) {
-        return ReportWithStates.of(
-                new ReportAllocations("n1", List.of(new Report(id, ClientStatus.RUNNING, Health.UNKNOWN))),
-                List.of(new ReportWithStates.States(id, states)));
+    private ReportItem running() {
+        return new ReportItem(id, ClientStatus.RUNNING, Health.UNKNOWN);
+    }
+
+    private Command.Report report(PackedTaskStates states) {
+        return Command.Report.of("n1", List.of(running().withTaskStates(states)));
     }
 
     private Command json() {
         return new Command.WriteKeyValues(List.of(Write.put(TaskStateKeys.of(id), RUNS.json(), Command.ANY_INDEX)));
-    }
-
-    private ReportWithStates translated() {
-        return ReportWithStates.of(
-                new ReportAllocations("n1", List.of()), report(RUNS).states());
     }
 
     private Answer ask(Command command) {
@@ -78,14 +75,18 @@ final class TaskStateReportsTest {
     @Test
     void theMessagesOfOldAndNewClientsShareOneEntryWithCompactStates() {
         open(4);
-        ReportAllocations plain = report(RUNS).reports();
+        Command.Report plain = Command.Report.of("n1", List.of(running()));
         List.of(json(), plain, report(RUNS))
                 .forEach(command -> server.post(Principal.node(0), new Propose(7, command)));
         server.settle();
 
         assertEquals(
-                List.of(new Command.ReportNodesWithStates(
-                        List.of(translated(), ReportWithStates.of(plain, List.of()), report(RUNS)))),
+                List.of(Command.Report.batch(Stream.of(
+                                ReportItem.ofTaskStates(id, RUNS),
+                                running(),
+                                running().withTaskStates(RUNS))
+                        .map(item -> new NodeReport("n1", List.of(item)))
+                        .toList())),
                 log.takeCommitted());
         Answer accepted = new Accepted(7, log.view().index(), -1);
         assertEquals(List.of(accepted, accepted, accepted), server.responses);

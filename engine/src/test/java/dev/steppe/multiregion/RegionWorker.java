@@ -1,6 +1,7 @@
 package dev.steppe.multiregion;
 
 import dev.steppe.command.Command;
+import dev.steppe.command.ReportItem;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Allocation;
@@ -74,9 +75,9 @@ final class RegionWorker {
                 JobVersion version =
                         view.jobVersion(WorldJobs.APP, allocation.origin().jobVersion());
                 boolean isBroken = version != null && broken.contains(WorldJobs.release(version.spec()));
-                return new Command.ReportAllocations(
+                return Command.Report.of(
                         NODE,
-                        List.of(new Command.ReportAllocations.Report(
+                        List.of(new ReportItem(
                                 allocation.id(),
                                 Allocation.ClientStatus.RUNNING,
                                 isBroken ? Allocation.Health.UNHEALTHY : Allocation.Health.HEALTHY)));

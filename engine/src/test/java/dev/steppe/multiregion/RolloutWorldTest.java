@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.command.Command;
+import dev.steppe.command.ReportItem;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.OnFailure;
@@ -313,9 +314,9 @@ final class RolloutWorldTest {
                 .filter(row -> !row.isTerminal())
                 .findFirst()
                 .orElseThrow();
-        Command.ReportAllocations.Report broken = new Command.ReportAllocations.Report(
-                allocation.id(), Allocation.ClientStatus.RUNNING, Allocation.Health.UNHEALTHY);
-        world.propose("tokyo", new Command.ReportAllocations(allocation.nodeId(), List.of(broken)));
+        ReportItem broken =
+                new ReportItem(allocation.id(), Allocation.ClientStatus.RUNNING, Allocation.Health.UNHEALTHY);
+        world.propose("tokyo", Command.Report.of(allocation.nodeId(), List.of(broken)));
         world.settle();
         assertAll(world, rollout, DeploymentStatus.FAILED, "v0");
         assertEquals(StatusReason.UNHEALTHY, world.part("tokyo", rollout).reason());

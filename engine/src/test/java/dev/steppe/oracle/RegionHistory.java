@@ -3,6 +3,7 @@ package dev.steppe.oracle;
 import dev.steppe.applier.PlanCommitter;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.command.ReportItem;
 import dev.steppe.fsm.EngineFsm;
 import dev.steppe.fsm.HistorySink;
 import dev.steppe.model.config.NodePool;
@@ -204,9 +205,8 @@ final class RegionHistory {
                     client.isTerminal() ? nowMs : 0,
                     client == ClientStatus.COMPLETE && random.nextInt(4) > 0,
                     nowMs / 2);
-            apply(new Command.ReportAllocations(
-                    allocation.nodeId(),
-                    List.of(new Command.ReportAllocations.Report(allocation.id(), client, health, tasks))));
+            apply(Command.Report.of(
+                    allocation.nodeId(), List.of(new ReportItem(allocation.id(), client, health, tasks))));
         }
     }
 

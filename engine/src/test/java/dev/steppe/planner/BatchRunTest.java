@@ -11,8 +11,8 @@ import dev.steppe.base.OperatingFault;
 import dev.steppe.claim.Claims;
 import dev.steppe.claim.QueuePosition;
 import dev.steppe.command.Command;
-import dev.steppe.command.Command.ReportAllocations.Report;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.command.ReportItem;
 import dev.steppe.fsm.SubmissionPreview;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.config.ApplyRule;
@@ -113,8 +113,7 @@ final class BatchRunTest {
 
     private void report(List<Allocation> rows, ClientStatus client) {
         for (Allocation row : rows) {
-            write(new Command.ReportAllocations(
-                    row.nodeId(), List.of(new Report(row.id(), client, Health.UNKNOWN, tasks))));
+            write(Command.Report.of(row.nodeId(), List.of(new ReportItem(row.id(), client, Health.UNKNOWN, tasks))));
         }
     }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.command.ReportItem;
 import dev.steppe.fsm.EngineFsm;
 import dev.steppe.fsm.HistorySink;
 import dev.steppe.model.job.Job;
@@ -170,8 +171,7 @@ public final class EngineWorld {
 
     /** Applies a client's report about one allocation. */
     public void report(Allocation allocation, ClientStatus client, Health health) {
-        apply(new Command.ReportAllocations(
-                allocation.nodeId(), List.of(new Command.ReportAllocations.Report(allocation.id(), client, health))));
+        apply(Command.Report.of(allocation.nodeId(), List.of(new ReportItem(allocation.id(), client, health))));
     }
 
     /** Reports every live allocation of the job as running and healthy. */

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.steppe.base.OperatingFault;
 import dev.steppe.command.Command;
-import dev.steppe.command.Command.ReportAllocations.Report;
+import dev.steppe.command.ReportItem;
 import dev.steppe.feasible.PluginChecks;
 import dev.steppe.keyvalue.Quota;
 import dev.steppe.model.config.SchedulerConfig;
@@ -229,9 +229,11 @@ final class JobStateTest {
 
     private void report(ClientStatus status, List<Allocation> rows) {
         Health health = status == ClientStatus.RUNNING ? Health.HEALTHY : Health.UNKNOWN;
-        write(new Command.ReportAllocations(
+        write(Command.Report.of(
                 "n1",
-                rows.stream().map(row -> new Report(row.id(), status, health)).toList()));
+                rows.stream()
+                        .map(row -> new ReportItem(row.id(), status, health))
+                        .toList()));
     }
 
     private void write(Command command) {

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.sun.management.ThreadMXBean;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.command.Command;
-import dev.steppe.command.Command.ReportAllocations.Report;
+import dev.steppe.command.ReportItem;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Resources;
@@ -59,9 +59,11 @@ final class LargeBatchJobTest {
     }
 
     private static void end(SteppedRegion region, List<AllocationId> ids, ClientStatus client) {
-        region.write(new Command.ReportAllocations(
+        region.write(Command.Report.of(
                 "n",
-                ids.stream().map(id -> new Report(id, client, Health.UNKNOWN)).toList()));
+                ids.stream()
+                        .map(id -> new ReportItem(id, client, Health.UNKNOWN))
+                        .toList()));
         region.settle();
     }
 

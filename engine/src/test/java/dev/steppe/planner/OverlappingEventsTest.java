@@ -11,7 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ChangeMoves;
-import dev.steppe.command.Command.ReportAllocations.Report;
+import dev.steppe.command.ReportItem;
 import dev.steppe.keyvalue.Quota;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;
@@ -155,8 +155,8 @@ final class OverlappingEventsTest {
         assertEquals(List.of(0L, 0L), versionsOf("web"));
         Allocation first = fleet.live("web").get(0);
 
-        fleet.write(new Command.ReportAllocations(
-                first.nodeId(), List.of(new Report(first.id(), ClientStatus.RUNNING, Allocation.Health.HEALTHY))));
+        fleet.write(Command.Report.of(
+                first.nodeId(), List.of(new ReportItem(first.id(), ClientStatus.RUNNING, Allocation.Health.HEALTHY))));
 
         assertEquals(List.of(0L, 1L), versionsOf("web"));
     }
@@ -186,8 +186,9 @@ final class OverlappingEventsTest {
         fleet.view().forEachOpenDeployment(open -> fleet.write(new Command.PauseDeployment(open.id(), true)));
         Allocation agent = fleet.live("agent").get(0);
         fleet.setStatus(NodeStatus.INITIALIZING, agent.nodeId());
-        fleet.write(new Command.ReportAllocations(
-                agent.nodeId(), List.of(new Report(agent.id(), ClientStatus.RUNNING, Allocation.Health.UNHEALTHY))));
+        fleet.write(Command.Report.of(
+                agent.nodeId(),
+                List.of(new ReportItem(agent.id(), ClientStatus.RUNNING, Allocation.Health.UNHEALTHY))));
 
         fleet.end(agent, ClientStatus.FAILED);
 
@@ -218,8 +219,8 @@ final class OverlappingEventsTest {
         Job job = each(batch("web", 50, 1, 1).withType(JobType.SERVICE), group -> group.withUpdate(Update.DEFAULT));
         fleet.submit(job);
         Allocation stable = fleet.live("web").get(0);
-        fleet.write(new Command.ReportAllocations(
-                "n0", List.of(new Report(stable.id(), ClientStatus.RUNNING, Allocation.Health.HEALTHY))));
+        fleet.write(Command.Report.of(
+                "n0", List.of(new ReportItem(stable.id(), ClientStatus.RUNNING, Allocation.Health.HEALTHY))));
         fleet.submit(each(
                 job, group -> group.withTasks(SteppedFleet.group("g", 1, 32).tasks())));
         Update withCanary = Update.DEFAULT.withCanary(1, false);

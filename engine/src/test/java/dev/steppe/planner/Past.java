@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
 import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.command.ReportItem;
 import dev.steppe.keyvalue.Quota;
 import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.job.Job;
@@ -119,10 +120,10 @@ public final class Past {
     private void report(Job job, ClientStatus status) {
         List<Allocation> rows = region.view().allocationsOfJob(job.key());
         assertEquals(job.totalCount(), rows.size());
-        region.settle(new Command.ReportAllocations(
+        region.settle(Command.Report.of(
                 RETIRED.id(),
                 rows.stream()
-                        .map(row -> new Command.ReportAllocations.Report(row.id(), status, Health.HEALTHY))
+                        .map(row -> new ReportItem(row.id(), status, Health.HEALTHY))
                         .toList()));
     }
 }

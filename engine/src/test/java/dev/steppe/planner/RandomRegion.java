@@ -1,6 +1,7 @@
 package dev.steppe.planner;
 
 import dev.steppe.command.Command;
+import dev.steppe.command.ReportItem;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.condition.Preferences;
 import dev.steppe.model.condition.Spread;
@@ -115,9 +116,8 @@ final class RandomRegion {
                 History.Tasks tasks = dice < 2
                         ? new History.Tasks(world.nowMs(), dice == 1, 0)
                         : new History.Tasks(0, false, world.nowMs());
-                world.apply(new Command.ReportAllocations(
-                        allocation.nodeId(),
-                        List.of(new Command.ReportAllocations.Report(allocation.id(), client, health, tasks))));
+                world.apply(Command.Report.of(
+                        allocation.nodeId(), List.of(new ReportItem(allocation.id(), client, health, tasks))));
             }
         }
     }

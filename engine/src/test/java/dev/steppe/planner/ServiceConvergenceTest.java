@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.applier.CheckedRegion;
 import dev.steppe.command.Command;
+import dev.steppe.command.ReportItem;
 import dev.steppe.effort.ScaledTries;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.job.JobKey;
@@ -188,9 +189,8 @@ final class ServiceConvergenceTest {
         }
 
         private void report(Allocation allocation, ClientStatus client) {
-            apply(new Command.ReportAllocations(
-                    allocation.nodeId(),
-                    List.of(new Command.ReportAllocations.Report(allocation.id(), client, Health.HEALTHY))));
+            apply(Command.Report.of(
+                    allocation.nodeId(), List.of(new ReportItem(allocation.id(), client, Health.HEALTHY))));
         }
 
         /** Pauses the deployment, or else resumes or promotes it. */

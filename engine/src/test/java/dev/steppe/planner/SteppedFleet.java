@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import dev.steppe.base.OperatingFault;
 import dev.steppe.command.Command;
-import dev.steppe.command.Command.ReportAllocations.Report;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.command.ReportItem;
 import dev.steppe.feasible.StartOrder;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.model.config.SchedulerConfig;
@@ -151,7 +151,7 @@ public final class SteppedFleet implements AutoCloseable {
     }
 
     private static Command report(Allocation row, ClientStatus status) {
-        return new Command.ReportAllocations(row.nodeId(), List.of(new Report(row.id(), status, Health.UNKNOWN)));
+        return Command.Report.of(row.nodeId(), List.of(new ReportItem(row.id(), status, Health.UNKNOWN)));
     }
 
     void end(Allocation row, ClientStatus status) {

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ChangeMoves;
-import dev.steppe.command.Command.ReportAllocations.Report;
+import dev.steppe.command.ReportItem;
 import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -115,10 +115,10 @@ final class LatePlansTest {
                 "web", TaskGroup.of("g", 2, Task.of("t", "exec", 100, 100)).withUpdate(Update.NONE)));
         world.register(node("target", 8));
         List<Allocation> rows = world.live("web");
-        world.apply(new Command.ReportAllocations(
+        world.apply(Command.Report.of(
                 "n",
                 rows.stream()
-                        .map(row -> new Report(row.id(), ClientStatus.RUNNING, Health.HEALTHY))
+                        .map(row -> new ReportItem(row.id(), ClientStatus.RUNNING, Health.HEALTHY))
                         .toList()));
         List<ChangeMoves.Change> moves = rows.stream()
                 .map(row -> new ChangeMoves.Change(row.id(), "target"))

@@ -10,6 +10,7 @@ import dev.steppe.claim.QueueSettings;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.command.ReportItem;
 import dev.steppe.feasible.PluginChecks;
 import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
@@ -311,9 +312,7 @@ final class QueueWorld implements ServerWatch, AutoCloseable {
     }
 
     void report(Allocation allocation, ClientStatus status) {
-        apply(new Command.ReportAllocations(
-                allocation.nodeId(),
-                List.of(new Command.ReportAllocations.Report(allocation.id(), status, Health.UNKNOWN))));
+        apply(Command.Report.of(allocation.nodeId(), List.of(new ReportItem(allocation.id(), status, Health.UNKNOWN))));
     }
 
     /** Ends the first live allocation of the job, and lets the queue react. */

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.steppe.claim.QueueSettings;
 import dev.steppe.command.Command;
+import dev.steppe.command.ReportItem;
 import dev.steppe.keyvalue.Quota;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.config.NodePool;
@@ -262,8 +263,8 @@ final class ReservationTest {
         world.register(node("serving", 4));
         world.run(rollingService("old"));
         for (Allocation row : world.live("web")) {
-            var report = new Command.ReportAllocations.Report(row.id(), ClientStatus.RUNNING, Health.HEALTHY);
-            world.apply(new Command.ReportAllocations("serving", List.of(report)));
+            var report = new ReportItem(row.id(), ClientStatus.RUNNING, Health.HEALTHY);
+            world.apply(Command.Report.of("serving", List.of(report)));
         }
         Allocation.Origin purged = world.live("web").get(0).origin();
         world.apply(new Command.PurgeJob(JobKey.of("web"), 0));

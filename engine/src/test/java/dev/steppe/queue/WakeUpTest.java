@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.steppe.claim.Claims;
 import dev.steppe.command.Command;
-import dev.steppe.command.Command.ReportAllocations.Report;
+import dev.steppe.command.ReportItem;
 import dev.steppe.feasible.PluginChecks;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.config.SchedulerConfig;
@@ -56,8 +56,8 @@ final class WakeUpTest {
         world.run(
                 QueueWorld.withGpus(QueueWorld.batch("old", 1, 1), 1),
                 QueueWorld.batch("low", 1, 1).withPriority(10));
-        Report running = new Report(world.live("old").get(0).id(), ClientStatus.RUNNING, Health.HEALTHY);
-        world.apply(new Command.ReportAllocations("n1", List.of(running)));
+        ReportItem running = new ReportItem(world.live("old").get(0).id(), ClientStatus.RUNNING, Health.HEALTHY);
+        world.apply(Command.Report.of("n1", List.of(running)));
         world.apply(new Command.StopJob(JobKey.of("old")));
         world.settle();
         world.run(QueueWorld.withGpus(QueueWorld.batch("next", 1, 1), 1));

@@ -11,7 +11,7 @@ import dev.steppe.api.DryRun;
 import dev.steppe.api.EngineConfig;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.command.Command;
-import dev.steppe.command.Command.ReportAllocations.Report;
+import dev.steppe.command.ReportItem;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
@@ -227,8 +227,8 @@ final class BoundedLossesTest {
             stepped.submit(job);
             for (int i = 0; i < 2; i++) {
                 Allocation newest = stepped.settle().allocationsOfJob(KEY).get(i);
-                stepped.write(new Command.ReportAllocations(
-                        newest.nodeId(), List.of(new Report(newest.id(), ClientStatus.RUNNING, Health.UNKNOWN))));
+                stepped.write(Command.Report.of(
+                        newest.nodeId(), List.of(new ReportItem(newest.id(), ClientStatus.RUNNING, Health.UNKNOWN))));
                 stepped.write(new Command.SetNodeStatus(List.of(newest.nodeId()), NodeStatus.DISCONNECTED));
             }
             assertEquals(2, stepped.settle().allocationCountOf(KEY));
@@ -300,8 +300,7 @@ final class BoundedLossesTest {
     }
 
     private static void report(SteppedRegion stepped, Allocation row, ClientStatus status) {
-        stepped.write(
-                new Command.ReportAllocations(row.nodeId(), List.of(new Report(row.id(), status, Health.UNKNOWN))));
+        stepped.write(Command.Report.of(row.nodeId(), List.of(new ReportItem(row.id(), status, Health.UNKNOWN))));
     }
 
     private static void setNode(SteppedRegion stepped, Allocation row, NodeStatus status) {

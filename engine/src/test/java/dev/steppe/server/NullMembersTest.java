@@ -10,6 +10,7 @@ import dev.steppe.command.Command;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.model.config.NodePool;
 import dev.steppe.model.config.SchedulerConfig;
+import dev.steppe.model.field.Fields;
 import dev.steppe.model.job.Coordination;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.NamedAmounts;
@@ -46,7 +47,7 @@ final class NullMembersTest {
             GatewayMessage.Sync.class,
             GatewayMessage.ChangeMembers.class,
             Command.RegisterNodes.class,
-            Command.ReportAllocations.class,
+            Command.Report.class,
             Command.StopJob.class,
             Command.PurgeJob.class,
             Command.ScaleGroup.class,
@@ -132,7 +133,8 @@ final class NullMembersTest {
                     }
                 }
             }
-            arguments[i] = sample(members[i].getType());
+            // Only a batch may have no nodes.
+            arguments[i] = members[i].getName().equals("isBatch") ? Boolean.TRUE : sample(members[i].getType());
         }
         return arguments;
     }
@@ -156,6 +158,8 @@ final class NullMembersTest {
             return NamedAmounts.NONE;
         } else if (type == Coordination.class) {
             return Coordination.NONE;
+        } else if (type == Fields.class) {
+            return Fields.NONE;
         } else if (type == Command.class) {
             return sample(Command.StopJob.class);
         } else if (type.isEnum()) {

@@ -12,6 +12,8 @@ import dev.steppe.codec.MalformedBytes;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.command.CommandTypes;
+import dev.steppe.command.NodeReport;
+import dev.steppe.command.ReportItem;
 import dev.steppe.effort.Effort;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.NodePool;
@@ -81,8 +83,6 @@ final class OddRowsTest {
             Command.StageWithSource.class,
             Command.DeclareNamespaces.class,
             Command.MoveRollout.class,
-            Command.ReportNodes.class,
-            Command.ReportNodesWithStates.class,
             Command.SubmitJobs.class,
             Command.SubmitJobsWithSources.class,
             Command.DispatchJobs.class,
@@ -213,18 +213,12 @@ final class OddRowsTest {
                 new Command.SetNodeStatus(List.of("n1"), NodeStatus.READY),
                 new Command.DrainNodes(List.of("n1"), new DrainSpec(60_000, true, new TreeMap<>(Map.of("a", "b")))),
                 new Command.SetEligibility(List.of("n1"), NodeRow.Eligibility.ELIGIBLE),
-                new Command.ReportAllocations(
-                        "n1",
-                        List.of(new Command.ReportAllocations.Report(id, ClientStatus.FAILED, Health.UNKNOWN, tasks))),
+                Command.Report.of("n1", List.of(new ReportItem(id, ClientStatus.FAILED, Health.UNKNOWN, tasks))),
                 new Command.MarkAllocations(List.of(id), History.Transition.NONE, Evaluation.Trigger.ALLOC_STOP),
                 new Command.StopJob(key),
                 new Command.HoldJob(key, false),
                 new Command.OpenSession("n1", "first", Integer.MAX_VALUE, List.of(id)),
-                new Command.SyncSession(
-                        "first",
-                        7,
-                        new Command.ReportWithMessages(new Command.ReportAllocations("n1", List.of()), List.of()),
-                        List.of(id)),
+                new Command.SyncSession("first", 7, new NodeReport("n1", List.of()), List.of(id)),
                 new Command.TimeOutAllocations(List.of(id)),
                 new Command.SettleDependencies(List.of(key)),
                 new Command.QueueMoves(
@@ -239,15 +233,10 @@ final class OddRowsTest {
                         List.of(new Command.AdoptJobs.Adopted(
                                 plain, List.of(new Command.AdoptJobs.Running("web", 0, "n1", Held.NONE)))),
                         START_MS),
-                new Command.ReportWithMessages(
-                        new Command.ReportAllocations(
-                                "n1",
-                                List.of(new Command.ReportAllocations.Report(
-                                        id, ClientStatus.FAILED, Health.UNKNOWN, tasks))),
-                        List.of("exit 1")),
-                Command.ReportWithStates.of(
-                        new Command.ReportAllocations("n1", List.of()),
-                        List.of(new Command.ReportWithStates.States(id, new TaskStatesPacker().pack()))),
+                Command.Report.of(
+                        "n1",
+                        List.of(new ReportItem(id, ClientStatus.FAILED, Health.UNKNOWN, tasks).withMessage("exit 1"))),
+                Command.Report.of("n1", List.of(ReportItem.ofTaskStates(id, new TaskStatesPacker().pack()))),
                 new Command.PurgeJob(key, 0),
                 new Command.DeregisterJob(key, false, 60, true),
                 new Command.StopGlobally(new Command.DeregisterJob(key, true, 0, false), 3, START_MS, "tokyo"),
@@ -367,13 +356,12 @@ final class OddRowsTest {
     private void report(ClientStatus client) {
         StateView view = view();
         for (int ordinal = 0; ordinal < view.nodes().nodeCount(); ordinal++) {
-            List<Command.ReportAllocations.Report> reports = new ArrayList<>();
+            List<ReportItem> reports = new ArrayList<>();
             for (Allocation row : view.liveAllocationsOn(ordinal)) {
-                reports.add(new Command.ReportAllocations.Report(row.id(), client, Health.HEALTHY));
+                reports.add(new ReportItem(row.id(), client, Health.HEALTHY));
             }
             if (!reports.isEmpty()) {
-                propose(new Command.ReportAllocations(
-                        view.nodeAt(ordinal).node().id(), reports));
+                propose(Command.Report.of(view.nodeAt(ordinal).node().id(), reports));
             }
         }
     }

@@ -11,7 +11,7 @@ import dev.steppe.api.AllocationReport;
 import dev.steppe.api.EngineConfig;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.command.Command;
-import dev.steppe.command.Command.ReportAllocations.Report;
+import dev.steppe.command.ReportItem;
 import dev.steppe.fsm.TimeLimits;
 import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.job.Job;
@@ -282,8 +282,7 @@ final class OutcomesTest {
             region.write(RegionLimits.put("licences", 1));
             region.submit(Job.batch("work", group.withPolicies(group.policies().withDisconnect(patient))));
             AllocationId id = region.settle().allocationsOfJob(WORK).get(0).id();
-            Command running =
-                    new Command.ReportAllocations("a", List.of(new Report(id, ClientStatus.RUNNING, Health.UNKNOWN)));
+            Command running = Command.Report.of("a", List.of(new ReportItem(id, ClientStatus.RUNNING, Health.UNKNOWN)));
             region.write(running);
             region.write(new Command.SetNodeStatus(List.of("a"), NodeStatus.DISCONNECTED));
             region.advance(DUE_MS + 10_000);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.command.Command;
+import dev.steppe.command.ReportItem;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
@@ -291,7 +292,7 @@ final class RequestHandlerTest {
         for (int i = 0; i < 100; i++) {
             CompletableFuture<Answer> response = new CompletableFuture<>();
             responses.add(response);
-            Command report = new Command.ReportAllocations(i == 0 ? "n9" : "n1", List.of());
+            Command report = Command.Report.of(i == 0 ? "n9" : "n1", List.of());
             Ask request = new GatewayMessage.Propose(i, report);
             assertTrue(ServerFixture.postOnceLed(server, new LeaderMessage.Request(request, true, response::complete)));
         }
@@ -336,8 +337,7 @@ final class RequestHandlerTest {
     }
 
     private void report(long requestId, AllocationId id, ClientStatus client) {
-        Command report = new Command.ReportAllocations(
-                "n1", List.of(new Command.ReportAllocations.Report(id, client, Health.HEALTHY)));
+        Command report = Command.Report.of("n1", List.of(new ReportItem(id, client, Health.HEALTHY)));
         assertInstanceOf(GatewayMessage.Accepted.class, answer(new GatewayMessage.Propose(requestId, report), true));
     }
 
@@ -412,7 +412,7 @@ final class RequestHandlerTest {
         Ask free = new GatewayMessage.Propose(2, new Command.RegisterNodes(List.of(plain)));
         assertInstanceOf(GatewayMessage.Refused.class, answer(register, 8), "not even before it is registered");
         assertInstanceOf(GatewayMessage.Accepted.class, answer(register, 7));
-        Ask report = new GatewayMessage.Propose(3, new Command.ReportAllocations("owned", List.of()));
+        Ask report = new GatewayMessage.Propose(3, Command.Report.of("owned", List.of()));
         Ask watch = new GatewayMessage.Watch(4, "owned", 0);
         Ask renew = new GatewayMessage.Renew(5, List.of("n1", "owned"));
         for (Ask request : List.of(register, report, watch, renew, free)) {

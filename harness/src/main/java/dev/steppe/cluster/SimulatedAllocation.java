@@ -6,8 +6,8 @@ import dev.steppe.client.TaskState;
 import dev.steppe.client.TaskStates;
 import dev.steppe.client.network.NetworkStatus;
 import dev.steppe.cluster.SimulatedFleet.Behaviour;
-import dev.steppe.command.Command.ReportAllocations.Report;
-import dev.steppe.command.Command.ReportWithStates.States;
+import dev.steppe.command.NodeReport.States;
+import dev.steppe.command.ReportItem;
 import dev.steppe.gateway.GatewayMessage.Assignment;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
@@ -41,8 +41,8 @@ final class SimulatedAllocation {
     private final long startWallMs;
     private @Nullable Tasks storedTasks;
     private boolean isReporting;
-    private Report reported;
-    private Report next;
+    private ReportItem reported;
+    private ReportItem next;
 
     /** What is needed of a specification, which would be too large to keep for a million allocations. */
     record Tasks(List<String> names, List<Registration> registrations, boolean isCanary) {
@@ -56,7 +56,7 @@ final class SimulatedAllocation {
         this.startMs = startMs;
         startWallMs = previous == null ? wallMs : previous.startWallMs;
         storedTasks = previous == null || previous.isReporting ? null : previous.storedTasks;
-        reported = new Report(assignment.id(), ClientStatus.PENDING, Health.UNKNOWN);
+        reported = new ReportItem(assignment.id(), ClientStatus.PENDING, Health.UNKNOWN);
         next = reported;
     }
 
@@ -71,7 +71,7 @@ final class SimulatedAllocation {
     }
 
     /** The report that has begun. */
-    Report report() {
+    ReportItem report() {
         return next;
     }
 
@@ -105,18 +105,19 @@ final class SimulatedAllocation {
         return reported.client() == ClientStatus.COMPLETE;
     }
 
-    private Report status(long nowMs) {
+    private ReportItem status(long nowMs) {
         if (isStopped) {
-            return new Report(assignment.id(), ClientStatus.COMPLETE, reported.health());
+            return new ReportItem(assignment.id(), ClientStatus.COMPLETE, reported.health());
         }
         if (behaviour == Behaviour.ENDS && nowMs - startMs >= runMs) {
-            return new Report(assignment.id(), ClientStatus.COMPLETE, Health.HEALTHY, new History.Tasks(0, true, 0));
+            return new ReportItem(
+                    assignment.id(), ClientStatus.COMPLETE, Health.HEALTHY, new History.Tasks(0, true, 0));
         }
         Health health = reported.health();
         if (behaviour != Behaviour.RUNS_UNCHECKED && nowMs - startMs >= assignment.minHealthyTimeMs()) {
             health = behaviour == Behaviour.IS_UNHEALTHY ? Health.UNHEALTHY : Health.HEALTHY;
         }
-        return new Report(assignment.id(), ClientStatus.RUNNING, health, new History.Tasks(0, false, startWallMs));
+        return new ReportItem(assignment.id(), ClientStatus.RUNNING, health, new History.Tasks(0, false, startWallMs));
     }
 
     /** With the events of a real client; {@code endWallMs} is 0 while the task runs. */

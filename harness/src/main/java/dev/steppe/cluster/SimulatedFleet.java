@@ -4,11 +4,10 @@ import dev.steppe.client.AssignedAllocation;
 import dev.steppe.client.link.ServerRequests;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.RegisterNodes;
-import dev.steppe.command.Command.ReportAllocations;
-import dev.steppe.command.Command.ReportAllocations.Report;
-import dev.steppe.command.Command.ReportWithStates;
-import dev.steppe.command.Command.ReportWithStates.States;
 import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.command.NodeReport;
+import dev.steppe.command.NodeReport.States;
+import dev.steppe.command.ReportItem;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Assigned;
@@ -358,12 +357,12 @@ public final class SimulatedFleet implements Agent {
                 repeatIfLost.accept(response);
                 return;
             }
-            List<Report> ends = known.stoppedIds().stream()
+            List<ReportItem> ends = known.stoppedIds().stream()
                     .filter(id -> !node.allocations.containsKey(id))
-                    .map(id -> new Report(id, Allocation.ClientStatus.COMPLETE, Allocation.Health.UNKNOWN))
+                    .map(id -> new ReportItem(id, Allocation.ClientStatus.COMPLETE, Allocation.Health.UNKNOWN))
                     .toList();
             if (!ends.isEmpty() && !node.hasFailed) {
-                propose(new ReportAllocations(node.node.id(), ends), repeatIfLost);
+                propose(Command.Report.of(node.node.id(), ends), repeatIfLost);
             }
         });
     }
@@ -491,7 +490,7 @@ public final class SimulatedFleet implements Agent {
     private void send(String nodeId, List<SimulatedAllocation> updated, List<States> states) {
         if (states.isEmpty()) {
             propose(
-                    reportsOf(nodeId, updated),
+                    Command.Report.of(nodeId, itemsOf(updated)),
                     response -> onReported(updated, response instanceof GatewayMessage.Accepted));
             return;
         }
@@ -504,7 +503,7 @@ public final class SimulatedFleet implements Agent {
         List<States> first = states.subList(0, count);
         List<States> rest = states.subList(count, states.size());
         Command command = isTogether
-                ? ReportWithStates.of(reportsOf(nodeId, rest.isEmpty() ? updated : List.of()), first)
+                ? Command.Report.of(NodeReport.of(nodeId, itemsOf(rest.isEmpty() ? updated : List.of()), first))
                 : new Command.WriteKeyValues(
                         first.stream().map(SimulatedFleet::asJson).toList());
         propose(command, response -> {
@@ -522,9 +521,8 @@ public final class SimulatedFleet implements Agent {
         });
     }
 
-    private static ReportAllocations reportsOf(String nodeId, List<SimulatedAllocation> updated) {
-        return new ReportAllocations(
-                nodeId, updated.stream().map(SimulatedAllocation::report).toList());
+    private static List<ReportItem> itemsOf(List<SimulatedAllocation> updated) {
+        return updated.stream().map(SimulatedAllocation::report).toList();
     }
 
     private static Write asJson(States states) {

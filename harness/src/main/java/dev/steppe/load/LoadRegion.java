@@ -11,6 +11,8 @@ import dev.steppe.client.link.GatewayClient;
 import dev.steppe.cluster.Federation;
 import dev.steppe.cluster.FederationConfig;
 import dev.steppe.command.Command;
+import dev.steppe.command.NodeReport;
+import dev.steppe.command.ReportItem;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.load.LoadOptions.Pace;
 import dev.steppe.meter.Usage;
@@ -238,25 +240,26 @@ final class LoadRegion implements AutoCloseable {
 
     /** Reports a status of {@code rows} as their nodes would; returns when the servers have accepted it. */
     void report(List<Allocation> rows, Allocation.ClientStatus status, Allocation.Health health) throws OperatingFault {
-        Map<String, List<Command.ReportAllocations.Report>> byNode = new TreeMap<>();
+        Map<String, List<ReportItem>> byNode = new TreeMap<>();
         for (Allocation row : rows) {
             byNode.computeIfAbsent(row.nodeId(), unused -> new ArrayList<>())
-                    .add(new Command.ReportAllocations.Report(row.id(), status, health));
+                    .add(new ReportItem(row.id(), status, health));
         }
         unansweredCount.addAndGet(byNode.size());
-        Runnable sending =
-                () -> byNode.forEach((nodeId, reports) -> send(new Command.ReportAllocations(nodeId, reports)));
+        Runnable sending = () -> byNode.forEach((nodeId, reports) -> send(new NodeReport(nodeId, reports)));
         await(() -> clients().reports().client().post(sending), "the machines to take a report");
         await(() -> unansweredCount.get() == 0, "the reports to be accepted");
     }
 
-    private void send(Command.ReportAllocations report) {
-        clients().reports().send(requestId -> new GatewayMessage.Propose(requestId, report), reason -> {
-            if (!reason.isEmpty()) {
-                refusal = "a report of node " + report.nodeId() + " was not accepted: " + reason;
-            }
-            unansweredCount.decrementAndGet();
-        });
+    private void send(NodeReport report) {
+        clients()
+                .reports()
+                .send(requestId -> new GatewayMessage.Propose(requestId, Command.Report.of(report)), reason -> {
+                    if (!reason.isEmpty()) {
+                        refusal = "a report of node " + report.nodeId() + " was not accepted: " + reason;
+                    }
+                    unansweredCount.decrementAndGet();
+                });
     }
 
     /** Returns when the log has stopped growing. */

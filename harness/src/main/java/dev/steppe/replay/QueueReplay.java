@@ -2,6 +2,7 @@ package dev.steppe.replay;
 
 import dev.steppe.base.OperatingFault;
 import dev.steppe.command.Command;
+import dev.steppe.command.ReportItem;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -130,10 +131,8 @@ public final class QueueReplay {
             advanceTo(ending.firstKey());
             for (Allocation ended : ending.pollFirstEntry().getValue()) {
                 usedMhz -= ended.resources().cpuMhz();
-                scheduler.write(List.of(new Command.ReportAllocations(
-                        ended.nodeId(),
-                        List.of(new Command.ReportAllocations.Report(
-                                ended.id(), ClientStatus.COMPLETE, Health.UNKNOWN)))));
+                scheduler.write(List.of(Command.Report.of(
+                        ended.nodeId(), List.of(new ReportItem(ended.id(), ClientStatus.COMPLETE, Health.UNKNOWN)))));
             }
         }
         advanceTo(untilS);

@@ -3,7 +3,7 @@ package dev.steppe.replay;
 import dev.steppe.base.Invariant;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.command.Command;
-import dev.steppe.command.Command.ReportAllocations.Report;
+import dev.steppe.command.ReportItem;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.node.Node;
@@ -143,17 +143,17 @@ public final class VmReplay {
 
     /** Clients report the machines whose lifetime is over, in one report for each client. */
     private void leave() throws OperatingFault {
-        TreeMap<String, List<Report>> byNode = new TreeMap<>();
+        TreeMap<String, List<ReportItem>> byNode = new TreeMap<>();
         while (!leaving.isEmpty() && leaving.firstKey() <= nowS) {
             for (Allocation allocation : leaving.pollFirstEntry().getValue()) {
                 byNode.computeIfAbsent(allocation.nodeId(), unused -> new ArrayList<>())
-                        .add(new Report(allocation.id(), ClientStatus.COMPLETE, Health.UNKNOWN));
+                        .add(new ReportItem(allocation.id(), ClientStatus.COMPLETE, Health.UNKNOWN));
                 curve.giveBack(allocation.resources().cpuMhz());
                 leftCount++;
             }
         }
         List<Command> reports = new ArrayList<>(byNode.size());
-        byNode.forEach((nodeId, ended) -> reports.add(new Command.ReportAllocations(nodeId, ended)));
+        byNode.forEach((nodeId, ended) -> reports.add(Command.Report.of(nodeId, ended)));
         scheduler.write(reports);
     }
 

@@ -294,7 +294,7 @@ final class NodeOwnerTest {
             second.assertRefused(id -> new GatewayMessage.Beat(id, List.of("n1")));
             second.assertRefused(id -> new GatewayMessage.Sync(id, List.of("n1")));
             second.assertRefused(id -> new GatewayMessage.Watch(id, "n1", 0));
-            second.assertRefused(id -> new GatewayMessage.Propose(id, new Command.ReportAllocations("n1", List.of())));
+            second.assertRefused(id -> new GatewayMessage.Propose(id, Command.Report.of("n1", List.of())));
             assertInstanceOf(
                     GatewayMessage.Renewed.class, first.request(id -> new GatewayMessage.Renew(id, List.of("n1"))));
 

@@ -5,8 +5,8 @@ import dev.steppe.bench.place.JobShape;
 import dev.steppe.benchmarks.fixture.ClientRegion;
 import dev.steppe.codec.CommandCodec;
 import dev.steppe.command.Command;
-import dev.steppe.command.Command.ReportAllocations.Report;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.command.ReportItem;
 import dev.steppe.fsm.EngineFsm;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -111,11 +111,11 @@ final class RecordedLog {
     void report(ClientStatus client) {
         boolean hasEnded = client.isTerminal();
         History.Tasks tasks = new History.Tasks(hasEnded ? appliedCount : 0, hasEnded, appliedCount);
-        SortedMap<String, List<Report>> byNode = new TreeMap<>();
+        SortedMap<String, List<ReportItem>> byNode = new TreeMap<>();
         for (JobKey job : jobs()) {
             for (Allocation row : view.allocationsOfJob(job)) {
                 byNode.computeIfAbsent(row.nodeId(), unused -> new ArrayList<>())
-                        .add(new Report(row.id(), client, Allocation.Health.HEALTHY, tasks));
+                        .add(new ReportItem(row.id(), client, Allocation.Health.HEALTHY, tasks));
             }
         }
         ClientRegion.entries(byNode).forEach(this::append);

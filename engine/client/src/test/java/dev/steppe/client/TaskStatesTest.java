@@ -8,8 +8,7 @@ import dev.steppe.client.TaskState.Phase;
 import dev.steppe.client.network.NetworkStatus;
 import dev.steppe.codec.CommandCodec;
 import dev.steppe.command.Command;
-import dev.steppe.command.Command.ReportAllocations;
-import dev.steppe.command.Command.ReportWithStates;
+import dev.steppe.command.ReportItem;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
@@ -108,11 +107,12 @@ final class TaskStatesTest {
             AllocationId id = AllocationId.of(2, 1L << 40, 0);
             PackedTaskStates packed =
                     TaskStates.packed(Map.of("server", task), List.of(), NetworkStatus.NONE, Integer.MAX_VALUE);
-            var report = new ReportAllocations.Report(
-                    id, ClientStatus.RUNNING, Health.UNKNOWN, new History.Tasks(0, false, START_MS));
-            var reports = new ReportAllocations(new UUID(1, 2).toString(), List.of(report));
+            var report =
+                    new ReportItem(id, ClientStatus.RUNNING, Health.UNKNOWN, new History.Tasks(0, false, START_MS));
+            var reports = Command.Report.of(new UUID(1, 2).toString(), List.of(report));
             var json = Command.WriteKeyValues.Write.put(TaskStateKeys.of(id), packed.json(), Command.ANY_INDEX);
-            togetherBytes += bytes(ReportWithStates.of(reports, List.of(new ReportWithStates.States(id, packed))));
+            togetherBytes +=
+                    bytes(Command.Report.of(new UUID(1, 2).toString(), List.of(report.withTaskStates(packed))));
             separateBytes += bytes(new Command.WriteKeyValues(List.of(json))) + bytes(reports);
             assertTrue(packed.lengthBytes() <= 40, packed.toString());
         }

@@ -1,6 +1,7 @@
 package dev.steppe.leader.node;
 
 import dev.steppe.command.Command;
+import dev.steppe.command.NodeReport;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.policy.Disconnect;
 import dev.steppe.model.node.NodeRow;
@@ -237,11 +238,11 @@ public final class HeartbeatMonitor {
      * The client of a node is about to propose a report on its allocations. If some run, the node is back, and must not
      * be disconnected when the report is applied.
      */
-    public void beforeReport(Command.ReportAllocations report, long nowMs, Consumer<Command> proposals) {
+    public void beforeReport(NodeReport report, long nowMs, Consumer<Command> proposals) {
         NodeLease lease = byId.get(report.nodeId());
         if (lease != null
                 && lease.status == NodeStatus.DISCONNECTED
-                && report.reports().stream().anyMatch(row -> row.client() == ClientStatus.RUNNING)) {
+                && report.items().stream().anyMatch(row -> row.client() == ClientStatus.RUNNING)) {
             // The response to a report grants no new time, so the client still has what was left of the old one.
             long leftMs = lease.heardMs + lease.ttlMs - nowMs;
             onHeartbeats(List.of(report.nodeId()), nowMs, Math.max(ttlMs, leftMs), proposals);

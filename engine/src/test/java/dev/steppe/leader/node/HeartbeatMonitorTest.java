@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.command.Command;
+import dev.steppe.command.NodeReport;
+import dev.steppe.command.ReportItem;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.TaskGroup;
@@ -332,8 +334,7 @@ final class HeartbeatMonitorTest {
             run("a", ClientStatus.UNKNOWN);
             monitor.start(store.view(), 0);
             AllocationId id = AllocationId.of(1, 1, 0);
-            Command.ReportAllocations report = new Command.ReportAllocations(
-                    "a", List.of(new Command.ReportAllocations.Report(id, client, Allocation.Health.UNKNOWN)));
+            NodeReport report = new NodeReport("a", List.of(new ReportItem(id, client, Allocation.Health.UNKNOWN)));
             monitor.beforeReport(report, 100, proposals::add);
             boolean isRunning = client == ClientStatus.RUNNING;
             assertEquals(isRunning ? List.of(status(NodeStatus.INITIALIZING, "a")) : List.of(), taken());
@@ -347,9 +348,8 @@ final class HeartbeatMonitorTest {
         put("a", NodeStatus.DISCONNECTED);
         run("a", ClientStatus.UNKNOWN);
         monitor.start(store.view(), 0);
-        Command.ReportAllocations.Report running = new Command.ReportAllocations.Report(
-                AllocationId.of(1, 1, 0), ClientStatus.RUNNING, Allocation.Health.UNKNOWN);
-        monitor.beforeReport(new Command.ReportAllocations("a", List.of(running)), 100, proposals::add);
+        ReportItem running = new ReportItem(AllocationId.of(1, 1, 0), ClientStatus.RUNNING, Allocation.Health.UNKNOWN);
+        monitor.beforeReport(new NodeReport("a", List.of(running)), 100, proposals::add);
         becomes("a", NodeStatus.READY, 100);
         taken();
         monitor.onTime(FAILOVER_MS - 1, proposals::add);

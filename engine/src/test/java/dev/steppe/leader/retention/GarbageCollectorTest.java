@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.command.ReportItem;
 import dev.steppe.fsm.EngineFsm;
 import dev.steppe.keyvalue.AclTables;
 import dev.steppe.keyvalue.JobSource;
@@ -338,10 +339,10 @@ final class GarbageCollectorTest {
         apply(new Command.SubmitJob(job, Command.ANY_INDEX, 0));
         respond();
         assertEquals(COUNT, view.liveAllocationsOn(0).size());
-        apply(new Command.ReportAllocations(
+        apply(Command.Report.of(
                 "a",
                 view.liveAllocationsOn(0).stream()
-                        .map(row -> new Command.ReportAllocations.Report(row.id(), client, Health.UNKNOWN))
+                        .map(row -> new ReportItem(row.id(), client, Health.UNKNOWN))
                         .toList()));
         apply(new Command.StopJob(job.key()));
         respond();

@@ -3,6 +3,7 @@ package dev.steppe.bench.place;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.command.ReportItem;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.server.SteppedRegion;
@@ -29,8 +30,8 @@ public record CommandWriter(SteppedRegion region) implements AutoCloseable {
     public static List<Command> reports(List<Allocation> allocations, ClientStatus client, Allocation.Health health) {
         List<Command> commands = new ArrayList<>();
         for (Allocation allocation : allocations) {
-            var report = new Command.ReportAllocations.Report(allocation.id(), client, health);
-            commands.add(new Command.ReportAllocations(allocation.nodeId(), List.of(report)));
+            var report = new ReportItem(allocation.id(), client, health);
+            commands.add(Command.Report.of(allocation.nodeId(), List.of(report)));
         }
         return commands;
     }

@@ -11,6 +11,8 @@ import dev.steppe.agent.state.FeedExecutor;
 import dev.steppe.client.Registration;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.command.NodeReport;
+import dev.steppe.command.ReportItem;
 import dev.steppe.fsm.EngineFsm;
 import dev.steppe.jobspec.JobDocumentReader;
 import dev.steppe.jobspec.JobReading;
@@ -119,9 +121,9 @@ final class EventPublisherTest {
         return id;
     }
 
-    private static Command.ReportAllocations report(AllocationId id, ClientStatus status) {
-        var report = new Command.ReportAllocations.Report(id, status, Allocation.Health.UNKNOWN);
-        return new Command.ReportAllocations(NODE.id(), List.of(report));
+    private static NodeReport report(AllocationId id, ClientStatus status) {
+        var report = new ReportItem(id, status, Allocation.Health.UNKNOWN);
+        return new NodeReport(NODE.id(), List.of(report));
     }
 
     @Test
@@ -187,7 +189,7 @@ final class EventPublisherTest {
     void showsRowsAsTheirEntriesLeftThemAfterTheyWereRemoved() throws IOException {
         apply(submit("web", ""));
         AllocationId id = place();
-        apply(new Command.ReportNodes(List.of(report(id, ClientStatus.RUNNING), report(id, ClientStatus.COMPLETE))));
+        apply(Command.Report.batch(List.of(report(id, ClientStatus.RUNNING), report(id, ClientStatus.COMPLETE))));
         StateTx tx = store.tx();
         tx.purgeJob(WEB);
         tx.removeAllocations(tx.allocationsOfJob(WEB));
@@ -223,7 +225,7 @@ final class EventPublisherTest {
             store.tx().putNode(NODE, status, index + 1);
             commit();
         }
-        apply(report(id, ClientStatus.COMPLETE));
+        apply(Command.Report.of(report(id, ClientStatus.COMPLETE)));
         assertEquals(
                 List.of(
                         "2 ServiceRegistration 2",

@@ -6,8 +6,9 @@ import dev.steppe.client.TaskEvent;
 import dev.steppe.client.TaskState;
 import dev.steppe.client.TaskStates;
 import dev.steppe.command.Command;
-import dev.steppe.command.Command.ReportAllocations.Report;
 import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.command.NodeReport;
+import dev.steppe.command.ReportItem;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.jobspec.JobDocumentReader;
 import dev.steppe.jobspec.JobReading;
@@ -164,20 +165,19 @@ final class MixedHistory implements EntryViewListener, AutoCloseable {
     /** Stores the states of the tasks, and then reports the status. Stopped allocations end. */
     private void report(JobKey job, ClientStatus wanted) {
         List<Write> states = new ArrayList<>();
-        List<Command.ReportAllocations> reports = new ArrayList<>();
+        List<NodeReport> reports = new ArrayList<>();
         for (Allocation row : region.view().allocationsOfJob(job)) {
             if (!row.status().client().isTerminal()) {
                 ClientStatus status = row.isServerTerminal() ? ClientStatus.COMPLETE : wanted;
                 Health health = status == ClientStatus.FAILED ? Health.UNHEALTHY : Health.HEALTHY;
                 var tasks = new History.Tasks(0, status == ClientStatus.COMPLETE, 1_800_000_000_000L);
                 states.add(Write.put(TaskStateKeys.of(row.id()), Opaque.of(states(row, status)), Command.ANY_INDEX));
-                reports.add(new Command.ReportAllocations(
-                        row.nodeId(), List.of(new Report(row.id(), status, health, tasks))));
+                reports.add(new NodeReport(row.nodeId(), List.of(new ReportItem(row.id(), status, health, tasks))));
             }
         }
         if (!reports.isEmpty()) {
             write(new Command.WriteKeyValues(states));
-            write(new Command.ReportNodes(reports));
+            write(Command.Report.batch(reports));
         }
     }
 

@@ -16,7 +16,7 @@ import dev.steppe.agent.api.JobCondition.Kind;
 import dev.steppe.agent.api.RegionRows;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.command.Command;
-import dev.steppe.command.Command.ReportAllocations.Report;
+import dev.steppe.command.ReportItem;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.jobfile.JobFileReader;
 import dev.steppe.jobfile.JobVariables;
@@ -128,7 +128,7 @@ final class JobConditionsTest {
     }
 
     private void report(Allocation row, ClientStatus status, Health health) {
-        write(new Command.ReportAllocations(row.nodeId(), List.of(new Report(row.id(), status, health))));
+        write(Command.Report.of(row.nodeId(), List.of(new ReportItem(row.id(), status, health))));
     }
 
     private void report(String id, ClientStatus status) {

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.steppe.base.OperatingFault;
 import dev.steppe.command.Command;
-import dev.steppe.command.Command.ReportAllocations.Report;
+import dev.steppe.command.ReportItem;
 import dev.steppe.effort.Effort;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.model.job.Job;
@@ -59,7 +59,7 @@ final class StatusCountsTest {
 
     private void report(String id, ClientStatus status) {
         for (Allocation row : region.view().allocationsOfJob(JobKey.of(id))) {
-            write(new Command.ReportAllocations("n", List.of(new Report(row.id(), status, Allocation.Health.HEALTHY))));
+            write(Command.Report.of("n", List.of(new ReportItem(row.id(), status, Allocation.Health.HEALTHY))));
         }
     }
 

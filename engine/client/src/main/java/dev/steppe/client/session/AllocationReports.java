@@ -3,8 +3,7 @@ package dev.steppe.client.session;
 import dev.steppe.client.AllocationUpdate;
 import dev.steppe.client.TaskState;
 import dev.steppe.client.network.NetworkStatus;
-import dev.steppe.command.Command.ReportAllocations.Report;
-import dev.steppe.command.Command.ReportWithMessages;
+import dev.steppe.command.ReportItem;
 import dev.steppe.gateway.GatewayMessage.AllocationState;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
@@ -23,7 +22,7 @@ final class AllocationReports {
 
     /** Whether the servers have everything that {@code update} would tell them. */
     static boolean isKnown(AllocationUpdate update, AllocationState state) {
-        Report report = of(update, update.deploymentId() == state.deploymentId());
+        ReportItem report = of(update, update.deploymentId() == state.deploymentId());
         return report.client() == state.client()
                 && (report.health() == Health.UNKNOWN || report.health() == state.health())
                 && StoredTaskStates.isStored(update, state.taskStatesHash());
@@ -66,15 +65,15 @@ final class AllocationReports {
     static String messageOf(AllocationUpdate update) {
         boolean isFailure = update.status() == ClientStatus.FAILED && update.ending() != Outcome.TIMED_OUT;
         String whole = isFailure ? update.description() : "";
-        if (whole.length() <= ReportWithMessages.MESSAGE_MAX_CHARS) {
+        if (whole.length() <= ReportItem.MESSAGE_MAX_CHARS) {
             return whole;
         }
-        int end = ReportWithMessages.MESSAGE_MAX_CHARS - CUT.length();
+        int end = ReportItem.MESSAGE_MAX_CHARS - CUT.length();
         return whole.substring(0, Character.isLowSurrogate(whole.charAt(end)) ? end - 1 : end) + CUT;
     }
 
     /** {@code hasHealth}: false if the servers may take the health for that of another deployment. */
-    static Report of(AllocationUpdate update, boolean hasHealth) {
+    static ReportItem of(AllocationUpdate update, boolean hasHealth) {
         Collection<TaskState> tasks = update.tasks().values();
         boolean hasSucceeded = !tasks.isEmpty()
                 && tasks.stream().allMatch(task -> task.phase() == TaskState.Phase.DEAD && !task.failed());
@@ -86,6 +85,8 @@ final class AllocationReports {
         // The servers take the time of the report as that of the end: clocks of machines differ.
         History.Tasks summary = new History.Tasks(0, hasSucceeded, runningSinceMs);
         Health health = hasHealth ? update.health() : Health.UNKNOWN;
-        return new Report(update.id(), update.status(), health, summary).withEnding(update.ending());
+        return new ReportItem(update.id(), update.status(), health, summary)
+                .withEnding(update.ending())
+                .withMessage(messageOf(update));
     }
 }

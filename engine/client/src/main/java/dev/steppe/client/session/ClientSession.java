@@ -12,8 +12,8 @@ import dev.steppe.client.provider.Provider;
 import dev.steppe.codec.JobCodec;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.RegisterNodes;
-import dev.steppe.command.Command.ReportAllocations;
-import dev.steppe.command.Command.ReportWithMessages;
+import dev.steppe.command.NodeReport;
+import dev.steppe.command.ReportItem;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Assigned;
@@ -606,7 +606,7 @@ public final class ClientSession implements Agent, ClientListener {
      *
      * @param refused the reports of {@code updates} if they were sent before; health is put into a report only once
      */
-    private void send(ClientRuntime client, List<AllocationUpdate> updates, @Nullable ReportWithMessages refused) {
+    private void send(ClientRuntime client, List<AllocationUpdate> updates, @Nullable List<ReportItem> refused) {
         if (taskStates.isDue(nowMs()) && taskStates.hasUnwritten() && refused == null && nowMs() >= separateUntilMs) {
             sendTogether(client, updates);
         } else if (taskStates.isDue(nowMs())) {
@@ -626,17 +626,16 @@ public final class ClientSession implements Agent, ClientListener {
         } else if (updates.isEmpty()) {
             onReported(client, updates, true);
         } else {
-            ReportWithMessages reports = refused == null ? reportsOf(client, updates) : refused;
-            propose(client, updates, reports.messages().isEmpty() ? reports.reports() : reports);
+            propose(client, updates, refused == null ? reportsOf(updates) : refused);
         }
     }
 
     /** A region below level 4 refuses this message, and the link sends it to no server of an older build. */
     private void sendTogether(ClientRuntime client, List<AllocationUpdate> updates) {
-        List<Command.ReportWithStates.States> states = taskStates.nextPacked();
+        List<NodeReport.States> states = taskStates.nextPacked();
         boolean isLast = !taskStates.hasMore();
-        ReportWithMessages reports = reportsOf(client, isLast ? updates : List.of());
-        Command command = new Command.ReportWithStates(reports, states);
+        List<ReportItem> reports = reportsOf(isLast ? updates : List.of());
+        Command command = Command.Report.of(NodeReport.of(client.node().id(), reports, states));
         servers.request(requestId -> new GatewayMessage.Propose(requestId, command), response -> {
             if (response instanceof GatewayMessage.Accepted) {
                 taskStates.accepted();
@@ -654,19 +653,19 @@ public final class ClientSession implements Agent, ClientListener {
         });
     }
 
-    /** Without messages if all are empty. */
-    private ReportWithMessages reportsOf(ClientRuntime client, List<AllocationUpdate> updates) {
-        ReportAllocations reports = new ReportAllocations(
-                client.node().id(), updates.stream().map(this::reportOf).toList());
-        List<String> messages =
-                updates.stream().map(AllocationReports::messageOf).toList();
-        return new ReportWithMessages(reports, messages.stream().allMatch(String::isEmpty) ? List.of() : messages);
+    private List<ReportItem> reportsOf(List<AllocationUpdate> updates) {
+        return updates.stream().map(this::reportOf).toList();
     }
 
-    private void propose(ClientRuntime client, List<AllocationUpdate> updates, Command command) {
+    private void propose(ClientRuntime client, List<AllocationUpdate> updates, List<ReportItem> reports) {
+        Command.Report command = Command.Report.of(client.node().id(), reports);
         servers.request(requestId -> new GatewayMessage.Propose(requestId, command), response -> {
-            if (response instanceof GatewayMessage.Refused && command instanceof ReportWithMessages whole) {
-                propose(client, updates, whole.reports()); // Servers up to 1.0.0 take no messages from clients.
+            if (response instanceof GatewayMessage.Refused && command.has(ReportItem.MESSAGE)) {
+                // Servers up to 1.0.0 take no messages from clients.
+                propose(
+                        client,
+                        updates,
+                        reports.stream().map(item -> item.withMessage("")).toList());
             } else {
                 onResponse(client, updates, response);
             }
@@ -680,7 +679,7 @@ public final class ClientSession implements Agent, ClientListener {
         onReported(client, updates, response instanceof GatewayMessage.Accepted);
     }
 
-    private ReportAllocations.Report reportOf(AllocationUpdate update) {
+    private ReportItem reportOf(AllocationUpdate update) {
         Run run = run(update.id());
         boolean hasHealth = update.deploymentId() == run.deploymentId && !(run.withholdsHealth && canCompare);
         run.withholdsHealth |= hasHealth && update.health() != Health.UNKNOWN;

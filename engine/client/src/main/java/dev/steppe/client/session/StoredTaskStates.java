@@ -6,8 +6,8 @@ import dev.steppe.client.TaskState;
 import dev.steppe.client.TaskStates;
 import dev.steppe.client.network.NetworkStatus;
 import dev.steppe.command.Command;
-import dev.steppe.command.Command.ReportWithStates;
 import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.command.NodeReport;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.PackedTaskStates;
 import dev.steppe.model.placement.TaskStateKeys;
@@ -138,10 +138,10 @@ final class StoredTaskStates {
     }
 
     /** The next states for a report. {@link #accepted} or {@link #lost} follows. */
-    List<ReportWithStates.States> nextPacked() {
-        List<ReportWithStates.States> states = new ArrayList<>();
+    List<NodeReport.States> nextPacked() {
+        List<NodeReport.States> states = new ArrayList<>();
         for (int sizeBytes = 0; sizeBytes < COMMAND_MAX_BYTES && !unwritten.isEmpty(); ) {
-            ReportWithStates.States next = takeFirst(unwritten, TaskStateKeys.VALUE_MAX_BYTES);
+            NodeReport.States next = takeFirst(unwritten, TaskStateKeys.VALUE_MAX_BYTES);
             sizeBytes += ID_BYTES + next.packed().lengthBytes();
             states.add(next);
         }
@@ -167,13 +167,13 @@ final class StoredTaskStates {
     }
 
     /** If not even the bare states fit, none are better than outdated ones. */
-    private ReportWithStates.States takeFirst(NavigableMap<AllocationId, Row> queue, int maxBytes) {
+    private NodeReport.States takeFirst(NavigableMap<AllocationId, Row> queue, int maxBytes) {
         Map.Entry<AllocationId, Row> first = queue.pollFirstEntry();
         inFlight.put(first.getKey(), first.getValue());
-        return new ReportWithStates.States(first.getKey(), first.getValue().packed(maxBytes));
+        return new NodeReport.States(first.getKey(), first.getValue().packed(maxBytes));
     }
 
-    private static Write write(ReportWithStates.States states) {
+    private static Write write(NodeReport.States states) {
         String key = TaskStateKeys.of(states.id());
         return states.packed().isNone()
                 ? Write.delete(key, Command.ANY_INDEX)

@@ -12,6 +12,7 @@ import dev.steppe.client.TaskEvent;
 import dev.steppe.client.TaskState;
 import dev.steppe.client.link.ServerRequests;
 import dev.steppe.command.Command;
+import dev.steppe.command.ReportItem;
 import dev.steppe.gateway.AssignedSpec;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
@@ -96,11 +97,11 @@ final class ClientSessionTest implements ServerRequests {
             respond(GatewayMessage.WatchWithSpecs.class, assigned(5, OTHER));
             respond(GatewayMessage.ReadAllocationStates.class, state(status, statesHash));
 
-            var sent = (Command.ReportWithMessages)
-                    respond(GatewayMessage.Propose.class, ACCEPTED).command();
+            Command sent = respond(GatewayMessage.Propose.class, ACCEPTED).command();
             assertEquals(
-                    List.of(Command.ReportAllocations.Report.ended(OTHER, Allocation.Outcome.LOST)),
-                    sent.reports().reports());
+                    List.of(ReportItem.ended(OTHER, Allocation.Outcome.LOST)
+                            .withMessage("its client has no record of it any more")),
+                    itemsOf(sent));
             assertEquals(0, specRequestCount());
         }
     }
@@ -158,9 +159,7 @@ final class ClientSessionTest implements ServerRequests {
                     new GatewayMessage.AssignmentChanges(0, 6, 5, List.of(), List.of(WITHHELD)));
             client.allocations().toCompletableFuture().get(); // The runtime has handled all earlier calls.
 
-            var report = ((Command.ReportAllocations) nextCommand(ACCEPTED))
-                    .reports()
-                    .get(0);
+            var report = itemsOf(nextCommand(ACCEPTED)).get(0);
             assertEquals(WITHHELD, report.id());
             assertEquals(Allocation.ClientStatus.COMPLETE, report.client());
             assertFalse(report.tasks().hasSucceeded());
@@ -186,12 +185,13 @@ final class ClientSessionTest implements ServerRequests {
                     OTHER, Allocation.ClientStatus.FAILED, 0, Health.UNKNOWN, text, new TreeMap<>(), List.of()));
             Answer refused = new GatewayMessage.Refused(0, Refusal.of(RefusalCode.FORBIDDEN_TO_NODES, "it"));
 
-            var first = (Command.ReportWithMessages)
-                    respond(GatewayMessage.Propose.class, refused).command();
-            assertEquals(List.of("x".repeat(4_093) + "..."), first.messages());
+            ReportItem first = itemsOf(
+                            respond(GatewayMessage.Propose.class, refused).command())
+                    .get(0);
+            assertEquals("x".repeat(4_093) + "...", first.message());
             assertEquals(
-                    first.reports(),
-                    respond(GatewayMessage.Propose.class, ACCEPTED).command());
+                    List.of(first.withMessage("")),
+                    itemsOf(respond(GatewayMessage.Propose.class, ACCEPTED).command()));
         }
     }
 
@@ -201,13 +201,11 @@ final class ClientSessionTest implements ServerRequests {
             register(client);
             session.changed(update(OTHER, Allocation.ClientStatus.FAILED, "died"));
 
-            var sent = (Command.ReportWithStates) nextCommand(ACCEPTED);
+            ReportItem sent = itemsOf(nextCommand(ACCEPTED)).get(0);
 
-            assertEquals(List.of("died"), sent.reported().messages());
-            assertEquals(
-                    Allocation.ClientStatus.FAILED,
-                    sent.reports().reports().get(0).client());
-            assertTrue(sent.states().get(0).packed().text().contains("\"DisplayMessage\":\"died\""));
+            assertEquals("died", sent.message());
+            assertEquals(Allocation.ClientStatus.FAILED, sent.client());
+            assertTrue(sent.taskStates().text().contains("\"DisplayMessage\":\"died\""));
             assertEquals(0, proposalCount());
         }
     }
@@ -219,21 +217,21 @@ final class ClientSessionTest implements ServerRequests {
             session.changed(update(OTHER, Allocation.ClientStatus.RUNNING, ""));
             Answer refused = new GatewayMessage.Refused(0, Refusal.of(RefusalCode.LEVEL_TOO_LOW, "do that"));
 
-            var together = (Command.ReportWithStates) nextCommand(refused);
+            ReportItem together = itemsOf(nextCommand(refused)).get(0);
             var json = (Command.WriteKeyValues) nextCommand(ACCEPTED);
+            assertEquals(together.taskStates().json(), json.writes().get(0).value());
+            assertEquals(Health.HEALTHY, together.health());
             assertEquals(
-                    together.states().get(0).packed().json(),
-                    json.writes().get(0).value());
-            assertEquals(Health.HEALTHY, together.reports().reports().get(0).health());
-            assertEquals(together.reports(), nextCommand(ACCEPTED));
+                    List.of(new ReportItem(OTHER, together.client(), together.health(), together.tasks())),
+                    itemsOf(nextCommand(ACCEPTED)));
 
             session.changed(update(WITHHELD, Allocation.ClientStatus.RUNNING, ""));
             assertInstanceOf(Command.WriteKeyValues.class, nextCommand(ACCEPTED));
-            assertInstanceOf(Command.ReportAllocations.class, nextCommand(ACCEPTED));
+            assertEquals(List.of(0L, 1L), statesAndStatuses(nextCommand(ACCEPTED)));
 
             nowNs += TimeUnit.SECONDS.toNanos(10);
             session.changed(update(OTHER, Allocation.ClientStatus.FAILED, "died"));
-            assertInstanceOf(Command.ReportWithStates.class, nextCommand(ACCEPTED));
+            assertEquals(List.of(1L, 1L), statesAndStatuses(nextCommand(ACCEPTED)));
         }
     }
 
@@ -247,16 +245,8 @@ final class ClientSessionTest implements ServerRequests {
             }
             nextCommand(new GatewayMessage.Unknown(0, "the node is cut off"));
 
-            var first = (Command.ReportWithStates) nextCommand(ACCEPTED);
-            var last = (Command.ReportWithStates) nextCommand(ACCEPTED);
-
-            assertEquals(
-                    List.of(3, 0, 1, 4),
-                    List.of(
-                            first.states().size(),
-                            first.reports().reports().size(),
-                            last.states().size(),
-                            last.reports().reports().size()));
+            assertEquals(List.of(3L, 0L), statesAndStatuses(nextCommand(ACCEPTED)));
+            assertEquals(List.of(1L, 4L), statesAndStatuses(nextCommand(ACCEPTED)));
             assertEquals(0, proposalCount());
         }
     }
@@ -325,7 +315,7 @@ final class ClientSessionTest implements ServerRequests {
     private Health nextHealth(Answer response) {
         nowNs += TimeUnit.MINUTES.toNanos(1);
         GatewayMessage.Propose propose = respond(GatewayMessage.Propose.class, response);
-        return ((Command.ReportAllocations) propose.command()).reports().get(0).health();
+        return itemsOf(propose.command()).get(0).health();
     }
 
     /** Assigns two allocations, omits the first from the next full response, and then responds to the comparison. */
@@ -343,8 +333,8 @@ final class ClientSessionTest implements ServerRequests {
         List<AllocationId> ended = new ArrayList<>();
         for (Map.Entry<Ask, Consumer<Answer>> request : open) {
             if (request.getKey() instanceof GatewayMessage.Propose propose
-                    && propose.command() instanceof Command.ReportAllocations report) {
-                report.reports().forEach(row -> ended.add(row.id()));
+                    && propose.command() instanceof Command.Report report) {
+                itemsOf(report).forEach(row -> ended.add(row.id()));
             }
         }
         return ended;
@@ -392,5 +382,17 @@ final class ClientSessionTest implements ServerRequests {
     @Override
     public void request(LongFunction<Ask> request, Consumer<Answer> onResponse) {
         open.add(Map.entry(request.apply(0), onResponse));
+    }
+
+    private static List<ReportItem> itemsOf(Command command) {
+        return assertInstanceOf(Command.Report.class, command).nodes().get(0).items();
+    }
+
+    private static List<Long> statesAndStatuses(Command command) {
+        return List.of(
+                itemsOf(command).stream()
+                        .filter(item -> item.taskStates() != null)
+                        .count(),
+                itemsOf(command).stream().filter(ReportItem::hasStatus).count());
     }
 }

@@ -4,8 +4,8 @@ import dev.steppe.client.TaskEvent;
 import dev.steppe.client.TaskState;
 import dev.steppe.client.TaskStates;
 import dev.steppe.command.Command;
-import dev.steppe.command.Command.ReportAllocations.Report;
 import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.command.ReportItem;
 import dev.steppe.fault.SeededRandom;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
@@ -80,8 +80,8 @@ final class SimClient {
             this.id = id;
         }
 
-        private Report report() {
-            return new Report(id, status, health, tasks);
+        private ReportItem report() {
+            return new ReportItem(id, status, health, tasks);
         }
 
         private String statesText() {
@@ -386,8 +386,8 @@ final class SimClient {
             store(unstored);
             return;
         }
-        List<Report> reports = reported.stream().map(Run::report).toList();
-        send(id -> new GatewayMessage.Propose(id, new Command.ReportAllocations(node.id(), reports)), response -> {
+        List<ReportItem> reports = reported.stream().map(Run::report).toList();
+        send(id -> new GatewayMessage.Propose(id, Command.Report.of(node.id(), reports)), response -> {
             if (!(response instanceof GatewayMessage.Accepted accepted)) {
                 retry(this::report);
                 return;

@@ -4,7 +4,7 @@ import dev.steppe.base.OperatingFault;
 import dev.steppe.claim.Claims;
 import dev.steppe.claim.QueuePosition;
 import dev.steppe.command.Command;
-import dev.steppe.command.Command.ReportAllocations.Report;
+import dev.steppe.command.ReportItem;
 import dev.steppe.fault.SeededRandom;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.model.config.SchedulerConfig;
@@ -252,7 +252,7 @@ final class DenseHistory implements ServerWatch, AutoCloseable {
 
     private void report(Allocation row, ClientStatus status, Health health) {
         steps.add(row.slot().name() + " on " + row.nodeId() + " is " + status + ", health " + health);
-        region.append(new Command.ReportAllocations(row.nodeId(), List.of(new Report(row.id(), status, health))));
+        region.append(Command.Report.of(row.nodeId(), List.of(new ReportItem(row.id(), status, health))));
     }
 
     private void write(Command command) {

@@ -6,8 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ChangeMoves;
-import dev.steppe.command.Command.ReportAllocations.Report;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.command.NodeReport;
+import dev.steppe.command.ReportItem;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
@@ -41,7 +42,7 @@ class MoveCheckerTest {
         apply(new Command.RegisterNodes(List.of(CalmRuns.node("a"))));
         apply(new Command.SubmitJob(WEB, Command.ANY_INDEX, 0));
         Allocation first = place();
-        apply(healthy(first));
+        apply(Command.Report.of(healthy(first)));
         apply(new Command.RegisterNodes(List.of(CalmRuns.node("b"), CalmRuns.node("c"))));
         apply(new ChangeMoves(ChangeMoves.Step.FORCE, List.of(new ChangeMoves.Change(first.id(), "b"))));
         Allocation second = place();
@@ -50,7 +51,7 @@ class MoveCheckerTest {
         apply(new ChangeMoves(ChangeMoves.Step.BEGIN, onward));
         Allocation third = place();
 
-        apply(new Command.ReportNodes(List.of(healthy(third), healthy(second))));
+        apply(Command.Report.batch(List.of(healthy(third), healthy(second))));
 
         assertEquals(
                 StoredMove.Phase.DONE, StoredMove.of(region.view(), first.id()).phase());
@@ -59,9 +60,9 @@ class MoveCheckerTest {
         assertFalse(findings.hasViolation());
     }
 
-    private static Command.ReportAllocations healthy(Allocation row) {
-        Report report = new Report(row.id(), Allocation.ClientStatus.RUNNING, Allocation.Health.HEALTHY);
-        return new Command.ReportAllocations(row.nodeId(), List.of(report));
+    private static NodeReport healthy(Allocation row) {
+        ReportItem report = new ReportItem(row.id(), Allocation.ClientStatus.RUNNING, Allocation.Health.HEALTHY);
+        return new NodeReport(row.nodeId(), List.of(report));
     }
 
     /** Commits the plan of the newest evaluation; returns the newest allocation. */

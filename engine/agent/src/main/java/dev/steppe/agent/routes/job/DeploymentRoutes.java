@@ -24,9 +24,8 @@ import dev.steppe.agent.state.Region.Done;
 import dev.steppe.agent.state.RegionState;
 import dev.steppe.agent.state.RegionState.Table;
 import dev.steppe.command.Command;
-import dev.steppe.command.Command.ReportAllocations;
-import dev.steppe.command.Command.ReportAllocations.Report;
 import dev.steppe.command.EntryEffect;
+import dev.steppe.command.ReportItem;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.model.acl.Capability;
 import dev.steppe.model.placement.Allocation;
@@ -261,8 +260,9 @@ public final class DeploymentRoutes {
                 if (allocation == null || allocation.origin().deploymentId() != row.id()) {
                     throw new RequestRefused(ERROR, "unknown alloc \"" + text.asText() + "\"");
                 }
-                Report report = new Report(allocation.id(), allocation.status().client(), health);
-                Command command = new ReportAllocations(allocation.nodeId(), List.of(report));
+                ReportItem report =
+                        new ReportItem(allocation.id(), allocation.status().client(), health);
+                Command command = Command.Report.of(allocation.nodeId(), List.of(report));
                 done = done.thenCompose(before -> call.region().propose(command));
             }
         }
