@@ -28,10 +28,10 @@ final class ArchitectureTest extends ArchitectureContract {
                 model.acl        | DETERMINISTIC | pattern
                 deadline         | DETERMINISTIC |
                 model.timetable  | DETERMINISTIC |
-                model.job        | DETERMINISTIC | pattern model.condition model.job.need model.job.policy model.timetable
+                model.job        | DETERMINISTIC | pattern model.field model.condition model.job.need model.job.policy model.timetable
                 model.config     | DETERMINISTIC | model.job
-                model.node       | DETERMINISTIC | model.job
                 model.placement  | DETERMINISTIC | model.field model.job model.job.policy model.job.need model.node
+                model.node       | DETERMINISTIC | model.field model.job
                 model.quota      | DETERMINISTIC | model.placement model.job
                 model.retention  | DETERMINISTIC | model.placement
                 model.rollout    | DETERMINISTIC | model.job model.placement

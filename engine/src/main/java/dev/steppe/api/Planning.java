@@ -5,7 +5,7 @@ import dev.steppe.feasible.FeasibilityCheck;
 import dev.steppe.feasible.NeighbourCheck;
 import dev.steppe.feasible.PluginChecks;
 import dev.steppe.model.config.SchedulerConfig;
-import dev.steppe.model.job.AmountMeta;
+import dev.steppe.model.job.AmountRules;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Assignment;
@@ -166,7 +166,7 @@ public final class Planning {
 
         /** A limit for all work together, as {@link Engine#putLimit} sets it. */
         public Builder limit(String name, long amount) {
-            AmountMeta.check(name, amount);
+            AmountRules.check(name, amount);
             limits.put(name, amount);
             return this;
         }

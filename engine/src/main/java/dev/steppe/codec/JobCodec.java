@@ -2,6 +2,7 @@ package dev.steppe.codec;
 
 import dev.steppe.base.Invariant;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.SpecSettings;
 import java.nio.ByteBuffer;
 import java.security.DigestException;
 import java.security.MessageDigest;
@@ -49,7 +50,8 @@ public final class JobCodec {
 
     /**
      * Hash of the whole spec, equal on every replica: the first 64 bits of the SHA-256 of its binary form, which makes
-     * accidental collisions negligible. Encodes the groups of a template once.
+     * accidental collisions negligible. That is the form of level 4, so that a job has one hash at all levels, and an
+     * upgrade makes no new version of it. Encodes the groups of a template once.
      */
     public long specHash(Job job) {
         hashedNamespace = null;
@@ -57,8 +59,11 @@ public final class JobCodec {
         return hashOf(writer.offset());
     }
 
-    /** The same for a job whose binary form is known. */
-    public long specHash(DirectBuffer buffer, int offset, int lengthBytes) {
+    /** The same for a job that was read from these bytes. */
+    public long specHash(Job job, DirectBuffer buffer, int offset, int lengthBytes) {
+        if (SpecSettings.areUsedBy(job)) { // Only these jobs have another form at level 5.
+            return specHash(job);
+        }
         hashedNamespace = null;
         hashed.putBytes(0, buffer, offset, lengthBytes);
         return hashOf(lengthBytes);
@@ -67,6 +72,9 @@ public final class JobCodec {
     /** The same for a job of which {@code rest} has the bytes that follow key and name. */
     @SuppressWarnings("ReferenceEquality") // An equal text only costs its encoding.
     long specHash(Job job, byte[] rest, int restBytes) {
+        if (SpecSettings.areUsedBy(job)) {
+            return specHash(job);
+        }
         if (job.key().namespace() != hashedNamespace) {
             hashedNamespace = job.key().namespace();
             namespaceBytes = writer.begin(hashed, 0).text(hashedNamespace).offset();

@@ -7,6 +7,7 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Lineage;
 import dev.steppe.model.job.Multiregion;
 import dev.steppe.model.job.Multiregion.RegionSpec;
+import dev.steppe.model.job.SpecSettings;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import java.util.Collections;
@@ -82,6 +83,9 @@ public final class JobCodecs {
     private static final ValueCodec<SortedMap<String, String>> SHARED_TEXT_MAP = ValueCodec.<String>of(
                     BasicCodecs.TEXT::put, JobCodecs::takeSharedText)
             .byName(JobCodecs::takeSharedText);
+    static final MetaCodec JOB_META = new MetaCodec(SpecSettings.JOB);
+    private static final MetaCodec GROUP_META = new MetaCodec(SpecSettings.GROUP);
+    private static final MetaCodec TASK_META = new MetaCodec(SpecSettings.TASK);
     private static final ValueCodec<List<String>> DATACENTERS = immutable(BasicCodecs.TEXTS);
     private static final ValueCodec<List<Constraint>> CONSTRAINTS = immutable(ConditionCodecs.CONSTRAINTS);
 
@@ -93,7 +97,7 @@ public final class JobCodecs {
                                 .var(task.memoryMb());
                         ConditionCodecs.CONSTRAINTS.put(task.constraints(), out);
                         BasicCodecs.TEXT_MAP.put(task.env(), out);
-                        BasicCodecs.TEXT_MAP.put(task.meta(), out);
+                        TASK_META.put(task.settings(), out);
                         BasicCodecs.OPAQUE.put(task.opaque(), out);
                         BasicCodecs.OPAQUE.put(task.loose(), out);
                         ConditionCodecs.AFFINITIES.put(task.affinities(), out);
@@ -107,7 +111,7 @@ public final class JobCodecs {
                             in.number(),
                             in.takeShared(CONSTRAINTS),
                             SHARED_TEXT_MAP.take(in),
-                            SHARED_TEXT_MAP.take(in),
+                            TASK_META.take(in),
                             in.takeShared(BasicCodecs.OPAQUE),
                             in.takeShared(BasicCodecs.OPAQUE),
                             ConditionCodecs.AFFINITIES.take(in),
@@ -124,7 +128,7 @@ public final class JobCodecs {
                         TASKS.put(group.tasks(), out);
                         PolicyCodecs.UPDATE.put(group.update(), out);
                         out.var(group.diskMb());
-                        BasicCodecs.TEXT_MAP.put(group.meta(), out);
+                        GROUP_META.put(group.settings(), out);
                         BasicCodecs.OPAQUE.put(group.opaque(), out);
                         BasicCodecs.OPAQUE.put(group.loose(), out);
                         ConditionCodecs.PREFERENCES.put(group.preferences(), out);
@@ -138,7 +142,7 @@ public final class JobCodecs {
                             TASKS.take(in),
                             in.takeShared(PolicyCodecs.UPDATE),
                             in.number(),
-                            SHARED_TEXT_MAP.take(in),
+                            GROUP_META.take(in),
                             in.takeShared(BasicCodecs.OPAQUE),
                             in.takeShared(BasicCodecs.OPAQUE),
                             in.takeShared(ConditionCodecs.PREFERENCES),
@@ -180,7 +184,7 @@ public final class JobCodecs {
         out.var(job.priority()).flag(job.allAtOnce());
         BasicCodecs.TEXTS.put(job.datacenters(), out);
         ConditionCodecs.CONSTRAINTS.put(job.constraints(), out);
-        BasicCodecs.TEXT_MAP.put(job.meta(), out);
+        JOB_META.put(job.settings(), out);
     }
 
     static void putAfterGroups(Job job, ValueWriter out) {
@@ -209,7 +213,7 @@ public final class JobCodecs {
                 in.flag(),
                 in.takeShared(DATACENTERS),
                 in.takeShared(CONSTRAINTS),
-                SHARED_TEXT_MAP.take(in),
+                JOB_META.take(in),
                 GROUPS.take(in),
                 MULTIREGION.takeOptional(in),
                 in.takeShared(BasicCodecs.OPAQUE),

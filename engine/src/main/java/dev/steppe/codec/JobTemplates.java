@@ -105,7 +105,7 @@ final class JobTemplates {
         int startOffset = in.offset();
         JobCodecs.skipToMeta(in);
         int metaFrom = in.offset() - startOffset;
-        in.skipTexts(2 * in.count(2));
+        MetaCodec.skip(in);
         int metaTo = in.offset() - startOffset;
 
         int hash = hash(metaFrom, metaTo, lengthBytes);
@@ -123,9 +123,8 @@ final class JobTemplates {
             if (hasSameMeta
                     || (Arrays.equals(template.bytes, template.metaTo, template.bytes.length, rest, metaTo, lengthBytes)
                             && Arrays.equals(template.bytes, 0, template.metaFrom, rest, 0, metaFrom))) {
-                SortedMap<String, String> meta = hasSameMeta
-                        ? template.job.meta()
-                        : BasicCodecs.TEXT_MAP.take(in.moveTo(startOffset + metaFrom));
+                SortedMap<String, String> meta =
+                        hasSameMeta ? template.job.meta() : JobCodecs.JOB_META.take(in.moveTo(startOffset + metaFrom));
                 in.moveTo(startOffset + lengthBytes);
                 latestPlace = place ^ i;
                 return template.job.instanceAsSpelled(key, name, meta);

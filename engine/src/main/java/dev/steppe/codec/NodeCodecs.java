@@ -1,6 +1,7 @@
 package dev.steppe.codec;
 
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.SpecSettings;
 import dev.steppe.model.node.DeviceGroup;
 import dev.steppe.model.node.Drain;
 import dev.steppe.model.node.DrainSpec;
@@ -106,12 +107,14 @@ public final class NodeCodecs {
 
     private static final ValueCodec<String> POOL = BasicCodecs.TEXT.unless(Job.DEFAULT_POOL);
 
+    private static final MetaCodec META = new MetaCodec(SpecSettings.NODE);
+
     /** A whole node. */
     public static final ValueCodec<Node> NODE = ValueCodec.of(
             (node, out) -> {
                 out.text(node.id()).text(node.datacenter()).text(node.name()).text(node.nodeClass());
                 BasicCodecs.TEXT_MAP.put(node.attributes(), out);
-                BasicCodecs.TEXT_MAP.put(node.meta(), out);
+                META.put(node.settings(), out);
                 BasicCodecs.RESOURCES.put(node.capacity(), out);
                 POOL.put(node.nodePool(), out);
                 EQUIPMENT.put(node.equipment(), out);
@@ -168,7 +171,7 @@ public final class NodeCodecs {
                 datacenter,
                 in.text(),
                 BasicCodecs.TEXT_MAP.take(in),
-                BasicCodecs.TEXT_MAP.take(in),
+                META.take(in),
                 BasicCodecs.RESOURCES.take(in),
                 POOL.take(in),
                 EQUIPMENT.take(in));

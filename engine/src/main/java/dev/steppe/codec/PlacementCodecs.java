@@ -1,7 +1,7 @@
 package dev.steppe.codec;
 
 import dev.steppe.model.field.Fields;
-import dev.steppe.model.job.AmountMeta;
+import dev.steppe.model.job.AmountRules;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationFields;
@@ -264,7 +264,7 @@ public final class PlacementCodecs {
 
     private static NamedAmounts takeAmounts(WireReader in) throws MalformedBytes {
         SortedMap<String, Long> amounts = AMOUNTS.take(in);
-        if (amounts.size() > AmountMeta.NAMES_MAX || amounts.containsValue(0L)) {
+        if (amounts.size() > AmountRules.NAMES_MAX || amounts.containsValue(0L)) {
             throw new MalformedBytes("named amounts are too many or 0 before byte " + in.offset());
         }
         return NamedAmounts.of(amounts);

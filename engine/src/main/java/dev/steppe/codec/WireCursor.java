@@ -178,7 +178,7 @@ final class WireCursor {
     /** {@link JobCodec#specHash}, without another encoding if {@code job} is the one that was read last. */
     @SuppressWarnings("ReferenceEquality") // An equal job only costs an encoding.
     long specHash(Job job, JobCodec codec) {
-        return job == latestJob ? codec.specHash(latestBytes, 0, latestLengthBytes) : codec.specHash(job);
+        return job == latestJob ? codec.specHash(job, latestBytes, 0, latestLengthBytes) : codec.specHash(job);
     }
 
     /**

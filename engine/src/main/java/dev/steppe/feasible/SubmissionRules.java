@@ -2,14 +2,14 @@ package dev.steppe.feasible;
 
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.condition.Preferences;
-import dev.steppe.model.job.AmountMeta;
 import dev.steppe.model.job.ImpossibleConditions;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobProblem;
 import dev.steppe.model.job.JobRules;
 import dev.steppe.model.job.Lineage;
 import dev.steppe.model.job.MemberLoss;
-import dev.steppe.model.job.SchedulingMeta;
+import dev.steppe.model.job.SettingRules;
+import dev.steppe.model.job.SettingSet;
 import dev.steppe.model.job.StrategyFields;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
@@ -56,7 +56,7 @@ public final class SubmissionRules {
      * dispatch, so another rule for the job's own meta needs a level.
      */
     public static List<JobProblem> checkMeta(Job job) {
-        JobProblem problem = SchedulingMeta.check(job);
+        JobProblem problem = SettingRules.check(job);
         if (problem != null) {
             return List.of(problem);
         }
@@ -64,7 +64,7 @@ public final class SubmissionRules {
         if (!violation.isEmpty()) {
             return List.of(new JobProblem("Meta", "Meta sets " + MemberLoss.META_KEY + violation));
         }
-        violation = AmountMeta.mayHaveSettings(job.meta()) ? topologyViolation(job) : "";
+        violation = SettingSet.mayHaveSettings(job.meta()) ? topologyViolation(job) : "";
         return violation.isEmpty() ? checkStrategy(job) : List.of(new JobProblem("Meta", "Meta " + violation));
     }
 

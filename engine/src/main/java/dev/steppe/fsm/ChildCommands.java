@@ -4,7 +4,6 @@ import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.feasible.SubmissionRules;
 import dev.steppe.model.config.ApplyRule;
-import dev.steppe.model.job.AmountMeta;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobProblem;
@@ -14,6 +13,8 @@ import dev.steppe.model.job.Lineage;
 import dev.steppe.model.job.Lineage.Parameterized;
 import dev.steppe.model.job.Lineage.PayloadRule;
 import dev.steppe.model.job.Opaque;
+import dev.steppe.model.job.Setting;
+import dev.steppe.model.job.SettingSet;
 import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
@@ -128,8 +129,8 @@ final class ChildCommands {
     }
 
     private static boolean hasSettings(SortedMap<String, String> meta) {
-        return AmountMeta.mayHaveSettings(meta)
-                && meta.keySet().stream().anyMatch(key -> key.startsWith(AmountMeta.KEY_PREFIX));
+        return SettingSet.mayHaveSettings(meta)
+                && meta.keySet().stream().anyMatch(key -> key.startsWith(Setting.KEY_PREFIX));
     }
 
     /** The meta of a dispatch may spell settings, such as dependencies, which no submission has checked. */

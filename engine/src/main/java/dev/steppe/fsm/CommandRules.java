@@ -10,11 +10,9 @@ import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobRules;
 import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.job.LossMeta;
 import dev.steppe.model.job.Multiregion;
 import dev.steppe.model.job.OrderedCopy;
-import dev.steppe.model.job.SchedulingMeta;
-import dev.steppe.model.job.Topology;
+import dev.steppe.model.job.SpecSettings;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRules;
 import dev.steppe.model.placement.AllocationId;
@@ -62,7 +60,7 @@ public final class CommandRules {
 
     /**
      * Why a region at {@code level} refuses the command, whoever sends it: its servers could not decode it, or would
-     * store a limit or the meta of a job without effect. A running job that has such meta may still shrink.
+     * store a limit or a setting without effect.
      */
     public static @Nullable Refusal levelOf(Command command, StateReads state, int level) {
         Refusal refusal = CommandTable.of(command).checkLevel(command, level);
@@ -75,44 +73,26 @@ public final class CommandRules {
                 && MoveCommands.isOfTrackedMoves(moves)) {
             return Refusal.of(RefusalCode.LEVEL_TOO_LOW, "track moves");
         }
-        if (refusal == null && !ApplyRule.LOSSES_ARE_BOUNDED.holdsAt(level) && boundsLosses(command, state)) {
-            return Refusal.of(RefusalCode.LEVEL_TOO_LOW, "bound losses");
+        if (refusal == null && !ApplyRule.AMOUNTS_HAVE_NAMES.holdsAt(level) && writes(command, RegionLimits.TABLE)) {
+            return Refusal.of(
+                    RefusalCode.LEVEL_TOO_LOW, SpecSettings.LIMITS.field().action());
         }
-        if (refusal == null && !ApplyRule.GANGS_HAVE_TOPOLOGY.holdsAt(level) && setsTopology(command, state)) {
-            return Refusal.of(RefusalCode.LEVEL_TOO_LOW, "keep a gang on one value of an attribute");
-        }
-        if (refusal != null || ApplyRule.AMOUNTS_HAVE_NAMES.holdsAt(level)) {
-            return refusal;
-        }
-        Job child = childOf(command, state);
-        boolean isUsed = writes(command, RegionLimits.TABLE) || (child != null && SchedulingMeta.isUsedBy(child));
-        for (RequestedJob job : RequestedJob.allOf(command, state)) {
-            JobVersion current = state.job(job.spec().key());
-            isUsed |= SchedulingMeta.isUsedBy(job.spec())
-                    && (current == null || current.stopped() || !RequestedJob.isWithin(job.spec(), current));
-        }
-        return isUsed ? Refusal.of(RefusalCode.LEVEL_TOO_LOW, "use named amounts, limits or dependencies") : null;
+        return refusal != null || level >= ApplyRule.NEWEST_LEVEL ? refusal : levelOfSettings(command, state, level);
     }
 
-    private static boolean boundsLosses(Command command, StateReads state) {
-        for (RequestedJob job : RequestedJob.allOf(command, state)) {
-            JobVersion current = state.job(job.spec().key());
-            if (LossMeta.isUsedBy(job.spec()) && (current == null || !RequestedJob.isWithin(job.spec(), current))) {
-                return true;
-            }
+    private static @Nullable Refusal levelOfSettings(Command command, StateReads state, int level) {
+        if (command instanceof Command.RegisterNodes registration) {
+            return SettingLevels.ofNodes(registration.nodes(), level);
         }
-        return false;
-    }
-
-    private static boolean setsTopology(Command command, StateReads state) {
         for (RequestedJob job : RequestedJob.allOf(command, state)) {
-            JobVersion current = state.job(job.spec().key());
-            if (!Topology.of(job.spec()).isNone() && (current == null || !RequestedJob.isWithin(job.spec(), current))) {
-                return true;
+            Refusal refusal =
+                    SettingLevels.ofVersion(job.spec(), state.job(job.spec().key()), level);
+            if (refusal != null) {
+                return refusal;
             }
         }
         Job child = childOf(command, state);
-        return child != null && !child.coordination().topology().isNone();
+        return child == null ? null : SettingLevels.ofChild(child, level);
     }
 
     private static boolean writes(Command command, KeyValueTable<?, ?> table) {

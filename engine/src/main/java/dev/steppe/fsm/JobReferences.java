@@ -7,7 +7,7 @@ import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.job.SchedulingMeta;
+import dev.steppe.model.job.SettingRules;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
@@ -41,7 +41,7 @@ public final class JobReferences {
 
     /** The same if the entry first stores the jobs {@code earlier}, which run to an end. */
     static @Nullable Refusal check(StateReads state, Job job, Set<JobKey> earlier) {
-        if (!SchedulingMeta.isUsedBy(job) || !state.follows(ApplyRule.AMOUNTS_HAVE_NAMES)) {
+        if (!SettingRules.hasReferences(job) || !state.follows(ApplyRule.AMOUNTS_HAVE_NAMES)) {
             return null;
         }
         for (TaskGroup group : job.groups()) {

@@ -2,6 +2,7 @@ package dev.steppe.gateway;
 
 import dev.steppe.codec.JobCodec;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.SpecSettings;
 import org.agrona.MutableDirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +30,7 @@ final class EncodedJobs {
         this.codec = codec;
     }
 
-    /** Does what {@link JobCodec#encode} does; {@code specHash} only chooses the slot. */
+    /** Encodes as much of the job as a client of {@code level} can decode; {@code specHash} only chooses the slot. */
     @SuppressWarnings("ReferenceEquality") // An equal job only costs its encoding.
     int put(Job job, long specHash, int level, MutableDirectBuffer buffer, int offset) {
         int slot = (int) specHash & (SLOT_COUNT - 1);
@@ -38,7 +39,7 @@ final class EncodedJobs {
             buffer.putBytes(offset, known.bytes);
             return known.bytes.length;
         }
-        int lengthBytes = codec.encode(job, level, buffer, offset);
+        int lengthBytes = codec.encode(SpecSettings.readableAt(job, level), level, buffer, offset);
         if (lengthBytes <= JOB_MAX_BYTES) {
             byte[] bytes = new byte[lengthBytes];
             buffer.getBytes(offset, bytes);

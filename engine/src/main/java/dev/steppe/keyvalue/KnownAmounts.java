@@ -3,7 +3,7 @@ package dev.steppe.keyvalue;
 import dev.steppe.base.Required;
 import dev.steppe.command.Command;
 import dev.steppe.model.config.ApplyRule;
-import dev.steppe.model.job.AmountMeta;
+import dev.steppe.model.job.AmountRules;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.node.Node;
 import dev.steppe.state.StateReads;
@@ -26,7 +26,7 @@ public final class KnownAmounts {
 
     /** The command that declares an amount; throws IllegalArgumentException if the name is invalid. */
     public static Command declare(String name) {
-        AmountMeta.checkName(name);
+        AmountRules.checkName(name);
         return new Command.WriteKeyValues(List.of(TABLE.put(name, Opaque.NONE, Command.ANY_INDEX)));
     }
 
@@ -38,7 +38,7 @@ public final class KnownAmounts {
     /** Makes the amounts of a node known. */
     public static void record(StateTx state, Node node, long index) {
         if (state.follows(ApplyRule.AMOUNTS_STAY_KNOWN)) {
-            for (String name : AmountMeta.OF_NODE.namesIn(node.meta())) {
+            for (String name : node.amountNames()) {
                 if (TABLE.stored(state, name) == null) {
                     state.putKeyValue(TABLE.storedKey(name), Opaque.NONE, index);
                 }
@@ -59,10 +59,9 @@ public final class KnownAmounts {
 
     /** The id of the first node that names the amount, even with 0; null if there is none. May read all nodes. */
     public static @Nullable String nodeWith(StateReads state, String name) {
-        String key = AmountMeta.OF_NODE.keyOf(name);
         for (int ordinal = 0; ordinal < state.nodeCount(); ordinal++) {
             Node node = state.nodeAt(ordinal).node();
-            if (node.meta().containsKey(key)) {
+            if (node.amountNames().contains(name)) {
                 return node.id();
             }
         }
@@ -74,8 +73,7 @@ public final class KnownAmounts {
         SortedMap<String, Integer> counts = new TreeMap<>();
         TABLE.keys(state).forEach(name -> counts.put(name, 0));
         for (int ordinal = 0; ordinal < state.nodeCount(); ordinal++) {
-            for (String name :
-                    AmountMeta.OF_NODE.namesIn(state.nodeAt(ordinal).node().meta())) {
+            for (String name : state.nodeAt(ordinal).node().amountNames()) {
                 counts.merge(name, 1, Integer::sum);
             }
         }

@@ -1,7 +1,7 @@
 package dev.steppe.keyvalue;
 
 import dev.steppe.command.Command;
-import dev.steppe.model.job.AmountMeta;
+import dev.steppe.model.job.AmountRules;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.placement.Restriction;
@@ -28,7 +28,7 @@ public final class RegionLimits {
 
     /** The command that sets a limit; throws IllegalArgumentException if name or amount is invalid. */
     public static Command put(String name, long amount) {
-        AmountMeta.check(name, amount);
+        AmountRules.check(name, amount);
         return new Command.WriteKeyValues(List.of(TABLE.put(name, amount, Command.ANY_INDEX)));
     }
 

@@ -6,7 +6,7 @@ import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.job.SchedulingMeta;
+import dev.steppe.model.job.SpecSettings;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.GroupNeeds;
 import dev.steppe.model.job.need.VolumeAsk;
@@ -26,7 +26,7 @@ public final class Disruption {
         GroupNeeds needs = group.needs();
         return job.type() == JobType.SERVICE
                 && !job.allAtOnce()
-                && !group.meta().getOrDefault(SchedulingMeta.STOPS_FIRST, "").equals("true")
+                && !group.settings().valueOf(SpecSettings.MOVE_STOPS_FIRST)
                 && disconnect.replace()
                 && disconnect.stopOnClientAfterMs() == 0
                 && !needs.stickyDisk()

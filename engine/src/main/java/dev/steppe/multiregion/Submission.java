@@ -1,16 +1,14 @@
 package dev.steppe.multiregion;
 
 import dev.steppe.base.Invariant;
-import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Interpolation;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobProblem;
 import dev.steppe.model.job.JobRules;
-import dev.steppe.model.job.LossMeta;
 import dev.steppe.model.job.Multiregion;
 import dev.steppe.model.job.Multiregion.RegionSpec;
-import dev.steppe.model.job.SchedulingMeta;
-import dev.steppe.model.job.Topology;
+import dev.steppe.model.job.Setting;
+import dev.steppe.model.job.SpecSettings;
 import dev.steppe.model.rollout.RolloutMembership;
 import dev.steppe.model.rollout.RolloutVerb;
 import dev.steppe.model.rollout.StatusReason;
@@ -184,13 +182,6 @@ final class Submission implements IntentOutbox.ResponseHandler {
         return seen.equals(probe) ? levelConflict() : "";
     }
 
-    private boolean hasTopologyIn(String region) {
-        return multiregion.regions().stream()
-                .filter(spec -> spec.name().equals(region))
-                .anyMatch(spec -> !Topology.of(Interpolation.copyFor(submitted.job(), spec))
-                        .isNone());
-    }
-
     /** A region of an older release would accept these jobs, and ignore what it does not know. */
     private String levelConflict() {
         for (String region : multiregion.regionNames()) {
@@ -199,17 +190,12 @@ final class Submission implements IntentOutbox.ResponseHandler {
                 return "region " + region + " runs an older build, which knows only MaxParallel and OnFailure of"
                         + " Multiregion.Strategy: update its servers, or remove the other members";
             }
-            if (!ApplyRule.AMOUNTS_HAVE_NAMES.holdsAt(level) && SchedulingMeta.isUsedBy(submitted.job())) {
-                return "region " + region + " is at apply level " + level + ", and would ignore the job's named amounts"
-                        + " and limits: upgrade all its servers and remove their max_level, or remove that meta";
-            }
-            if (!ApplyRule.LOSSES_ARE_BOUNDED.holdsAt(level) && LossMeta.isUsedBy(submitted.job())) {
-                return "region " + region + " is at apply level " + level + ", and would ignore the job's max_losses:"
-                        + " upgrade all its servers and remove their max_level, or remove that bound";
-            }
-            if (!ApplyRule.GANGS_HAVE_TOPOLOGY.holdsAt(level) && hasTopologyIn(region)) {
-                return "region " + region + " is at apply level " + level + ", and would ignore the job's topology:"
-                        + " upgrade all its servers and remove their max_level, or remove the topology";
+            Setting<?> missing = SpecSettings.firstUsedBy(
+                    Interpolation.copyFor(submitted.job(), spec(region)),
+                    setting -> setting.field().level() > level);
+            if (missing != null) {
+                return "region " + region + " is at apply level " + level + ", and would ignore the job's " + missing
+                        + ": upgrade all its servers and remove their max_level, or remove that setting";
             }
         }
         return "";

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * Compares the versions of a group to find out whether an allocation needs a restart; see
  * {@code engine/docs/internals/reconciliation.md}, Updates. Changes of tasks, drivers, environments, resources, merged
  * labels, configuration, or of what the group needs of a node are destructive. Changes of counts, constraints,
- * priorities, policies, scored disk and coordination are made in place. Used for one group of one version.
+ * priorities and policies are made in place, and each {@code Setting} declares its own kind. Used for one group of one
+ * version.
  */
 public final class SpecDifference extends GroupStep {
     private final Map<Allocation.Origin, Verdict> verdicts = new HashMap<>(); // never iterated
@@ -143,6 +144,8 @@ public final class SpecDifference extends GroupStep {
                 || before.diskMb() != after.diskMb()
                 || !before.opaque().equals(after.opaque())
                 || !before.needs().equals(after.needs())
+                || before.settings().differsDestructivelyFrom(after.settings())
+                || from.settings().differsDestructivelyFrom(to.settings())
                 || before.tasks().size() != after.tasks().size()
                 || isDestructiveForAnyTask(from, to, after, rules);
     }
@@ -196,8 +199,7 @@ public final class SpecDifference extends GroupStep {
                 && before.env().equals(after.env())
                 && before.opaque().equals(after.opaque())
                 && before.needs().equals(after.needs())
-                && before.amounts().equals(after.amounts())
-                && before.limits().equals(after.limits())
+                && !before.settings().differsDestructivelyFrom(after.settings())
                 && before.life().phase() == after.life().phase()
                 && before.life().sidecar() == after.life().sidecar()
                 && before.life().leader() == after.life().leader();

@@ -144,7 +144,7 @@ final class JobTemplatesTest {
         Job first = job("a", 500);
         for (Job job : List.of(first, first.named(JobKey.of("longer-id"), "other"), first.withPriority(77), first)) {
             int lengthBytes = jobs.encode(job, buffer, 0);
-            assertEquals(new JobCodec().specHash(buffer, 0, lengthBytes), jobs.specHash(job));
+            assertEquals(new JobCodec().specHash(job, buffer, 0, lengthBytes), jobs.specHash(job));
         }
     }
 

@@ -10,7 +10,7 @@ import dev.steppe.api.EngineConfig;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
-import dev.steppe.model.job.SchedulingMeta;
+import dev.steppe.model.job.SpecSettings;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Assignment;
@@ -77,8 +77,8 @@ abstract class MoveScene {
     /** A service whose moves stop first. */
     static Job single(String id, int count, Task task) {
         Job job = service(id, count, task);
-        return job.withGroups(
-                List.of(job.groups().get(0).withMeta(new TreeMap<>(Map.of(SchedulingMeta.STOPS_FIRST, "true")))));
+        return job.withGroups(List.of(
+                job.groups().get(0).withMeta(new TreeMap<>(Map.of(SpecSettings.MOVE_STOPS_FIRST.key(), "true")))));
     }
 
     static Task sized(int cpuMhz) {

@@ -14,10 +14,14 @@ import dev.steppe.jobspec.JobBlocks.BlockType;
 import dev.steppe.jobspec.JobBlocks.Kind;
 import dev.steppe.jobspec.JobBlocks.Part;
 import dev.steppe.jobspec.Json;
+import dev.steppe.model.job.Setting;
+import dev.steppe.model.job.SettingSet;
+import dev.steppe.model.job.SpecSettings;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,14 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BlockMapping {
     /** Where the settings belong that are easily misplaced, and whose removal would let work start early or run on. */
-    private static final Map<String, String> ADVICE = Map.of(
-            "after", "move it to the job",
-            "on_member_loss", "move it to the job",
-            "topology", "move it to the job",
-            "max_losses", "move it to a group",
-            "max_run_duration", "move it to a group",
-            "amounts", "move it to the resources of a task",
-            "limits", "move it to the resources of a task");
+    private static final Map<String, String> ADVICE = advice();
 
     private final Evaluator evaluator;
     private final Findings findings;
@@ -287,5 +284,22 @@ final class BlockMapping {
         Json json = new Json.Obj(texts, AttributeMapping.place(scoped.block().place()));
         names.put(json, path);
         return json;
+    }
+
+    private static Map<String, String> advice() {
+        Map<String, String> advice = new TreeMap<>(Map.of("max_run_duration", "move it to a group"));
+        for (SettingSet settings : SpecSettings.OF_JOBS) {
+            String owner = settings.equals(SpecSettings.JOB) ? "the job" : "a " + settings.record();
+            JobBlocks.BlockType type = JobBlocks.type(settings.record());
+            for (Setting<?> setting : settings.all()) {
+                List<String> path = setting.path();
+                if (!path.isEmpty() && type.part(path.get(0)).isSetting()) {
+                    advice.put(path.get(0), "move it to " + owner);
+                } else if (!path.isEmpty()) {
+                    advice.put(path.get(1), "move it to the " + path.get(0) + " of " + owner);
+                }
+            }
+        }
+        return advice;
     }
 }

@@ -67,7 +67,7 @@ final class GroupReader {
         group.drop("Networks", "Volumes");
         var constraints = ConditionReader.constraints(group);
         var preferences = ConditionReader.preferences(group);
-        var meta = SettingFields.metaOfGroup(group, disk);
+        var meta = SettingFields.metaOfGroup(group);
         var update = ofJob.updateOf(group);
         var policies = ofJob.of(group, scaling);
         UnknownFields unknownFields = new UnknownFields(JobBlocks.GROUP, group.rest(), DESTRUCTIVE_OF_GROUP);

@@ -47,7 +47,7 @@ final class GroupWriter {
         out.writeNumberField("Count", group.count());
         conditions.constraints(group.constraints());
         conditions.preferences(group.preferences());
-        conditions.texts("Meta", group.meta());
+        conditions.texts("Meta", group.settings().spelledOut());
         policies.write(group, kept);
         out.writeObjectFieldStart("EphemeralDisk");
         out.writeNumberField("SizeMB", group.diskMb());
@@ -134,7 +134,7 @@ final class GroupWriter {
         conditions.constraints(task.constraints());
         conditions.affinities(task.affinities());
         conditions.texts("Env", task.env());
-        conditions.texts("Meta", task.meta());
+        conditions.texts("Meta", task.settings().spelledOut());
         TaskLife life = task.life();
         if (life.phase() != TaskLife.Phase.MAIN || life.sidecar()) {
             out.writeObjectFieldStart("Lifecycle");

@@ -1,6 +1,9 @@
 package dev.steppe.jobspec;
 
 import dev.steppe.base.Invariant;
+import dev.steppe.model.job.Setting;
+import dev.steppe.model.job.SettingSet;
+import dev.steppe.model.job.SpecSettings;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -11,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -104,8 +108,16 @@ public final class JobBlocks {
      * @param inner kind of the inner block; empty for an attribute
      * @param whenAbsent JSON that is written if it is absent; empty for nothing
      * @param defaultValue JSON that means the same as its absence; empty for zero, {@link #NO_DEFAULT} if nothing does
+     * @param isSetting whether it is a {@link Setting}, or a block that has only settings
      */
-    public record Part(String name, Kind kind, String jsonField, String inner, String whenAbsent, String defaultValue) {
+    public record Part(
+            String name,
+            Kind kind,
+            String jsonField,
+            String inner,
+            String whenAbsent,
+            String defaultValue,
+            boolean isSetting) {
         /** The {@code defaultValue} of a part whose absence differs from every value. */
         public static final String NO_DEFAULT = "none";
 
@@ -117,6 +129,23 @@ public final class JobBlocks {
 
     /** A kind of block; {@code byField} has its parts by their fields, for look-ups only. */
     public record BlockType(String name, Map<String, Part> parts, Map<String, Part> byField) {
+        /** The part that a job file calls so, which must exist. */
+        public Part part(String partName) {
+            Part part = parts.get(partName);
+            if (part == null) {
+                throw Invariant.broken("the block " + name + " has no part", partName);
+            }
+            return part;
+        }
+
+        private Part add(Part part) {
+            if (parts.putIfAbsent(part.name(), part) != null) {
+                throw Invariant.broken("the block " + name + " has a part twice", part.name());
+            }
+            byField.putIfAbsent(part.jsonField(), part);
+            return part;
+        }
+
         /** The part behind a field in any letter case, with the field's right spelling; null if there is none. */
         public @Nullable Part ofField(String field) {
             Part exact = byField.get(field);
@@ -130,7 +159,7 @@ public final class JobBlocks {
             }
             String whole = DIVIDED.get(field);
             Part part = whole == null ? null : ofField(whole);
-            return part == null ? null : new Part(part.name(), part.kind(), field, part.inner(), "", "");
+            return part == null ? null : new Part(part.name(), part.kind(), field, part.inner(), "", "", false);
         }
 
         /** A path of fields as HCL writes it: {@code template.wait} for {@code Templates[0].Wait}. */
@@ -148,7 +177,8 @@ public final class JobBlocks {
         }
     }
 
-    private static BlockType type(String name) {
+    /** The kind of block with this name, which must exist. */
+    public static BlockType type(String name) {
         BlockType type = TYPES.get(name);
         if (type == null) {
             throw Invariant.broken("a block has no kind", name);
@@ -199,11 +229,42 @@ public final class JobBlocks {
                 }
             }
             Kind kind = Kind.valueOf(words[1].toUpperCase(Locale.ROOT));
-            Part part = new Part(words[0], kind, field, inner, whenAbsent, defaultValue);
+            Part part = new Part(words[0], kind, field, inner, whenAbsent, defaultValue, false);
             parts.put(words[0], part);
             byField.putIfAbsent(field, part);
         }
+        for (SettingSet settings : SpecSettings.OF_JOBS) {
+            settings.all().stream()
+                    .filter(setting -> !setting.path().isEmpty())
+                    .forEach(setting -> add(setting, types));
+        }
         return types;
+    }
+
+    /** Adds the attribute of a setting, and its block if that is new. */
+    private static void add(Setting<?> setting, Map<String, BlockType> types) {
+        BlockType holder = Objects.requireNonNull(types.get(setting.set().record()));
+        String name = setting.path().get(0);
+        if (setting.path().size() > 1) {
+            Part block = holder.parts().containsKey(name)
+                    ? holder.part(name)
+                    : holder.add(new Part(name, Kind.BLOCK, camelCase(name), name, "", "", true));
+            if (!block.isSetting() && !name.equals("ephemeral_disk") && !name.equals("resources")) {
+                // Nomad's other blocks are inherited from the job, or are kept unread for the clients.
+                throw Invariant.broken("a setting cannot be part of the block", name);
+            }
+            holder = types.computeIfAbsent(
+                    block.inner(), inner -> new BlockType(inner, new LinkedHashMap<>(), new HashMap<>()));
+            name = setting.path().get(1);
+        }
+        Kind kind = switch (setting.type().kind()) {
+            case FLAG -> Kind.FLAG;
+            case WHOLE -> Kind.WHOLE;
+            case TEXT, WORD -> Kind.TEXT;
+            case IDS -> Kind.TEXTS;
+            case AMOUNTS -> Kind.MAP;
+        };
+        holder.add(new Part(name, kind, camelCase(name), "", "", "", true));
     }
 
     private static String camelCase(String name) {

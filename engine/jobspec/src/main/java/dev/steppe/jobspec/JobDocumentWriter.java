@@ -89,7 +89,7 @@ public final class JobDocumentWriter {
         out.writeStringField("NodePool", job.nodePool());
         conditions.constraints(job.constraints());
         conditions.preferences(job.preferences());
-        conditions.texts("Meta", job.meta());
+        conditions.texts("Meta", job.settings().spelledOut());
         lineage(job.lineage(), kept);
         if (job.multiregion() != null) {
             multiregion(job.multiregion());

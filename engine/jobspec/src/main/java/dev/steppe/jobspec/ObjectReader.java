@@ -131,21 +131,27 @@ public final class ObjectReader {
 
     /** A constant of {@code type}, spelled as in {@code written}. */
     public <E extends Enum<E>> E word(String name, Class<E> type, E whenAbsent) {
-        String text = text(name, "");
-        if (text.isEmpty()) {
+        if (text(name, "").isEmpty()) {
             return whenAbsent;
         }
+        E[] constants = type.getEnumConstants();
+        List<String> words = new ArrayList<>(constants.length);
+        for (E constant : constants) {
+            words.add(constant.name().toLowerCase(Locale.ROOT));
+        }
+        String word = word(name, words);
+        return word.isEmpty() ? whenAbsent : constants[words.indexOf(word)];
+    }
+
+    /** One of {@code words}, written in any letter case and with dashes for underscores; empty if absent. */
+    String word(String name, List<String> words) {
+        String text = text(name, "");
         String wanted = text.strip().toLowerCase(Locale.ROOT).replace('-', '_');
-        List<String> words = new ArrayList<>();
-        for (E constant : type.getEnumConstants()) {
-            String word = constant.name().toLowerCase(Locale.ROOT);
-            if (word.equals(wanted)) {
-                return constant;
-            }
-            words.add(word);
+        if (text.isEmpty() || words.contains(wanted)) {
+            return wanted;
         }
         problem(name, "is " + JsonText.printable(text) + "; write " + oneOf(words));
-        return whenAbsent;
+        return "";
     }
 
     /** A string in lower case, without surrounding blanks. */

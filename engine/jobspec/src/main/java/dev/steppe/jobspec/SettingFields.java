@@ -1,15 +1,17 @@
 package dev.steppe.jobspec;
 
 import dev.steppe.feasible.SubmissionRules;
-import dev.steppe.model.job.AmountMeta;
-import dev.steppe.model.job.Coordination;
+import dev.steppe.model.job.AmountRules;
 import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;
-import dev.steppe.model.job.LossMeta;
-import dev.steppe.model.job.MemberLoss;
+import dev.steppe.model.job.Meta;
 import dev.steppe.model.job.OrderedCopy;
-import dev.steppe.model.job.SchedulingMeta;
+import dev.steppe.model.job.Setting;
+import dev.steppe.model.job.SettingRules;
+import dev.steppe.model.job.SettingSet;
+import dev.steppe.model.job.SettingType;
+import dev.steppe.model.job.SpecSettings;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.Topology;
@@ -20,87 +22,202 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The fields for dependencies, member loss, topology, scored disk, the bound on losses, amounts and limits, which Nomad
- * lacks. Its tools drop them and earlier releases ignore them, so a job is shown and sent on with their spelling in
- * {@code Meta}. A document may have both forms of a setting if they agree.
+ * The fields of a document for the {@linkplain SpecSettings settings} that Nomad lacks. Its tools drop them and earlier
+ * releases ignore them, so a job is shown and sent on with their spelling in {@code Meta}. A document may have both
+ * forms of a setting if they agree.
  */
 public final class SettingFields {
+    private static final List<Place> OF_JOB = placesOf(SpecSettings.JOB, JobBlocks.JOB);
+    private static final List<Place> OF_GROUP = placesOf(SpecSettings.GROUP, JobBlocks.GROUP);
+    private static final List<Place> OF_TASK = placesOf(SpecSettings.TASK, JobBlocks.TASK);
+
     private static final String AFTER = "After";
     private static final String ON_MEMBER_LOSS = "OnMemberLoss";
     private static final String TOPOLOGY = "Topology";
-    private static final String REQUIRE = "Require";
-    private static final String PREFER = "Prefer";
-    private static final String SCORED = "Scored";
-    private static final String MAX_LOSSES = "MaxLosses";
-    private static final String AMOUNTS = "Amounts";
-    private static final String LIMITS = "Limits";
 
     private SettingFields() {}
 
+    /**
+     * Where a document has a setting.
+     *
+     * @param block the field of the object that has it; empty if the job, group or task has it itself
+     * @param isOwnBlock whether that object has nothing but settings
+     */
+    private record Place(Setting<?> setting, String block, boolean isOwnBlock, String field) {
+        @Nullable
+        ObjectReader holderIn(ObjectReader owner) {
+            return block.isEmpty() ? owner : owner.object(block);
+        }
+    }
+
+    private static List<Place> placesOf(SettingSet settings, JobBlocks.BlockType owner) {
+        return settings.all().stream()
+                .filter(setting -> !setting.path().isEmpty())
+                .map(setting -> {
+                    JobBlocks.Part first = owner.part(setting.path().get(0));
+                    return setting.path().size() == 1
+                            ? new Place(setting, "", false, first.jsonField())
+                            : new Place(
+                                    setting,
+                                    first.jsonField(),
+                                    first.isSetting(),
+                                    first.innerType()
+                                            .part(setting.path().get(1))
+                                            .jsonField());
+                })
+                .toList();
+    }
+
     /** Whether a field of the job itself adds to its meta. */
     static boolean addToMetaOf(Json.Obj job) {
-        return job.field(AFTER) != null || job.field(ON_MEMBER_LOSS) != null || job.field(TOPOLOGY) != null;
+        for (int i = 0; i < OF_JOB.size(); i++) {
+            Place place = OF_JOB.get(i);
+            if (job.field(place.block.isEmpty() ? place.field : place.block) != null) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** The whole meta of a job. */
     static SortedMap<String, String> metaOfJob(ObjectReader job) {
-        SortedMap<String, String> meta = job.textMap("Meta");
-        ObjectReader after = job.object(AFTER);
-        if (after != null) {
-            meta = withDependencies(meta, after, "Success", Dependency.SUCCESS);
-            meta = withDependencies(meta, after, "End", Dependency.END);
-            after.refuseRest();
-        }
-        if (!job.text(ON_MEMBER_LOSS, "").isEmpty()) {
-            String text = job.word(ON_MEMBER_LOSS, MemberLoss.class, MemberLoss.REPLACE)
-                    .text();
-            meta = with(meta, MemberLoss.META_KEY, text, job, ON_MEMBER_LOSS);
-        }
         ObjectReader topology = job.object(TOPOLOGY);
-        return topology == null ? meta : withTopology(meta, topology, job);
+        if (topology != null) {
+            checkTopology(topology, job);
+        }
+        return metaOf(job, OF_JOB);
     }
 
-    private static SortedMap<String, String> withTopology(
-            SortedMap<String, String> meta, ObjectReader topology, ObjectReader job) {
-        String required = topology.text(REQUIRE, "");
-        String preferred = topology.text(PREFER, "");
-        topology.refuseRest();
-        if (required.isEmpty() == preferred.isEmpty()) {
+    /** The whole meta of a group. */
+    static SortedMap<String, String> metaOfGroup(ObjectReader group) {
+        return metaOf(group, OF_GROUP);
+    }
+
+    /** The whole meta of a task with these {@code Resources}, in a job of this type. */
+    static SortedMap<String, String> metaOfTask(ObjectReader task, ObjectReader resources, JobType type) {
+        if (type.isOnEveryNode() && resources.says("Limits")) {
+            resources.problem("Limits", "is for jobs of type service and batch only; remove it");
+        }
+        return metaOf(task, OF_TASK);
+    }
+
+    private static SortedMap<String, String> metaOf(ObjectReader owner, List<Place> places) {
+        SortedMap<String, String> meta = owner.textMap("Meta");
+        for (int i = 0; i < places.size(); i++) {
+            Place place = places.get(i);
+            ObjectReader holder = place.holderIn(owner);
+            if (holder != null && holder.has(place.field)) {
+                meta = withField(meta, holder, place.field, place.setting);
+            }
+            if (holder != null && place.isOwnBlock && isLastOfBlock(places, i)) {
+                holder.refuseRest();
+            }
+        }
+        return meta;
+    }
+
+    private static boolean isLastOfBlock(List<Place> places, int position) {
+        String block = places.get(position).block;
+        return places.stream().skip(position + 1L).noneMatch(later -> later.block.equals(block));
+    }
+
+    private static SortedMap<String, String> withField(
+            SortedMap<String, String> meta, ObjectReader holder, String field, Setting<?> setting) {
+        String text = switch (setting.type().kind()) {
+            case FLAG -> Boolean.toString(holder.flag(field, false));
+            case WHOLE -> whole(holder, field, setting.type());
+            case TEXT -> holder.text(field, "");
+            case WORD -> holder.word(field, setting.type().words());
+            case IDS -> ids(holder, field);
+            case AMOUNTS -> null;
+        };
+        if (text == null) {
+            return withAmounts(meta, holder, field, setting);
+        }
+        return text.isEmpty() ? meta : with(meta, setting, "", text, holder, field);
+    }
+
+    /** Empty if the number is invalid. */
+    private static String whole(ObjectReader holder, String field, SettingType<?> type) {
+        int number = holder.integer(field, -1, type.least());
+        if (number > type.most()) {
+            holder.problem(field, "is " + number + "; it must be at most " + type.most());
+        }
+        return number < 0 || number > type.most() ? "" : Integer.toString(number);
+    }
+
+    private static String ids(ObjectReader holder, String field) {
+        List<String> ids = holder.texts(field, List.of());
+        if (ids.stream().allMatch(Dependency::isId)) {
+            return String.join(",", ids);
+        }
+        holder.problem(field, "has an id that is blank or has a comma; write each id as an item of the list");
+        return "";
+    }
+
+    private static SortedMap<String, String> withAmounts(
+            SortedMap<String, String> meta, ObjectReader holder, String field, Setting<?> setting) {
+        ObjectReader amounts = holder.object(field);
+        if (amounts == null) {
+            return meta;
+        }
+        if (amounts.object().fields().size() > AmountRules.NAMES_MAX) {
+            holder.problem(field, "has too many names; name at most " + AmountRules.NAMES_MAX);
+            return meta;
+        }
+        SortedMap<String, String> all = meta;
+        for (String name : amounts.object().fields().keySet()) {
+            long amount = amounts.index(name, -1);
+            String violation = amount < 0 ? "" : AmountRules.violation(name, amount);
+            if (!violation.isEmpty()) {
+                amounts.problem(name, "is invalid: " + violation);
+            } else if (amount >= 0) {
+                all = with(all, setting, name, Long.toString(amount), amounts, name);
+            }
+        }
+        return all;
+    }
+
+    /** {@code meta} with an entry of the spelling of {@code field}, unless it has that entry already. */
+    private static SortedMap<String, String> with(
+            SortedMap<String, String> meta,
+            Setting<?> setting,
+            String suffix,
+            String text,
+            ObjectReader holder,
+            String field) {
+        String key = setting.key() + suffix;
+        String spelled = meta.get(key);
+        if (spelled != null && !setting.type().meanSame(spelled, text)) {
+            holder.problem(field, "contradicts " + key + " in Meta; keep one of them");
+        }
+        return spelled == null ? OrderedCopy.with(meta, key, text) : meta;
+    }
+
+    private static void checkTopology(ObjectReader topology, ObjectReader job) {
+        boolean isRequired = topology.says("Require");
+        if (isRequired == topology.says("Prefer")) {
             job.problem(TOPOLOGY, "must either require or prefer an attribute, such as ${meta.rack}");
-            return meta;
+            return;
         }
-        boolean isRequired = !required.isEmpty();
-        String field = isRequired ? REQUIRE : PREFER;
-        String attribute = isRequired ? required : preferred;
+        String field = isRequired ? "Require" : "Prefer";
         String otherKey = isRequired ? Topology.PREFER_KEY : Topology.REQUIRE_KEY;
-        String violation = meta.containsKey(otherKey)
-                ? "contradicts " + otherKey + " in Meta; keep one of them"
-                : SubmissionRules.whyNoAttribute(attribute);
-        if (!violation.isEmpty()) {
-            topology.problem(field, violation);
-            return meta;
+        if (job.object().field("Meta") instanceof Json.Obj meta && meta.fields().containsKey(otherKey)) {
+            topology.problem(field, "contradicts " + otherKey + " in Meta; keep one of them");
+        } else if (topology.object().field(field) instanceof Json.Text attribute) {
+            String violation = SubmissionRules.whyNoAttribute(attribute.value());
+            if (!violation.isEmpty()) {
+                topology.problem(field, violation);
+            }
         }
-        return with(meta, isRequired ? Topology.REQUIRE_KEY : Topology.PREFER_KEY, attribute, topology, field);
-    }
-
-    private static SortedMap<String, String> withDependencies(
-            SortedMap<String, String> meta, ObjectReader after, String field, Dependency kind) {
-        List<String> ids = after.texts(field, List.of());
-        if (!ids.stream().allMatch(Dependency::isId)) {
-            after.problem(field, "has an id that is blank or has a comma; write each id as an item of the list");
-            return meta;
-        }
-        String spelled = meta.get(kind.metaKey());
-        boolean agrees =
-                spelled != null && Coordination.NONE.with(kind, ids).equals(Coordination.spelledBy(kind, spelled));
-        return ids.isEmpty() || agrees ? meta : with(meta, kind.metaKey(), String.join(",", ids), after, field);
     }
 
     /** Reports the rules that the fields of {@code fields} break in {@code job}, which was read from them. */
     static void check(ObjectReader fields, Job job) {
-        String ofDependencies = fields.says(AFTER) ? SchedulingMeta.dependencyViolation(job) : "";
+        String ofDependencies = fields.says(AFTER) ? SettingRules.dependencyViolation(job) : "";
         if (!ofDependencies.isEmpty()) {
             fields.problem(AFTER, ofDependencies);
         }
@@ -114,87 +231,35 @@ public final class SettingFields {
         }
     }
 
-    /** The whole meta of a group with this {@code EphemeralDisk}. */
-    static SortedMap<String, String> metaOfGroup(ObjectReader group, ObjectReader disk) {
-        SortedMap<String, String> meta = group.textMap("Meta");
-        int maxLosses = group.integer(MAX_LOSSES, 0, 1);
-        if (maxLosses > LossMeta.MAX) {
-            group.problem(MAX_LOSSES, "is " + maxLosses + "; it must be at most " + LossMeta.MAX);
-        } else if (maxLosses > 0) {
-            meta = with(meta, LossMeta.KEY, Integer.toString(maxLosses), group, MAX_LOSSES);
-        }
-        boolean isScored = disk.flag(SCORED, false);
-        return disk.has(SCORED) ? with(meta, AmountMeta.SCORES_DISK, Boolean.toString(isScored), disk, SCORED) : meta;
-    }
-
-    /** The whole meta of a task with these {@code Resources}, in a job of this type. */
-    static SortedMap<String, String> metaOfTask(ObjectReader task, ObjectReader resources, JobType type) {
-        SortedMap<String, String> meta = withAmounts(task.textMap("Meta"), resources, AMOUNTS, AmountMeta.OF_NODE);
-        if (type.isOnEveryNode() && resources.says(LIMITS)) {
-            resources.problem(LIMITS, "is for jobs of type service and batch only; remove it");
-        }
-        return withAmounts(meta, resources, LIMITS, AmountMeta.OF_REGION);
-    }
-
-    private static SortedMap<String, String> withAmounts(
-            SortedMap<String, String> meta, ObjectReader resources, String field, AmountMeta kind) {
-        ObjectReader amounts = resources.object(field);
-        if (amounts == null) {
-            return meta;
-        }
-        if (amounts.object().fields().size() > AmountMeta.NAMES_MAX) {
-            resources.problem(field, "has too many names; name at most " + AmountMeta.NAMES_MAX);
-            return meta;
-        }
-        SortedMap<String, String> all = meta;
-        for (String name : amounts.object().fields().keySet()) {
-            long amount = amounts.index(name, -1);
-            String violation = amount < 0 ? "" : AmountMeta.violation(name, amount);
-            if (!violation.isEmpty()) {
-                amounts.problem(name, "is invalid: " + violation);
-            } else if (amount >= 0) {
-                all = with(all, kind.keyOf(name), Long.toString(amount), amounts, name);
-            }
-        }
-        return all;
-    }
-
-    /** {@code meta} with the spelling of {@code field}, unless it has one already. */
-    private static SortedMap<String, String> with(
-            SortedMap<String, String> meta, String key, String text, ObjectReader owner, String field) {
-        String spelled = meta.get(key);
-        if (spelled != null && !spelled.strip().equals(text)) {
-            owner.problem(field, "contradicts " + key + " in Meta; keep one of them");
-        }
-        return spelled == null ? OrderedCopy.with(meta, key, text) : meta;
-    }
-
     /** {@code document} with the spelling in place of these fields; {@code job} was read from it. */
     public static Json.Obj spelledInMeta(Json.Obj document, Job job) {
-        Json.Obj spelled = withItems(document, "TaskGroups", job.groups(), SettingFields::spelledGroup);
-        return addToMetaOf(document)
-                ? withMeta(without(spelled, AFTER, ON_MEMBER_LOSS, TOPOLOGY), job.meta())
-                : spelled;
+        return spelled(
+                withItems(document, "TaskGroups", job.groups(), SettingFields::spelledGroup), OF_JOB, job.settings());
     }
 
     private static Json.Obj spelledGroup(Json.Obj document, TaskGroup group) {
-        Json.Obj spelled = withItems(document, "Tasks", group.tasks(), SettingFields::spelledTask);
-        if (spelled.field(MAX_LOSSES) != null) {
-            spelled = withMeta(without(spelled, MAX_LOSSES), group.meta());
-        }
-        return movedToMeta(spelled, group.meta(), "EphemeralDisk", SCORED);
+        return spelled(
+                withItems(document, "Tasks", group.tasks(), SettingFields::spelledTask), OF_GROUP, group.settings());
     }
 
     private static Json.Obj spelledTask(Json.Obj document, Task task) {
-        return movedToMeta(document, task.meta(), "Resources", AMOUNTS, LIMITS);
+        return spelled(document, OF_TASK, task.settings());
     }
 
-    private static Json.Obj movedToMeta(Json.Obj owner, SortedMap<String, String> meta, String part, String... names) {
-        if (!(owner.field(part) instanceof Json.Obj block)) {
-            return owner;
+    private static Json.Obj spelled(Json.Obj owner, List<Place> places, Meta meta) {
+        Json.Obj rest = owner;
+        boolean hasSettings = false;
+        for (Place place : places) {
+            String outer = place.block.isEmpty() ? place.field : place.block;
+            if (place.block.isEmpty() || place.isOwnBlock) {
+                hasSettings |= rest.field(outer) != null;
+                rest = rest.field(outer) == null ? rest : without(rest, outer);
+            } else if (rest.field(outer) instanceof Json.Obj block && block.field(place.field) != null) {
+                hasSettings = true;
+                rest = withValue(rest, outer, without(block, place.field));
+            }
         }
-        Json.Obj rest = without(block, names);
-        return rest.fields().size() == block.fields().size() ? owner : withMeta(withField(owner, part, rest), meta);
+        return hasSettings ? withMeta(rest, meta.spelledOut()) : owner;
     }
 
     private static <T> Json.Obj withItems(
@@ -206,26 +271,24 @@ public final class SettingFields {
         for (int i = 0; i < values.size(); i++) {
             items.add(change.apply((Json.Obj) list.items().get(i), values.get(i)));
         }
-        return withField(owner, name, new Json.Arr(items, list.place()));
+        return withValue(owner, name, new Json.Arr(items, list.place()));
     }
 
     private static Json.Obj withMeta(Json.Obj owner, SortedMap<String, String> meta) {
         Map<String, Json> texts = new TreeMap<>();
         meta.forEach((key, text) -> texts.put(key, new Json.Text(text, owner.place())));
-        return meta.isEmpty() ? owner : withField(owner, "Meta", new Json.Obj(texts, owner.place()));
+        return meta.isEmpty() ? owner : withValue(owner, "Meta", new Json.Obj(texts, owner.place()));
     }
 
-    private static Json.Obj withField(Json.Obj owner, String name, Json value) {
+    private static Json.Obj withValue(Json.Obj owner, String name, Json value) {
         Map<String, Json> fields = new LinkedHashMap<>(owner.fields());
         fields.put(owner.written(name), value);
         return new Json.Obj(fields, owner.place());
     }
 
-    private static Json.Obj without(Json.Obj owner, String... names) {
+    private static Json.Obj without(Json.Obj owner, String name) {
         Map<String, Json> fields = new LinkedHashMap<>(owner.fields());
-        for (String name : names) {
-            fields.remove(owner.written(name));
-        }
+        fields.remove(owner.written(name));
         return new Json.Obj(fields, owner.place());
     }
 }

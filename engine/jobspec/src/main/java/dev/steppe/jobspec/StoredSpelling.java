@@ -2,9 +2,9 @@ package dev.steppe.jobspec;
 
 import dev.steppe.base.OperatingFault;
 import dev.steppe.jobspec.JobBlocks.BlockType;
-import dev.steppe.model.job.AmountMeta;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.Opaque;
+import dev.steppe.model.job.SettingSet;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import java.util.List;
@@ -123,7 +123,7 @@ public final class StoredSpelling {
 
     /** Whether only values differ, which may spell the same settings, such as {@code a, b} and {@code a,b}. */
     private static boolean isRespelled(SortedMap<String, String> meta, SortedMap<String, String> stored) {
-        return AmountMeta.mayHaveSettings(meta) && meta.keySet().equals(stored.keySet()) && !meta.equals(stored);
+        return SettingSet.mayHaveSettings(meta) && meta.keySet().equals(stored.keySet()) && !meta.equals(stored);
     }
 
     private static boolean startsAlike(TaskGroup group, Job stored) {

@@ -2,14 +2,9 @@ package dev.steppe.model.job;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
-import dev.steppe.base.Internal;
 import dev.steppe.base.Required;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -20,49 +15,23 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Coordination {
     /** Awaits no job, replaces only the lost member, and has no topology. */
-    public static final Coordination NONE = new Coordination(Ids.NONE, Ids.NONE, MemberLoss.REPLACE, Topology.NONE);
+    public static final Coordination NONE = new Coordination(List.of(), List.of(), MemberLoss.REPLACE, Topology.NONE);
 
-    private final Ids afterSuccess;
-    private final Ids afterEnd;
+    private final List<String> afterSuccess;
+    private final List<String> afterEnd;
     private final MemberLoss onMemberLoss;
     private final Topology topology;
     private final List<String> awaited;
 
-    /** Ids with their spelling in the meta, by which a copy of a job recognizes them without splitting it again. */
-    private record Ids(List<String> ids, String text) {
-        static final Ids NONE = new Ids(List.of(), "");
-
-        static Ids of(List<String> ids) {
-            for (String id : ids) {
-                if (!Dependency.isId(id)) {
-                    throw new IllegalArgumentException("no job can await \"" + id + "\": name an id without commas");
-                }
-            }
-            return NONE.unlessSpelled(String.join(",", ids));
-        }
-
-        Ids unlessSpelled(@Nullable String spelling) {
-            if (spelling == null || spelling.equals(text)) {
-                return this;
-            }
-            List<String> spelled = Arrays.stream(spelling.split(",", -1))
-                    .map(String::strip)
-                    .filter(id -> !id.isEmpty())
-                    .distinct()
-                    .toList();
-            return spelled.isEmpty() ? NONE : new Ids(spelled, spelling);
-        }
-    }
-
-    private Coordination(Ids afterSuccess, Ids afterEnd, MemberLoss onMemberLoss, Topology topology) {
+    private Coordination(List<String> afterSuccess, List<String> afterEnd, MemberLoss onMemberLoss, Topology topology) {
         this.afterSuccess = afterSuccess;
         this.afterEnd = afterEnd;
         this.onMemberLoss = onMemberLoss;
         this.topology = topology;
-        if (afterSuccess.ids.isEmpty() || afterEnd.ids.isEmpty()) {
-            awaited = afterEnd.ids.isEmpty() ? afterSuccess.ids : afterEnd.ids;
+        if (afterSuccess.isEmpty() || afterEnd.isEmpty()) {
+            awaited = afterEnd.isEmpty() ? afterSuccess : afterEnd;
         } else {
-            awaited = Stream.concat(afterSuccess.ids.stream(), afterEnd.ids.stream())
+            awaited = Stream.concat(afterSuccess.stream(), afterEnd.stream())
                     .distinct()
                     .toList();
         }
@@ -71,26 +40,20 @@ public final class Coordination {
     /** These settings, without a topology; throws IllegalArgumentException if an id is blank or has a comma. */
     public static Coordination of(List<String> afterSuccess, List<String> afterEnd, MemberLoss onMemberLoss) {
         return NONE.with(
-                Ids.of(Required.list("afterSuccess", afterSuccess)),
-                Ids.of(Required.list("afterEnd", afterEnd)),
+                checked(Required.list("afterSuccess", afterSuccess)),
+                checked(Required.list("afterEnd", afterEnd)),
                 Required.value("onMemberLoss", onMemberLoss),
                 Topology.NONE);
     }
 
-    /** Only the dependencies that {@code text} spells under the {@linkplain Dependency#metaKey key} of their kind. */
-    @Internal
-    public static Coordination spelledBy(Dependency kind, String text) {
-        return NONE.overriddenBy(new TreeMap<>(Map.of(kind.metaKey(), text)));
-    }
-
     /** The ids of the jobs that must have succeeded, each once. */
     public List<String> afterSuccess() {
-        return afterSuccess.ids;
+        return afterSuccess;
     }
 
     /** The ids of the jobs that must have ended in any way, each once. */
     public List<String> afterEnd() {
-        return afterEnd.ids;
+        return afterEnd;
     }
 
     /** As it was set; {@link MemberLoss#of} also considers whether the job is a gang. */
@@ -105,7 +68,7 @@ public final class Coordination {
 
     /** The same, but awaiting exactly these jobs in this way; an empty list removes the dependencies. */
     public Coordination with(Dependency kind, List<String> ids) {
-        Ids given = Ids.of(Required.list("ids", ids));
+        List<String> given = checked(Required.list("ids", ids));
         return Required.value("kind", kind) == Dependency.SUCCESS
                 ? with(given, afterEnd, onMemberLoss, topology)
                 : with(afterSuccess, given, onMemberLoss, topology);
@@ -122,7 +85,7 @@ public final class Coordination {
     }
 
     @SuppressWarnings("ReferenceEquality") // Only saves an object.
-    private Coordination with(Ids success, Ids end, MemberLoss reaction, Topology newTopology) {
+    private Coordination with(List<String> success, List<String> end, MemberLoss reaction, Topology newTopology) {
         return success == afterSuccess && end == afterEnd && reaction == onMemberLoss && newTopology == topology
                 ? this
                 : new Coordination(success, end, reaction, newTopology);
@@ -132,40 +95,32 @@ public final class Coordination {
         return awaited;
     }
 
-    /** These settings, except those that {@code meta} spells. Allocates nothing if it spells them alike. */
-    Coordination overriddenBy(SortedMap<String, String> meta) {
-        String loss = meta.get(MemberLoss.META_KEY);
-        MemberLoss spelled = MemberLoss.RESTART.text().equals(loss) ? MemberLoss.RESTART : MemberLoss.REPLACE;
-        return with(
-                afterSuccess.unlessSpelled(meta.get(Dependency.SUCCESS.metaKey())),
-                afterEnd.unlessSpelled(meta.get(Dependency.END.metaKey())),
-                loss == null ? onMemberLoss : spelled,
-                topology.overriddenBy(meta));
+    /** The coordination that {@code settings} has: this object if they agree, without allocating. */
+    Coordination orThatOf(Meta settings) {
+        return settings.fields().isEmpty()
+                ? NONE
+                : with(
+                        settings.valueOf(SpecSettings.AFTER_SUCCESS),
+                        settings.valueOf(SpecSettings.AFTER_END),
+                        settings.valueOf(SpecSettings.ON_MEMBER_LOSS),
+                        topology.orThatOf(settings));
     }
 
-    /** {@code meta} with the settings that it does not spell yet. */
-    SortedMap<String, String> spelledIn(SortedMap<String, String> meta) {
-        SortedMap<String, String> all = withDefault(meta, Dependency.SUCCESS.metaKey(), afterSuccess.text);
-        all = topology.spelledIn(withDefault(all, Dependency.END.metaKey(), afterEnd.text));
-        return withDefault(all, MemberLoss.META_KEY, onMemberLoss == MemberLoss.REPLACE ? "" : onMemberLoss.text());
+    /** {@code settings} with those parts of this coordination that they do not state yet. */
+    Meta addedTo(Meta settings) {
+        return topology.addedTo(settings.withComponent(SpecSettings.AFTER_SUCCESS, afterSuccess)
+                .withComponent(SpecSettings.AFTER_END, afterEnd)
+                .withComponent(SpecSettings.ON_MEMBER_LOSS, onMemberLoss));
     }
 
-    private static SortedMap<String, String> withDefault(SortedMap<String, String> meta, String key, String text) {
-        return text.isEmpty() || meta.containsKey(key) ? meta : OrderedCopy.with(meta, key, text);
-    }
-
-    /** {@code meta} without the spelling of any settings. */
-    static SortedMap<String, String> labelsIn(SortedMap<String, String> meta) {
-        if (!AmountMeta.mayHaveSettings(meta)) {
-            return meta;
+    /** The ids as they are stored: without blanks around them, and each once. */
+    private static List<String> checked(List<String> ids) {
+        for (String id : ids) {
+            if (!Dependency.isId(id)) {
+                throw new IllegalArgumentException("no job can await \"" + id + "\": name an id without commas");
+            }
         }
-        SortedMap<String, String> labels = new TreeMap<>(Topology.removedFrom(meta));
-        labels.remove(Dependency.SUCCESS.metaKey());
-        labels.remove(Dependency.END.metaKey());
-        for (MemberLoss reaction : MemberLoss.values()) {
-            labels.remove(MemberLoss.META_KEY, reaction.text());
-        }
-        return OrderedCopy.of(labels);
+        return ids.stream().map(String::strip).distinct().toList();
     }
 
     record Json(
@@ -176,7 +131,7 @@ public final class Coordination {
 
     @JsonValue
     Json toJson() {
-        return new Json(afterSuccess.ids, afterEnd.ids, onMemberLoss, topology);
+        return new Json(afterSuccess, afterEnd, onMemberLoss, topology);
     }
 
     @JsonCreator
@@ -191,18 +146,18 @@ public final class Coordination {
                 || (other instanceof Coordination that
                         && onMemberLoss == that.onMemberLoss
                         && topology.equals(that.topology)
-                        && afterSuccess.ids.equals(that.afterSuccess.ids)
-                        && afterEnd.ids.equals(that.afterEnd.ids));
+                        && afterSuccess.equals(that.afterSuccess)
+                        && afterEnd.equals(that.afterEnd));
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(afterSuccess.ids, afterEnd.ids, onMemberLoss.text(), topology);
+        return Objects.hash(afterSuccess, afterEnd, onMemberLoss.text(), topology);
     }
 
     @Override
     public String toString() {
-        return "Coordination[afterSuccess=" + afterSuccess.ids + ", afterEnd=" + afterEnd.ids + ", onMemberLoss="
-                + onMemberLoss + ", topology=" + topology + "]";
+        return "Coordination[afterSuccess=" + afterSuccess + ", afterEnd=" + afterEnd + ", onMemberLoss=" + onMemberLoss
+                + ", topology=" + topology + "]";
     }
 }

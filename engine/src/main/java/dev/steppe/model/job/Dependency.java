@@ -10,9 +10,9 @@ import java.util.SortedMap;
 /** What a batch job awaits of other jobs of its namespace ({@code engine/docs/jobs/dependencies.md}). */
 public enum Dependency {
     /** The other job has succeeded. If it fails, is stopped or is purged, the waiting job is canceled. */
-    SUCCESS("steppe_after_success"),
+    SUCCESS(SpecSettings.AFTER_SUCCESS.key()),
     /** The other job has ended in any way. */
-    END("steppe_after_end");
+    END(SpecSettings.AFTER_END.key());
 
     private final String metaKey;
 

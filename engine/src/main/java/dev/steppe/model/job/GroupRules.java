@@ -34,7 +34,7 @@ final class GroupRules {
         problems.range(at.field("Count"), group.count(), 0, JobRules.COUNT_MAX);
         conditions.constraints(at.field("Constraints"), group.constraints());
         conditions.preferences(at, group.preferences());
-        problems.texts(at.field("Meta"), group.meta());
+        problems.texts(at.field("Meta"), group.settings().spelledOut());
         problems.range(at.field("EphemeralDisk.SizeMB"), group.diskMb(), DISK_MIN_MB, Integer.MAX_VALUE);
         policies.check(at, group);
         network(at.field("Networks[0]"), group.needs().network());
@@ -94,7 +94,7 @@ final class GroupRules {
         conditions.taskConstraints(at.field("Constraints"), task.constraints());
         conditions.affinities(at.field("Affinities"), task.affinities());
         problems.texts(at.field("Env"), task.env());
-        problems.texts(at.field("Meta"), task.meta());
+        problems.texts(at.field("Meta"), task.settings().spelledOut());
         TaskLife life = task.life();
         problems.range(at.field("KillTimeout"), life.killTimeoutMs(), 0, JobRules.TIME_MAX_MS);
         if (life.sidecar() && (life.phase() == TaskLife.Phase.MAIN || life.phase() == TaskLife.Phase.POSTSTOP)) {

@@ -61,6 +61,14 @@ public final class HeapSize {
         return bytes;
     }
 
+    /** The labels and settings of a record, without the values that are also components of the record. */
+    public static long ofSettings(Meta meta) {
+        return of(meta)
+                + (meta.fields().isEmpty()
+                        ? 0
+                        : 2L * SMALL_RECORD_BYTES + meta.hidden().heapBytes());
+    }
+
     /** A list of small records, each of which also keeps what {@code contents} measures. */
     public static <T> long of(List<T> records, ToLongFunction<T> contents) {
         long bytes = 0;
@@ -99,7 +107,7 @@ public final class HeapSize {
         Lineage.Parameterized parameters = job.lineage().parameterized();
         return JOB_BYTES
                 + (job.name().equals(job.key().id()) ? 0 : of(job.name()))
-                + of(job.meta())
+                + ofSettings(job.settings())
                 + of(job.coordination())
                 + of(job.opaque())
                 + ofTexts(job.datacenters())
@@ -116,7 +124,7 @@ public final class HeapSize {
     private static long ofGroup(TaskGroup group) {
         return GROUP_BYTES
                 + of(group.name())
-                + of(group.meta())
+                + ofSettings(group.settings())
                 + of(group.opaque())
                 + of(group.loose())
                 + ofConditions(group.constraints(), group.preferences())
@@ -130,7 +138,7 @@ public final class HeapSize {
                 + of(task.name())
                 + of(task.driver())
                 + of(task.env())
-                + of(task.meta())
+                + ofSettings(task.settings())
                 + of(task.amounts())
                 + of(task.limits())
                 + of(task.opaque())

@@ -1,7 +1,6 @@
 package dev.steppe.model.job;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
-import dev.steppe.base.ArraySortedMap;
 import dev.steppe.base.Internal;
 import dev.steppe.base.Required;
 import dev.steppe.model.condition.Constraint;
@@ -94,10 +93,10 @@ public record Job(
         this.multiregion = multiregion;
         this.datacenters = Required.list("Job.datacenters", datacenters);
         this.constraints = Required.list("Job.constraints", constraints);
-        SortedMap<String, String> given = Required.map("Job.meta", meta);
         Coordination own = coordination == null ? Coordination.NONE : coordination;
-        this.coordination = AmountMeta.mayHaveSettings(given) ? own.overriddenBy(given) : own;
-        this.meta = this.coordination.spelledIn(given);
+        Meta settings = own.addedTo(SpecSettings.JOB.read("Job.meta", meta));
+        this.meta = settings;
+        this.coordination = own.orThatOf(settings);
         this.groups = TypeDefaults.of(type, Required.list("Job.groups", groups));
     }
 
@@ -220,18 +219,22 @@ public record Job(
      * its coordination except for what {@code newMeta} spells.
      */
     public Job instance(JobKey newKey, String newName, SortedMap<String, String> newMeta) {
-        return instance(newKey, newName, newMeta, coordination);
+        return instance(newKey, newName, settings().withEntries("Job.meta", newMeta), coordination);
     }
 
     /** The same for readers of bytes and documents: the job has only the coordination that {@code wholeMeta} spells. */
     @Internal
     @SuppressWarnings("ReferenceEquality") // Only saves reading the same spelling again.
     public Job instanceAsSpelled(JobKey newKey, String newName, SortedMap<String, String> wholeMeta) {
-        return instance(newKey, newName, wholeMeta, wholeMeta == meta ? coordination : Coordination.NONE);
+        return instance(
+                newKey,
+                newName,
+                SpecSettings.JOB.read("Job.meta", wholeMeta),
+                wholeMeta == meta ? coordination : Coordination.NONE);
     }
 
     @SuppressWarnings("ReferenceEquality") // Only another object is worth replacing.
-    private Job instance(JobKey newKey, String newName, SortedMap<String, String> newMeta, Coordination inherited) {
+    private Job instance(JobKey newKey, String newName, Meta newMeta, Coordination inherited) {
         boolean isNeighbour =
                 newKey.namespace() != key.namespace() && newKey.namespace().equals(key.namespace());
         return new Job(
@@ -241,7 +244,7 @@ public record Job(
                 allAtOnce,
                 datacenters,
                 constraints,
-                newMeta == meta ? meta : ArraySortedMap.sharingKeys(Required.map("Job.meta", newMeta), meta),
+                newMeta.sharingKeys(settings()),
                 groups,
                 multiregion,
                 opaque,
@@ -255,14 +258,8 @@ public record Job(
     /** The job without {@linkplain #hasTemplateOf its own fields}: equal for all jobs that could share a template. */
     @Internal
     public Job template(JobKey anyKey) {
-        return toBuilder()
-                .key(anyKey)
-                .name("")
-                .meta(Collections.emptySortedMap())
-                .coordination(Coordination.NONE)
-                .opaque(Opaque.NONE)
-                .lineage(Lineage.NONE)
-                .build();
+        return instanceAsSpelled(anyKey, "", Collections.emptySortedMap())
+                .withOpaqueAndLineage(Opaque.NONE, Lineage.NONE);
     }
 
     /** Whether the jobs have one template, and are known to differ at most in key and name. */
@@ -375,7 +372,19 @@ public record Job(
 
     /** Its meta without the spelling of its coordination. */
     public SortedMap<String, String> labels() {
-        return Coordination.labelsIn(meta);
+        return settings().labels();
+    }
+
+    /** Its labels and optional fields. */
+    @Internal
+    public Meta settings() {
+        return (Meta) meta;
+    }
+
+    /** The same job with exactly these labels and optional fields. */
+    @Internal
+    public Job withSettings(Meta settings) {
+        return instanceAsSpelled(key, name, settings);
     }
 
     /** The same job in another namespace or with another id. Its name stays. */
@@ -446,7 +455,7 @@ public record Job(
         private boolean allAtOnce;
         private List<String> datacenters;
         private List<Constraint> constraints;
-        private SortedMap<String, String> meta;
+        private Meta meta;
         private List<TaskGroup> groups;
         private @Nullable Multiregion multiregion;
         private Opaque opaque;
@@ -463,7 +472,7 @@ public record Job(
             allAtOnce = start.allAtOnce;
             datacenters = start.datacenters;
             constraints = start.constraints;
-            meta = start.meta;
+            meta = start.settings();
             groups = start.groups;
             multiregion = start.multiregion;
             opaque = start.opaque;
@@ -506,28 +515,28 @@ public record Job(
 
         /** Replaces the labels. The coordination stays, except for what {@code value} spells anew. */
         public Builder meta(SortedMap<String, String> value) {
-            meta = value;
+            meta = meta.withEntries("Job.meta", value);
             return this;
         }
 
         /** Also replaces what the meta spells so far. The job must be all-at-once. */
         public Builder onMemberLoss(MemberLoss value) {
             coordination = coordination.with(value);
-            meta = OrderedCopy.with(meta, MemberLoss.META_KEY, value.text());
+            meta(OrderedCopy.with(meta, MemberLoss.META_KEY, value.text()));
             return this;
         }
 
         /** Also replaces what the meta spells so far. The job must be all-at-once. */
         public Builder topology(Topology value) {
             coordination = coordination.with(value);
-            meta = Topology.removedFrom(meta);
+            meta = meta.with(SpecSettings.TOPOLOGY_REQUIRE, "").with(SpecSettings.TOPOLOGY_PREFER, "");
             return this;
         }
 
         /** Also replaces what the meta spells so far. */
         public Builder coordination(Coordination value) {
-            if (!Coordination.NONE.overriddenBy(meta).equals(Required.value("Job.coordination", value))) {
-                meta = Coordination.labelsIn(meta);
+            if (!Coordination.NONE.orThatOf(meta).equals(Required.value("Job.coordination", value))) {
+                meta(meta.labels());
             }
             coordination = value;
             return this;

@@ -128,7 +128,7 @@ public final class JobRules {
     public static boolean hasValidOwnFields(Job job, Bounds bounds) {
         JobRules rules = new JobRules(job, ImpossibleConditions.NONE, bounds);
         rules.identity();
-        rules.problems.texts(META, job.meta());
+        rules.problems.texts(META, job.settings().spelledOut());
         rules.problems.opaque(job.opaque());
         rules.lineage();
         return rules.problems.problems().isEmpty() && rules.problems.textBytes() < TEXTS_MAX_BYTES / 2;
@@ -180,7 +180,7 @@ public final class JobRules {
         problems.name(FieldPath.of("NodePool"), job.nodePool(), NameKind.PLAIN);
         conditions.constraints(FieldPath.of("Constraints"), job.constraints());
         conditions.preferences(FieldPath.JOB, job.preferences());
-        problems.texts(META, job.meta());
+        problems.texts(META, job.settings().spelledOut());
         if (job.multiregion() != null) {
             regions(job.multiregion());
         }

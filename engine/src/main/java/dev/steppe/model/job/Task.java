@@ -1,6 +1,7 @@
 package dev.steppe.model.job;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import dev.steppe.base.Internal;
 import dev.steppe.base.Required;
 import dev.steppe.model.condition.Affinity;
 import dev.steppe.model.condition.Constraint;
@@ -71,10 +72,13 @@ public record Task(
         this.memoryMb = memoryMb;
         this.constraints = Required.list("Task.constraints", constraints);
         this.env = Required.map("Task.env", env);
-        SortedMap<String, String> given = Required.map("Task.meta", meta);
-        this.meta = AmountMeta.OF_REGION.spelledIn(AmountMeta.OF_NODE.spelledIn(given, amounts), limits);
-        this.amounts = AmountMeta.OF_NODE.in(this.meta);
-        this.limits = AmountMeta.OF_REGION.in(this.meta);
+        Meta settings = SpecSettings.TASK
+                .read("Task.meta", meta)
+                .withComponent(SpecSettings.AMOUNTS, amounts == null ? NamedAmounts.NONE : amounts)
+                .withComponent(SpecSettings.LIMITS, limits == null ? NamedAmounts.NONE : limits);
+        this.meta = settings;
+        this.amounts = settings.valueOf(SpecSettings.AMOUNTS);
+        this.limits = settings.valueOf(SpecSettings.LIMITS);
         this.affinities = Required.list("Task.affinities", affinities);
     }
 
@@ -188,21 +192,43 @@ public record Task(
 
     /** Its meta without the spelling of amounts and limits. */
     public SortedMap<String, String> labels() {
-        return AmountMeta.OF_REGION.without(AmountMeta.OF_NODE.without(meta));
+        return settings().labels();
+    }
+
+    /** Its labels and optional fields. */
+    @Internal
+    public Meta settings() {
+        return (Meta) meta;
+    }
+
+    /** The same task with exactly these labels and optional fields. */
+    @Internal
+    public Task withSettings(Meta settings) {
+        return new Task(
+                name,
+                driver,
+                cpuMhz,
+                memoryMb,
+                constraints,
+                env,
+                settings,
+                opaque,
+                loose,
+                affinities,
+                needs,
+                life,
+                null,
+                null);
     }
 
     /** The same task, which needs so much of a {@linkplain NamedAmounts named amount} of its node; 0 = nothing. */
     public Task withAmount(String amountName, long amount) {
-        return toBuilder()
-                .meta(AmountMeta.OF_NODE.with(meta, amountName, amount))
-                .build();
+        return withMeta(AmountRules.spelledIn(meta, SpecSettings.AMOUNTS, amountName, amount));
     }
 
     /** The same task, which holds so much of a limit of the region until its end is reported; 0 = nothing. */
     public Task withLimit(String limitName, long amount) {
-        return toBuilder()
-                .meta(AmountMeta.OF_REGION.with(meta, limitName, amount))
-                .build();
+        return withMeta(AmountRules.spelledIn(meta, SpecSettings.LIMITS, limitName, amount));
     }
 
     /** The same task with exactly these amounts, whatever its meta spells so far. */
@@ -288,7 +314,7 @@ public record Task(
         private int memoryMb;
         private List<Constraint> constraints;
         private SortedMap<String, String> env;
-        private SortedMap<String, String> meta;
+        private Meta meta;
         private Opaque opaque;
         private Opaque loose;
         private List<Affinity> affinities;
@@ -304,7 +330,7 @@ public record Task(
             memoryMb = start.memoryMb;
             constraints = start.constraints;
             env = start.env;
-            meta = start.meta;
+            meta = start.settings();
             opaque = start.opaque;
             loose = start.loose;
             affinities = start.affinities;
@@ -346,7 +372,7 @@ public record Task(
 
         /** Replaces the labels. Amounts and limits stay, except those that {@code value} spells anew. */
         public Builder meta(SortedMap<String, String> value) {
-            meta = value;
+            meta = meta.withEntries("Task.meta", value);
             return this;
         }
 
@@ -377,14 +403,14 @@ public record Task(
 
         /** Replaces all amounts, also those that the meta spells so far. */
         public Builder amounts(NamedAmounts value) {
-            meta = AmountMeta.OF_NODE.clearedFor(meta, value);
+            meta = meta.clearedFor(SpecSettings.AMOUNTS, value);
             amounts = value;
             return this;
         }
 
         /** Replaces all limits, also those that the meta spells so far. */
         public Builder limits(NamedAmounts value) {
-            meta = AmountMeta.OF_REGION.clearedFor(meta, value);
+            meta = meta.clearedFor(SpecSettings.LIMITS, value);
             limits = value;
             return this;
         }

@@ -1,6 +1,7 @@
 package dev.steppe.model.job;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import dev.steppe.base.Internal;
 import dev.steppe.base.Required;
 import dev.steppe.model.condition.Affinity;
 import dev.steppe.model.condition.Constraint;
@@ -80,11 +81,14 @@ public record TaskGroup(
         this.diskMb = diskMb;
         this.constraints = Required.list("TaskGroup.constraints", constraints);
         this.tasks = Required.list("TaskGroup.tasks", tasks);
-        SortedMap<String, String> given = LossMeta.spelledIn(Required.map("TaskGroup.meta", meta), maxLosses);
-        this.maxLosses = LossMeta.in(given);
-        String spelled = given.isEmpty() ? null : given.get(AmountMeta.SCORES_DISK);
-        this.meta = spelled == null && scoresDisk ? OrderedCopy.with(given, AmountMeta.SCORES_DISK, "true") : given;
-        this.scoresDisk = spelled == null ? scoresDisk : spelled.equals("true");
+        Meta settings = SpecSettings.GROUP.read("TaskGroup.meta", meta);
+        if (maxLosses != 0) { // Most groups need no box.
+            settings = settings.withComponent(SpecSettings.MAX_LOSSES, maxLosses);
+        }
+        settings = settings.withComponent(SpecSettings.SCORES_DISK, scoresDisk);
+        this.meta = settings;
+        this.maxLosses = settings.valueOf(SpecSettings.MAX_LOSSES);
+        this.scoresDisk = settings.valueOf(SpecSettings.SCORES_DISK);
     }
 
     /**
@@ -293,17 +297,33 @@ public record TaskGroup(
 
     /** Its meta without the spelling of {@link #scoresDisk} and {@link #maxLosses}. */
     public SortedMap<String, String> labels() {
-        return withoutScoredDisk(maxLosses == 0 ? meta : LossMeta.without(meta));
+        return settings().labels();
     }
 
-    private static SortedMap<String, String> withoutScoredDisk(SortedMap<String, String> meta) {
-        if (!AmountMeta.mayHaveSettings(meta)) {
-            return meta;
-        }
-        SortedMap<String, String> labels = new TreeMap<>(meta);
-        labels.remove(AmountMeta.SCORES_DISK, "true");
-        labels.remove(AmountMeta.SCORES_DISK, "false");
-        return OrderedCopy.of(labels);
+    /** Its labels and optional fields. */
+    @Internal
+    public Meta settings() {
+        return (Meta) meta;
+    }
+
+    /** The same group with exactly these labels and optional fields. */
+    @Internal
+    public TaskGroup withSettings(Meta settings) {
+        return new TaskGroup(
+                name,
+                count,
+                constraints,
+                tasks,
+                update,
+                diskMb,
+                settings,
+                opaque,
+                loose,
+                preferences,
+                policies,
+                needs,
+                false,
+                0);
     }
 
     /** The same group with so much disk, in MiB, which {@linkplain #scoresDisk counts in the score}. */
@@ -404,7 +424,7 @@ public record TaskGroup(
         private List<Task> tasks;
         private Update update;
         private int diskMb;
-        private SortedMap<String, String> meta;
+        private Meta meta;
         private Opaque opaque;
         private Opaque loose;
         private Preferences preferences;
@@ -420,7 +440,7 @@ public record TaskGroup(
             tasks = start.tasks;
             update = start.update;
             diskMb = start.diskMb;
-            meta = start.meta;
+            meta = start.settings();
             opaque = start.opaque;
             loose = start.loose;
             preferences = start.preferences;
@@ -462,7 +482,7 @@ public record TaskGroup(
 
         /** Replaces the labels. A scored disk and a bound on losses stay, unless {@code value} spells them anew. */
         public Builder meta(SortedMap<String, String> value) {
-            meta = value;
+            meta = meta.withEntries("TaskGroup.meta", value);
             return this;
         }
 
@@ -493,14 +513,14 @@ public record TaskGroup(
 
         /** Also replaces what the meta spells so far. */
         public Builder scoresDisk(boolean value) {
-            meta = Boolean.toString(!value).equals(meta.get(AmountMeta.SCORES_DISK)) ? withoutScoredDisk(meta) : meta;
+            meta = meta.clearedFor(SpecSettings.SCORES_DISK, value);
             scoresDisk = value;
             return this;
         }
 
         /** Also replaces what the meta spells so far. */
         public Builder maxLosses(int value) {
-            meta = LossMeta.in(meta) == value ? meta : LossMeta.without(meta);
+            meta = meta.valueOf(SpecSettings.MAX_LOSSES) == value ? meta : meta.with(SpecSettings.MAX_LOSSES, 0);
             maxLosses = value;
             return this;
         }

@@ -3,8 +3,6 @@ package dev.steppe.model.job;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import dev.steppe.base.Required;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,36 +69,22 @@ public final class Topology {
         return attribute.isEmpty();
     }
 
-    /** What {@code meta} spells, or else this. Allocates nothing if it spells this. */
-    Topology overriddenBy(SortedMap<String, String> meta) {
-        String required = meta.get(REQUIRE_KEY);
-        String text = required == null ? meta.get(PREFER_KEY) : required;
-        if (text == null || (text.equals(attribute) && isRequired == (required != null))) {
-            return this;
+    /** The topology that {@code settings} has: this object if they agree. */
+    Topology orThatOf(Meta settings) {
+        boolean hasRequired = settings.containsKey(REQUIRE_KEY); // An empty one hides a preferred one too.
+        String text = settings.valueOf(hasRequired ? SpecSettings.TOPOLOGY_REQUIRE : SpecSettings.TOPOLOGY_PREFER);
+        if (text.isEmpty()) {
+            return NONE;
         }
-        return text.isEmpty() ? NONE : new Topology(text, required != null);
+        return text.equals(attribute) && isRequired == hasRequired ? this : new Topology(text, hasRequired);
     }
 
-    /** {@code meta} with this topology, unless it spells one already. */
-    SortedMap<String, String> spelledIn(SortedMap<String, String> meta) {
-        return isNone() || isSpelledIn(meta)
-                ? meta
-                : OrderedCopy.with(meta, isRequired ? REQUIRE_KEY : PREFER_KEY, attribute);
-    }
-
-    private static boolean isSpelledIn(SortedMap<String, String> meta) {
-        return meta.containsKey(REQUIRE_KEY) || meta.containsKey(PREFER_KEY);
-    }
-
-    /** {@code meta} without the spelling of a topology. */
-    static SortedMap<String, String> removedFrom(SortedMap<String, String> meta) {
-        if (!isSpelledIn(meta)) {
-            return meta;
-        }
-        SortedMap<String, String> rest = new TreeMap<>(meta);
-        rest.remove(REQUIRE_KEY);
-        rest.remove(PREFER_KEY);
-        return rest;
+    /** {@code settings} with this topology, unless they have one already. */
+    Meta addedTo(Meta settings) {
+        return isNone() || settings.containsKey(REQUIRE_KEY) || settings.containsKey(PREFER_KEY)
+                ? settings
+                : settings.withComponent(
+                        isRequired ? SpecSettings.TOPOLOGY_REQUIRE : SpecSettings.TOPOLOGY_PREFER, attribute);
     }
 
     record Json(String attribute, boolean required) {}

@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Warns of keys in a meta that begin like the spelling of a setting, but are none. They stay labels: a newer release
@@ -19,15 +20,6 @@ import java.util.stream.Stream;
 public final class UnknownSettings {
     private static final int WARNINGS_MAX = 100;
     private static final int SHOWN_MAX_CHARS = 100;
-    private static final List<String> FIXED_KEYS = List.of(
-            Dependency.SUCCESS.metaKey(),
-            Dependency.END.metaKey(),
-            MemberLoss.META_KEY,
-            Topology.REQUIRE_KEY,
-            Topology.PREFER_KEY,
-            AmountMeta.SCORES_DISK,
-            SchedulingMeta.STOPS_FIRST,
-            LossMeta.KEY);
 
     private UnknownSettings() {}
 
@@ -66,9 +58,9 @@ public final class UnknownSettings {
     /** The same for the meta of a node. Each message goes on after the name of that meta. */
     public static List<String> ofNode(Map<String, String> meta) {
         return meta.keySet().stream()
-                .filter(key -> beginsLikeSetting(key) && !AmountMeta.OF_NODE.isKey(key))
+                .filter(key -> beginsLikeSetting(key) && SpecSettings.NODE.withKey(key) == null)
                 .limit(WARNINGS_MAX)
-                .map(key -> unknown(key, AmountMeta.OF_NODE.keyOf(nameIn(meant(key)))))
+                .map(key -> unknown(key, nearest(meant(key), List.of(SpecSettings.NODE), List.of())))
                 .toList();
     }
 
@@ -91,29 +83,35 @@ public final class UnknownSettings {
         if (!meta.isEmpty() && meta.firstKey().compareTo("T") < 0) {
             return meta.keySet().stream().anyMatch(UnknownSettings::beginsLikeSetting);
         }
-        return AmountMeta.mayHaveSettings(meta)
-                && meta.tailMap(AmountMeta.KEY_PREFIX).firstKey().startsWith(AmountMeta.KEY_PREFIX);
+        return SettingSet.mayHaveSettings(meta)
+                && meta.tailMap(Setting.KEY_PREFIX).firstKey().startsWith(Setting.KEY_PREFIX);
     }
 
     private static boolean beginsLikeSetting(String key) {
-        String prefix = AmountMeta.KEY_PREFIX;
+        String prefix = Setting.KEY_PREFIX;
         return key.startsWith(prefix)
                 || (key.startsWith("S") && key.regionMatches(true, 0, prefix, 0, prefix.length()));
     }
 
     /** The key as it is compared with those of the settings. */
     private static String meant(String key) {
-        return key.startsWith(AmountMeta.KEY_PREFIX) ? shown(key) : shown(key).toLowerCase(Locale.ROOT);
+        return key.startsWith(Setting.KEY_PREFIX) ? shown(key) : shown(key).toLowerCase(Locale.ROOT);
     }
 
     /** A known key that is invalid or in the wrong meta is not named here, since it refuses the job. */
     private static void add(String where, Collection<String> keys, boolean hasStrategy, List<String> warnings) {
         for (String key : keys) {
-            if (warnings.size() == WARNINGS_MAX || !beginsLikeSetting(key) || isKnown(key)) {
+            if (warnings.size() == WARNINGS_MAX || !beginsLikeSetting(key)) {
                 continue;
             }
-            if (!StrategyFields.META_KEYS.contains(key)) {
-                warnings.add(where + " " + unknown(key, nearest(meant(key))));
+            Setting<?> setting = settingOf(key);
+            if (setting != null) {
+                if (!setting.isShown()) {
+                    warnings.add(where + " has " + key + ", which is only a label there; set " + setting + " instead");
+                }
+            } else if (!StrategyFields.META_KEYS.contains(key)) {
+                warnings.add(where + " "
+                        + unknown(key, nearest(meant(key), SpecSettings.OF_JOBS, StrategyFields.META_KEYS)));
             } else if (!hasStrategy) {
                 warnings.add(where + " has " + key + ", which has no effect there; set it in the meta of a job of"
                         + " several regions");
@@ -121,25 +119,30 @@ public final class UnknownSettings {
         }
     }
 
-    private static boolean isKnown(String key) {
-        return FIXED_KEYS.contains(key) || AmountMeta.OF_NODE.isKey(key) || AmountMeta.OF_REGION.isKey(key);
+    private static @Nullable Setting<?> settingOf(String key) {
+        Setting<?> setting = null;
+        for (int i = 0; setting == null && i < SpecSettings.OF_JOBS.size(); i++) {
+            setting = SpecSettings.OF_JOBS.get(i).withKey(key);
+        }
+        return setting;
     }
 
     private static String unknown(String key, String nearest) {
         return "has " + shown(key) + ", which is no setting and only a label; did you mean " + nearest + "?";
     }
 
-    private static String nearest(String key) {
-        List<String> named = List.of(AmountMeta.OF_NODE.keyOf(nameIn(key)), AmountMeta.OF_REGION.keyOf(nameIn(key)));
-        return Stream.of(FIXED_KEYS, named, StrategyFields.META_KEYS)
-                .flatMap(List::stream)
+    private static String nearest(String key, List<SettingSet> sets, List<String> otherKeys) {
+        Stream<String> keys = sets.stream()
+                .flatMap(set -> set.all().stream())
+                .map(setting -> setting.key() + (setting.type().kind() == SettingType.Kind.AMOUNTS ? nameIn(key) : ""));
+        return Stream.concat(keys, otherKeys.stream())
                 .min(Comparator.comparingInt(known -> EditDistance.withSwaps(key, known)))
                 .orElseThrow();
     }
 
     /** What would be the name of the amount: {@code mbit} in {@code steppe_amounts_mbit} and {@code steppe_mbit}. */
     private static String nameIn(String key) {
-        String rest = key.substring(AmountMeta.KEY_PREFIX.length());
+        String rest = key.substring(Setting.KEY_PREFIX.length());
         String name = rest.substring(rest.indexOf('_') + 1);
         return name.isEmpty() ? "NAME" : name;
     }

@@ -1,11 +1,15 @@
 package dev.steppe.model.node;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import dev.steppe.base.Internal;
 import dev.steppe.base.Required;
-import dev.steppe.model.job.AmountMeta;
+import dev.steppe.model.job.AmountRules;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.Meta;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Resources;
+import dev.steppe.model.job.SpecSettings;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -89,8 +93,12 @@ public record Node(
                     "a node needs an id and a datacenter: '" + id + "', '" + datacenter + "'");
         }
         this.attributes = Required.map("Node.attributes", attributes);
-        this.meta = AmountMeta.OF_NODE.spelledIn(Required.map("Node.meta", meta), amounts);
-        this.amounts = AmountMeta.OF_NODE.in(this.meta);
+        Meta settings = SpecSettings.NODE.read("Node.meta", meta);
+        if (amounts != null && !amounts.isEmpty()) {
+            settings = settings.withComponent(SpecSettings.NODE_AMOUNTS, amounts.toMap());
+        }
+        this.meta = settings;
+        this.amounts = NamedAmounts.of(settings.valueOf(SpecSettings.NODE_AMOUNTS));
     }
 
     /** A node with the amounts that {@code meta} spells. */
@@ -122,8 +130,26 @@ public record Node(
     /** The same node, which has so much of a {@linkplain NamedAmounts named amount}. */
     public Node withAmount(String amountName, long amount) {
         return toBuilder()
-                .meta(AmountMeta.OF_NODE.with(meta, amountName, amount))
+                .meta(AmountRules.spelledIn(meta, SpecSettings.NODE_AMOUNTS, amountName, amount))
                 .build();
+    }
+
+    /** Its labels and optional fields. */
+    @Internal
+    public Meta settings() {
+        return (Meta) meta;
+    }
+
+    /** The same node with exactly these labels and optional fields. */
+    @Internal
+    public Node withSettings(Meta settings) {
+        return new Node(id, name, datacenter, nodeClass, attributes, settings, capacity, nodePool, equipment, null);
+    }
+
+    /** The names of its amounts, also of those that are 0. */
+    @Internal
+    public Set<String> amountNames() {
+        return settings().valueOf(SpecSettings.NODE_AMOUNTS).keySet();
     }
 
     /** A builder that starts with the components of this record. */
@@ -138,7 +164,7 @@ public record Node(
         private String datacenter;
         private String nodeClass;
         private SortedMap<String, String> attributes;
-        private SortedMap<String, String> meta;
+        private Meta meta;
         private Resources capacity;
         private String nodePool;
         private Equipment equipment;
@@ -150,7 +176,7 @@ public record Node(
             datacenter = start.datacenter;
             nodeClass = start.nodeClass;
             attributes = start.attributes;
-            meta = start.meta;
+            meta = start.settings();
             capacity = start.capacity;
             nodePool = start.nodePool;
             equipment = start.equipment;
@@ -184,7 +210,7 @@ public record Node(
 
         /** Replaces the labels. Amounts stay, except those that {@code value} spells anew. */
         public Builder meta(SortedMap<String, String> value) {
-            meta = value;
+            meta = meta.withEntries("Node.meta", value);
             return this;
         }
 
@@ -205,7 +231,9 @@ public record Node(
 
         /** Replaces all amounts, also those that the meta spells so far. */
         public Builder amounts(NamedAmounts value) {
-            meta = AmountMeta.OF_NODE.clearedFor(meta, value);
+            if (!NamedAmounts.of(meta.valueOf(SpecSettings.NODE_AMOUNTS)).equals(Required.value("amounts", value))) {
+                meta = meta.withEntries("Node.meta", meta.labels());
+            }
             amounts = value;
             return this;
         }

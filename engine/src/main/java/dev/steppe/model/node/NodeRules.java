@@ -1,7 +1,7 @@
 package dev.steppe.model.node;
 
 import dev.steppe.base.Internal;
-import dev.steppe.model.job.AmountMeta;
+import dev.steppe.model.job.SpecSettings;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +49,8 @@ public final class NodeRules {
     public static String refusalOfNew(List<Node> nodes) {
         String refusal = refusal(nodes);
         for (int i = 0; refusal.isEmpty() && i < nodes.size(); i++) {
-            String violation = AmountMeta.OF_NODE.violation(nodes.get(i).meta());
+            String violation =
+                    SpecSettings.NODE_AMOUNTS.violationIn(nodes.get(i).meta());
             refusal = violation.isEmpty() ? "" : "Nodes[" + i + "].Meta has an invalid " + violation;
         }
         return refusal;

@@ -1,7 +1,7 @@
 package dev.steppe.model.quota;
 
 import dev.steppe.base.Required;
-import dev.steppe.model.job.AmountMeta;
+import dev.steppe.model.job.AmountRules;
 import dev.steppe.model.job.NamedAmounts;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -56,11 +56,11 @@ public record QuotaLimit(
             }
             check("device " + name, count);
         });
-        if (amounts.size() > AmountMeta.NAMES_MAX) {
-            throw new IllegalArgumentException("a quota limits at most " + AmountMeta.NAMES_MAX + " named amounts");
+        if (amounts.size() > AmountRules.NAMES_MAX) {
+            throw new IllegalArgumentException("a quota limits at most " + AmountRules.NAMES_MAX + " named amounts");
         }
         for (int i = 0; i < amounts.size(); i++) {
-            AmountMeta.check(amounts.nameAt(i), amounts.amountAt(i) == NONE_ALLOWED ? 0 : amounts.amountAt(i));
+            AmountRules.check(amounts.nameAt(i), amounts.amountAt(i) == NONE_ALLOWED ? 0 : amounts.amountAt(i));
         }
     }
 

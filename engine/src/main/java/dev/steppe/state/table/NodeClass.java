@@ -27,7 +27,7 @@ public record NodeClass(String name) {
                 .text(node.nodeClass())
                 .text(node.nodePool())
                 .texts(shared(node.attributes()))
-                .texts(shared(node.meta()))
+                .texts(shared(node.settings().spelledOut()))
                 .number(node.equipment().devices().size());
         for (DeviceGroup device : node.equipment().devices()) {
             hash.text(device.vendor()).text(device.type()).text(device.name()).texts(device.attributes());

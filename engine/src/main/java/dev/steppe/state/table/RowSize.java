@@ -84,7 +84,7 @@ public final class RowSize {
         Equipment equipment = node.equipment();
         return NODE_BYTES
                 + HeapSize.of(node.attributes())
-                + HeapSize.of(node.meta())
+                + HeapSize.ofSettings(node.settings())
                 + HeapSize.of(node.amounts())
                 + HeapSize.of(equipment.drivers())
                 + HeapSize.of(equipment.volumes())

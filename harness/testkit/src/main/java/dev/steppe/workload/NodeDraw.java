@@ -1,9 +1,9 @@
 package dev.steppe.workload;
 
 import dev.steppe.fault.SeededRandom;
-import dev.steppe.model.job.AmountMeta;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.Resources;
+import dev.steppe.model.job.SpecSettings;
 import dev.steppe.model.node.DeviceGroup;
 import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.Node;
@@ -48,7 +48,7 @@ final class NodeDraw {
         }
 
         if (features.contains(Feature.AMOUNTS) && ordinal % 6 != 4) {
-            meta.put(AmountMeta.OF_NODE.keyOf(Workload.BANDWIDTH), ordinal % 4 == 3 ? "10000" : "1000");
+            meta.put(SpecSettings.NODE_AMOUNTS.key() + Workload.BANDWIDTH, ordinal % 4 == 3 ? "10000" : "1000");
         }
         Equipment.Builder equipment = Equipment.PLAIN.toBuilder().drivers(new TreeMap<>(Map.of(JobDraw.DRIVER, true)));
         if (hasGpus) {

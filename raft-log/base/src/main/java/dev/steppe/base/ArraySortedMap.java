@@ -18,13 +18,26 @@ import org.jspecify.annotations.Nullable;
  * @param <V> type of the values, which are never null
  */
 @SuppressWarnings("JdkObsolete") // The records of the model declare this type.
-public final class ArraySortedMap<V> extends AbstractMap<String, V> implements SortedMap<String, V> {
+public class ArraySortedMap<V> extends AbstractMap<String, V> implements SortedMap<String, V> {
+    private static final String[] NO_KEYS = {};
+
     private final String[] keys;
     private final Object[] values;
 
     private ArraySortedMap(String[] keys, Object[] values) {
         this.keys = keys;
         this.values = values;
+    }
+
+    /** Shares the arrays of {@code entries}, which must be a result of {@link Required#map} or of this class. */
+    protected ArraySortedMap(SortedMap<String, V> entries) {
+        keys = entries.isEmpty() ? NO_KEYS : ((ArraySortedMap<V>) entries).keys;
+        values = entries.isEmpty() ? NO_KEYS : ((ArraySortedMap<V>) entries).values;
+    }
+
+    /** These entries, without what a subclass adds to them. */
+    final SortedMap<String, V> plain() {
+        return getClass() == ArraySortedMap.class ? this : new ArraySortedMap<>(keys, values);
     }
 
     /** A map that takes over the arrays, unchecked: the keys ascend, and each has a value of type {@code V}. */

@@ -42,8 +42,8 @@ public final class Required {
         if (value(what, values).isEmpty()) {
             return Collections.emptySortedMap();
         }
-        if (values instanceof ArraySortedMap) {
-            return values;
+        if (values instanceof ArraySortedMap<V> ordered) {
+            return ordered.plain();
         }
         String[] keys = values.keySet().toArray(new String[0]);
         for (String key : keys) {

@@ -47,19 +47,12 @@ public enum JobCompletion {
             'task_scaling': {'Namespace': ''}
             """);
 
-    /** Blocks that only a job file has, and Steppe's own attributes. */
+    /** Blocks that only a job file has, and Steppe's own attributes that are no declared settings. */
     private static final Set<String> NOT_NOMADS = Set.of(
             "job.task",
             "job.vault",
-            "job.after",
-            "job.on_member_loss",
-            "job.topology",
-            "ephemeral_disk.scored",
-            "resources.amounts",
-            "resources.limits",
             "group.vault",
             "group.max_run_duration",
-            "group.max_losses",
             "network.port",
             "device.thousandths",
             "strategy.on_stall",
@@ -103,7 +96,7 @@ public enum JobCompletion {
     private ObjectNode absentFields(BlockType type) {
         ObjectNode fields = ApiJson.MAPPER.createObjectNode();
         for (Part part : type.parts().values()) {
-            if (!NOT_NOMADS.contains(type.name() + "." + part.name())) {
+            if (!part.isSetting() && !NOT_NOMADS.contains(type.name() + "." + part.name())) {
                 fields.set(part.jsonField(), absentValue(part));
             }
         }

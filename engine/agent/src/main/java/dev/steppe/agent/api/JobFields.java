@@ -26,7 +26,7 @@ public final class JobFields implements Function<JobVersion, ObjectNode> {
             Map.entry("AllAtOnce", job -> BooleanNode.valueOf(job.allAtOnce())),
             Map.entry("Datacenters", Job::datacenters),
             Map.entry("NodePool", Job::nodePool),
-            Map.entry("Meta", Job::meta),
+            Map.entry("Meta", job -> job.settings().spelledOut()),
             Map.entry("ParentID", job -> job.lineage().parentId()),
             Map.entry("Dispatched", job -> BooleanNode.valueOf(job.lineage().dispatched())));
 

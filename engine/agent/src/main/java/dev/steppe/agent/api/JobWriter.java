@@ -197,7 +197,7 @@ public final class JobWriter {
                 summary(row, children, progress),
                 ApiJob.Indexes.of(row.indexes()),
                 row.submitTimeMs() * Times.NANOS_PER_MILLI,
-                withMeta ? job.meta() : null);
+                withMeta ? job.settings().spelledOut() : null);
     }
 
     public ApiJob.Summary summary(JobVersion row, Children children) {

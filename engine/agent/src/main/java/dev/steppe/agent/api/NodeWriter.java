@@ -146,7 +146,7 @@ public final class NodeWriter {
                 httpAddr,
                 /* tlsEnabled= */ isSecured && !httpAddr.isEmpty(),
                 node.attributes(),
-                new LinkedHashMap<>(node.meta()),
+                new LinkedHashMap<>(node.settings().spelledOut()),
                 /* links= */ Map.of(),
                 drain == null ? null : strategy(drain),
                 resources,

@@ -7,8 +7,9 @@ import dev.steppe.client.driver.MachineView;
 import dev.steppe.client.fingerprint.MachineConfig;
 import dev.steppe.client.fingerprint.MachineConfig.HostNetwork;
 import dev.steppe.ip.IpNetwork;
-import dev.steppe.model.job.AmountMeta;
+import dev.steppe.model.job.AmountRules;
 import dev.steppe.model.job.Resources;
+import dev.steppe.model.job.SpecSettings;
 import dev.steppe.model.job.UnknownSettings;
 import dev.steppe.model.node.Equipment;
 import dev.steppe.transport.tls.TlsConfig;
@@ -124,26 +125,27 @@ final class ClientSection {
     private SortedMap<String, String> meta() {
         SortedMap<String, String> meta = new TreeMap<>(section.mergedMap("meta"));
         UnknownSettings.ofNode(meta).forEach(warning -> section.warn("meta", warning));
-        String violation = AmountMeta.OF_NODE.violation(meta);
+        String violation = SpecSettings.NODE_AMOUNTS.violationIn(meta);
         if (!violation.isEmpty()) {
             section.problem("meta", "has an invalid " + violation);
         }
         section.mergedMap("amounts").forEach((name, text) -> addAmount(name, text, meta));
-        if (meta.keySet().stream().filter(AmountMeta.OF_NODE::isKey).count() > AmountMeta.NAMES_MAX
+        if (meta.keySet().stream().filter(SpecSettings.NODE_AMOUNTS::hasKey).count() > AmountRules.NAMES_MAX
                 && violation.isEmpty()) {
-            section.problem("amounts", "has too many names; name at most " + AmountMeta.NAMES_MAX);
+            section.problem("amounts", "has too many names; name at most " + AmountRules.NAMES_MAX);
         }
         return meta;
     }
 
     private void addAmount(String name, String text, SortedMap<String, String> meta) {
-        String violation = AmountMeta.violation(name, AmountMeta.parse(text));
-        String spelled = meta.putIfAbsent(AmountMeta.OF_NODE.keyOf(name), text);
+        String violation = AmountRules.violation(name, AmountRules.parse(text));
+        String spelled = meta.putIfAbsent(SpecSettings.NODE_AMOUNTS.key() + name, text);
         if (!violation.isEmpty()) {
             section.problem("amounts", "has an invalid " + name + ": " + violation);
-        } else if (spelled != null && AmountMeta.parse(spelled) != AmountMeta.parse(text)) {
+        } else if (spelled != null && AmountRules.parse(spelled) != AmountRules.parse(text)) {
             section.problem(
-                    "amounts", "contradicts " + AmountMeta.OF_NODE.keyOf(name) + " in client.meta; keep one of them");
+                    "amounts",
+                    "contradicts " + SpecSettings.NODE_AMOUNTS.key() + name + " in client.meta; keep one of them");
         }
     }
 

@@ -4,7 +4,7 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.job.SchedulingMeta;
+import dev.steppe.model.job.SpecSettings;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.VolumeAsk;
 import dev.steppe.model.job.policy.Disconnect;
@@ -49,7 +49,7 @@ record JobBudget(StateView view, JobVersion job, List<Allocation> live) {
                 && !hasOwnData
                 && disconnect.replace()
                 && disconnect.stopOnClientAfterMs() == 0
-                && !"true".equals(group.meta().get(SchedulingMeta.STOPS_FIRST));
+                && !"true".equals(group.meta().get(SpecSettings.MOVE_STOPS_FIRST.key()));
     }
 
     private static boolean isForOneNode(VolumeAsk volume) {

@@ -8,7 +8,7 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.job.SchedulingMeta;
+import dev.steppe.model.job.SpecSettings;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.Disconnect;
@@ -97,7 +97,7 @@ final class MoveGenerator {
                 .withPolicies(jobs.policies(JobType.SERVICE));
         return RandomJobs.promotingItself(
                 switch (random.below(10)) {
-                    case 0, 1 -> group.withMeta(new TreeMap<>(Map.of(SchedulingMeta.STOPS_FIRST, "true")));
+                    case 0, 1 -> group.withMeta(new TreeMap<>(Map.of(SpecSettings.MOVE_STOPS_FIRST.key(), "true")));
                     case 2 -> group.withConstraints(List.of(RandomJobs.DISTINCT_HOSTS));
                     default -> group;
                 });

@@ -3,7 +3,7 @@ package dev.steppe.sim.engine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.steppe.model.job.Job;
-import dev.steppe.model.job.SchedulingMeta;
+import dev.steppe.model.job.SpecSettings;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.GroupPolicies;
@@ -101,7 +101,7 @@ class MoveMutantTest {
         }
 
         private static TaskGroup stoppingFirst(int count) {
-            return group("web", count).withMeta(new TreeMap<>(Map.of(SchedulingMeta.STOPS_FIRST, "true")));
+            return group("web", count).withMeta(new TreeMap<>(Map.of(SpecSettings.MOVE_STOPS_FIRST.key(), "true")));
         }
 
         /** Runs the jobs until they are healthy, lets the target join, and returns their allocations. */
