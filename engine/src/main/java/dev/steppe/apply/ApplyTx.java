@@ -16,6 +16,15 @@ public interface ApplyTx {
     /** Most evaluations, and most deployments, of one entry: the low 16 bits of their ids. */
     int IDS_MAX = 1 << 16;
 
+    /**
+     * Most steps along dependencies that one entry begins ({@code engine/docs/internals/bounds.md}). A step writes
+     * about five rows, so they take roughly a tenth of a second.
+     */
+    int STEPS_MAX = 4_096;
+
+    /** The steps for changing one job, beside those for its dependencies. */
+    int JOB_STEPS = 3;
+
     /** The transaction that the entry writes. */
     StateTx state();
 
@@ -27,6 +36,12 @@ public interface ApplyTx {
 
     /** How many more evaluations the entry may create. */
     int evaluationsLeft();
+
+    /** How many more steps the entry may take; 0 or less once they are spent. Unlimited below level 5. */
+    int stepsLeft();
+
+    /** Counts steps that the entry has taken. */
+    void spend(int stepCount);
 
     /**
      * Creates a pending evaluation of {@code job} and returns its id; 0 for a periodic or parameterized parent, which

@@ -115,14 +115,13 @@ public final class CommandTable {
             row(CommandFormats.RESUME_PIPELINE, Role.JOB_OWNER)
                     .grantedBy((command, rights, view) -> TokenRules.mayResume(rights, command.job(), view))
                     .since(ApplyRule.RUNS_HAVE_OUTCOMES, "resume a pipeline")
-                    .appliedBy(Resumption::resume),
+                    .appliedBy(PipelineCommands::resume),
             row(CommandFormats.FORGET_OUTCOMES, Role.LEADER)
                     .since(ApplyRule.RUNS_HAVE_OUTCOMES, "do that")
                     .appliedBy(RunEnds::forget),
             row(CommandFormats.SETTLE_DEPENDENCIES, Role.LEADER)
                     .since(ApplyRule.JOBS_HAVE_GATES, "do that")
-                    .appliedBy((entry, command) ->
-                            GateCommands.settle(entry, command, key -> JobCommands.stop(entry, key))),
+                    .appliedBy(PipelineCommands::settle),
             row(CommandFormats.ADOPT_JOBS, Role.OPERATOR)
                     .since(ApplyRule.ADOPTS_AND_MOVES, "adopt running work")
                     .validatedBy((command, context) -> CommandRules.adoption(Command.AdoptWork.of(command), context))

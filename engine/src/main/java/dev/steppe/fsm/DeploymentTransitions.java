@@ -16,7 +16,7 @@ import dev.steppe.model.rollout.RolloutMembership;
 import dev.steppe.model.rollout.StagedSpec;
 import dev.steppe.model.rollout.StatusReason;
 import dev.steppe.pipeline.Binding;
-import dev.steppe.pipeline.Dependencies;
+import dev.steppe.pipeline.Release;
 import dev.steppe.state.ScaledCounts;
 import java.util.ArrayList;
 import java.util.List;
@@ -211,7 +211,7 @@ final class DeploymentTransitions {
         if (staged != null) {
             long runIndex = reason == StatusReason.SUPERSEDED ? 0 : Binding.stagedRunIndex(entry.state(), key);
             entry.state().dropStaged(key);
-            Dependencies.afterWithdrawal(entry, key, runIndex);
+            Release.afterWithdrawal(entry, key, runIndex);
             cancelPending(entry, staged, reason);
         }
     }
@@ -232,7 +232,7 @@ final class DeploymentTransitions {
         if (staged != null && staged.of(pending.id()) != null) {
             long runIndex = Binding.stagedRunIndex(entry.state(), pending.job());
             setStaged(entry, pending.job(), staged.without(pending.id()));
-            Dependencies.afterWithdrawal(entry, pending.job(), runIndex);
+            Release.afterWithdrawal(entry, pending.job(), runIndex);
             if (entry.state().staged(pending.job()) == null) {
                 revertAtLast(entry, pending.job());
             }

@@ -38,6 +38,7 @@ public final class EngineFsm implements StateMachine<CommandOutcome> {
     private final ReplayAudit audit;
     private final Consumer<StateView> published;
     private boolean isSnapshotRequested;
+    private long workCount;
 
     /** An empty state at the newest level. {@code published} receives the view after each batch. */
     public EngineFsm(Consumer<StateView> published) {
@@ -118,6 +119,7 @@ public final class EngineFsm implements StateMachine<CommandOutcome> {
         store.tx().endEntry(at.index() + store.tx().shift().index()); // A restore has changed the shift.
         audit.onEntry(at.index(), command, outcome, store.tx());
         isSnapshotRequested |= entry.isSnapshotRequested();
+        workCount += entry.workCount();
         if (store.tx().shift().fenceEndMs() == 0) { // A restored timeline has no epoch of this log yet.
             store.recordTime(entry.index(), entry.nowMs());
         }
@@ -129,6 +131,11 @@ public final class EngineFsm implements StateMachine<CommandOutcome> {
         boolean wasRequested = isSnapshotRequested;
         isSnapshotRequested = false;
         return wasRequested;
+    }
+
+    /** The steps along dependencies, and the new evaluations, of all entries that this instance has applied. */
+    public long workCount() {
+        return workCount;
     }
 
     /** How many plans were committed by the shortcut for single placements. */

@@ -45,6 +45,7 @@ final class EntryTx implements ApplyTx {
     private final ToLongFunction<Job> specHash;
     private int evaluationCount;
     private int deploymentCount;
+    private int spentCount;
     private boolean isSnapshotRequested;
     private List<JobKey> withdrawn = List.of();
     private @Nullable SortedSet<JobKey> notedMoves; // null while there are none
@@ -154,6 +155,21 @@ final class EntryTx implements ApplyTx {
     @Override
     public int evaluationsLeft() {
         return IDS_MAX - evaluationCount;
+    }
+
+    @Override
+    public int stepsLeft() {
+        return state.follows(ApplyRule.PIPELINES_ADVANCE_IN_PARTS) ? STEPS_MAX - spentCount : Integer.MAX_VALUE;
+    }
+
+    @Override
+    public void spend(int stepCount) {
+        spentCount += stepCount;
+    }
+
+    /** A measure of what the entry has cost: its steps and its evaluations. */
+    int workCount() {
+        return spentCount + evaluationCount;
     }
 
     @Override

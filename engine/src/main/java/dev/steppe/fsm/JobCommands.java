@@ -22,7 +22,7 @@ import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.StatusReason;
 import dev.steppe.pipeline.BatchRun;
-import dev.steppe.pipeline.Dependencies;
+import dev.steppe.pipeline.Release;
 import dev.steppe.pipeline.RunEnds;
 import dev.steppe.pipeline.RunOutcomes;
 import dev.steppe.pipeline.Steps;
@@ -263,7 +263,7 @@ final class JobCommands {
         entry.state().purgeJob(key);
         JobRecords.dropOrphans(entry, key);
         long evalId = evaluate(entry, current, Trigger.JOB_DEREGISTER, command.priority());
-        Dependencies.release(entry, key);
+        Release.begin(entry, key);
         return registered(entry, current, evalId);
     }
 

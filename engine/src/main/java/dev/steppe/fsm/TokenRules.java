@@ -38,8 +38,14 @@ public final class TokenRules {
 
     /** Whether the rights cover the submission of each job that resuming the pipeline of {@code job} would run. */
     public static boolean mayResume(Rights rights, JobKey job, StateView view) {
-        return rights.allows(Capability.REGISTER_JOB, job.namespace())
-                && new Pipeline(view, job).undone().values().stream().allMatch(step -> mayMount(rights, step.spec()));
+        if (!rights.allows(Capability.REGISTER_JOB, job.namespace())) {
+            return false;
+        } else if (rights.status() == Rights.Status.DISABLED || rights.isManagement()) {
+            return true; // Spares the reading of the pipeline.
+        }
+        Pipeline pipeline = new Pipeline(view, job, spec -> null);
+        pipeline.read(Integer.MAX_VALUE);
+        return pipeline.undone().values().stream().allMatch(step -> mayMount(rights, step.spec()));
     }
 
     /** Whether the rights are those of a global token, or ACLs are off. */

@@ -34,6 +34,7 @@ final class LeaderTasks {
     private final DeploymentWatcher deployments;
     private final NodeDrainer drainer = new NodeDrainer();
     private final DependencyWatcher dependencies = new DependencyWatcher();
+    private final PipelineRequests pipelines;
     private final TimeLimitWatcher timeLimits = new TimeLimitWatcher();
     private final MoveRunner moves;
     private final @Nullable HeartbeatMonitor heartbeats;
@@ -58,6 +59,7 @@ final class LeaderTasks {
             EvaluationDispatcher dispatcher) {
         this.proposals = proposals;
         this.deployments = deployments;
+        pipelines = new PipelineRequests(proposals);
         this.heartbeats = heartbeats;
         this.periodic = periodic;
         garbageCollector = new GarbageCollector(retention, budget::bytes);
@@ -69,6 +71,7 @@ final class LeaderTasks {
     void lead(long term, StateView newView, long newNowMs) {
         nowMs = newNowMs;
         dispatcher.lead(term, nowMs);
+        pipelines.lead(nowMs);
         if (heartbeats != null) {
             heartbeats.start(newView, nowMs);
         }
@@ -97,6 +100,7 @@ final class LeaderTasks {
         deployments.stop();
         drainer.stop();
         dependencies.stop();
+        pipelines.follow();
         moves.stop();
         timeLimits.stop();
         periodic.stop();
@@ -123,6 +127,10 @@ final class LeaderTasks {
 
     void keepExpiredTokens(long retentionMs) {
         garbageCollector.keepExpiredTokens(retentionMs);
+    }
+
+    PipelineRequests pipelines() {
+        return pipelines;
     }
 
     BudgetAdmission admission() {
@@ -234,7 +242,9 @@ final class LeaderTasks {
         }
         int workCount = dispatcher.doWork(nowMs);
         // After the dispatcher, whose queue answers new moves with the reservations that they must not delay.
-        return view == null ? workCount : workCount + moves.doWork(view, nowMs, proposer);
+        return view == null
+                ? workCount
+                : workCount + moves.doWork(view, nowMs, proposer) + pipelines.doWork(view, nowMs);
     }
 
     /** The watcher reacts to a change of health only once. It repeats its verdicts itself, while they hold. */

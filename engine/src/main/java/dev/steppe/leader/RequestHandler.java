@@ -328,7 +328,14 @@ final class RequestHandler {
         if (admitted == null) {
             return;
         }
-        if (command instanceof Command.StopJob stop && mayShareEntry(stop, view, level)) {
+        boolean hasParts = ApplyRule.PIPELINES_ADVANCE_IN_PARTS.holdsAt(level);
+        if (hasParts && view.hasGates() && PipelineRequests.isStop(command)) {
+            admitted = tasks.pipelines().afterCascade(admitted);
+        }
+        if (hasParts && command instanceof Command.ResumePipeline resume) {
+            submissions.flush();
+            tasks.pipelines().resume(propose.requestId(), resume, validator.maxEntryBytes(), admitted);
+        } else if (command instanceof Command.StopJob stop && mayShareEntry(stop, view, level)) {
             submissions.stop(propose.requestId(), stop, validator.checkedBytes(), admitted);
         } else {
             enqueue(propose.requestId(), translated(command, view, level), level, admitted);

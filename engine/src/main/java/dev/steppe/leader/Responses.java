@@ -21,7 +21,7 @@ final class Responses {
 
     private Responses() {}
 
-    /** Receives the response to a {@link GatewayMessage.WithEffect}. Wrap it only with {@link #after}. */
+    /** Receives the response to a {@link GatewayMessage.WithEffect}. Wrap it only with {@link #like}. */
     record EffectReceiver(Consumer<Answer> onResponse) implements Consumer<Answer> {
         @Override
         public void accept(Answer response) {
@@ -40,11 +40,15 @@ final class Responses {
 
     /** A receiver of the same kind that runs {@code action} first. */
     static Consumer<Answer> after(Runnable action, Consumer<Answer> onResponse) {
-        Consumer<Answer> both = response -> {
+        return like(onResponse, response -> {
             action.run();
             onResponse.accept(response);
-        };
-        return onResponse instanceof EffectReceiver ? new EffectReceiver(both) : both;
+        });
+    }
+
+    /** {@code wrapper} as a receiver of the same kind as {@code onResponse}. */
+    static Consumer<Answer> like(Consumer<Answer> onResponse, Consumer<Answer> wrapper) {
+        return onResponse instanceof EffectReceiver ? new EffectReceiver(wrapper) : wrapper;
     }
 
     /** The response to {@code requestId} if its command was applied. */

@@ -1,5 +1,6 @@
 package dev.steppe.leader;
 
+import dev.steppe.apply.ApplyTx;
 import dev.steppe.base.Invariant;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.command.CommandOutcome;
@@ -55,6 +56,9 @@ final class SpeculativeFsm implements SpeculativeStateMachine<CommandOutcome> {
     private long applyingIndex;
 
     private long reloadCount;
+    /** The work of the entries in the running batch. */
+    private long batchWorkCount;
+
     private boolean isSnapshotDue;
     /** Whether the history has rows that the restored snapshot lacks; the next entry then requests a snapshot. */
     private boolean isHistoryUnsaved;
@@ -105,7 +109,9 @@ final class SpeculativeFsm implements SpeculativeStateMachine<CommandOutcome> {
     public CommandOutcome apply(EntryPosition at, DirectBuffer buffer, int offset, int length) {
         isSnapshotDue |= isHistoryUnsaved;
         isHistoryUnsaved = false;
+        long workCount = fsm.workCount();
         CommandOutcome outcome = fsm.apply(at, buffer, offset, length);
+        batchWorkCount += fsm.workCount() - workCount;
         if (needsEveryEntry.getAsBoolean()) {
             createView(at.index(), at.logTimeMs());
         }
@@ -121,7 +127,13 @@ final class SpeculativeFsm implements SpeculativeStateMachine<CommandOutcome> {
     }
 
     @Override
+    public boolean isBatchFull() {
+        return batchWorkCount >= ApplyTx.STEPS_MAX;
+    }
+
+    @Override
     public void appended(long index, long logTimeMs) {
+        batchWorkCount = 0;
         if (unpublished.isEmpty() || unpublished.getLast().index() != index) {
             createView(index, logTimeMs);
         }

@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the {@link DependencyRows} of jobs together with the counts in their gates
@@ -38,6 +39,9 @@ public final class Dependencies {
         }
         List<Binding> bindings = Binding.allOf(state, next.spec(), isNewRun, resumed);
         int openCount = store(state, next.key(), bindings, isNewRun, entry.index());
+        entry.spend(Math.max(
+                bindings.size(),
+                before == null ? 0 : Dependency.allOf(before.spec()).size()));
         JobGate gate = JobGate.of(state, next.key()).counting(openCount, firstFailed(bindings));
         GateCommands.put(state, next.key(), gate, entry.index());
     }
@@ -58,7 +62,15 @@ public final class Dependencies {
     private static int store(StateTx state, JobKey job, List<Binding> bindings, boolean isNewRun, long index) {
         Map<JobKey, Binding> unwritten = new LinkedHashMap<>();
         bindings.forEach(binding -> unwritten.put(binding.awaited(), binding));
-        dropAll(state, job, Role.AWAITS, index);
+        int openCount = 0;
+        for (Link link : DependencyRows.of(state, job, Role.AWAITS)) {
+            if (staysOpen(state, link, unwritten.get(link.other()))) {
+                unwritten.remove(link.other());
+                openCount++;
+            } else {
+                drop(state, job, Role.AWAITS, link.other(), index);
+            }
+        }
         for (Link link : DependencyRows.of(state, job, Role.FOLLOWS)) {
             Binding binding = unwritten.get(link.other());
             if (!isNewRun && binding != null && binding.wasMet()) {
@@ -67,13 +79,21 @@ public final class Dependencies {
                 drop(state, job, Role.FOLLOWS, link.other(), index);
             }
         }
-        int openCount = 0;
         for (Binding binding : unwritten.values()) {
             boolean isMet = binding.verdict() == Verdict.MET;
             put(state, job, isMet ? Role.FOLLOWS : Role.AWAITS, new Link(binding.awaited(), binding.kind(), index));
             openCount += isMet ? 0 : 1;
         }
         return openCount;
+    }
+
+    /** Whether the rows can stay as they are. Their index matters only while the awaited job has a staged run. */
+    private static boolean staysOpen(StateTx state, Link link, @Nullable Binding binding) {
+        return state.follows(ApplyRule.PIPELINES_ADVANCE_IN_PARTS)
+                && binding != null
+                && binding.verdict() != Verdict.MET
+                && binding.kind() == link.kind()
+                && state.staged(link.other()) == null;
     }
 
     /** Records the dependencies of a job that runs already as met. */
@@ -83,51 +103,12 @@ public final class Dependencies {
             Binding.kindsOf(job.spec())
                     .forEach((awaited, kind) -> bindings.add(new Binding(awaited, kind, Verdict.MET, false)));
             store(entry.state(), job.key(), bindings, true, entry.index());
+            entry.spend(bindings.size());
         }
-    }
-
-    /** Releases or cancels the jobs that await one which has ended or was stopped. Costs O(log n) for each of them. */
-    public static void release(ApplyTx entry, JobKey awaited) {
-        StateTx state = entry.state();
-        List<Link> waiters = state.hasGates() ? DependencyRows.of(state, awaited, Role.AWAITED_BY) : List.of();
-        if (waiters.isEmpty()) {
-            return;
-        }
-        Verdict ofSuccess = Binding.verdictOf(state, awaited, Dependency.SUCCESS);
-        Verdict ofEnd = Binding.verdictOf(state, awaited, Dependency.END);
-        for (Link link : waiters) {
-            JobVersion waiter = state.job(link.other());
-            Verdict verdict = link.kind() == Dependency.SUCCESS ? ofSuccess : ofEnd;
-            if (waiter != null && verdict == Verdict.MET) {
-                meet(entry, waiter, new Link(awaited, link.kind(), entry.index()));
-            } else if (waiter != null && verdict == Verdict.FAILED && !waiter.stopped()) {
-                fail(entry, waiter, awaited);
-            }
-        }
-    }
-
-    /**
-     * Staged versions of {@code awaited} were withdrawn. If they would have begun a run, that run counts as stopped for
-     * the jobs that were bound to it. {@link RunEnds} releases the others, once the command has taken its ids.
-     *
-     * @param runIndex {@link Binding#stagedRunIndex} before the withdrawal
-     */
-    public static void afterWithdrawal(ApplyTx entry, JobKey awaited, long runIndex) {
-        StateTx state = entry.state();
-        if (runIndex == 0 || Binding.stagedRunIndex(state, awaited) > 0) {
-            return;
-        }
-        for (Link link : DependencyRows.of(state, awaited, Role.AWAITED_BY)) {
-            JobVersion waiter = state.job(link.other());
-            if (waiter != null && !waiter.stopped() && link.kind() == Dependency.SUCCESS && link.index() > runIndex) {
-                fail(entry, waiter, awaited);
-            }
-        }
-        entry.noteWithdrawal(awaited);
     }
 
     /** Also for a job that is stopped, which may be resumed. */
-    private static void meet(ApplyTx entry, JobVersion waiter, Link met) {
+    static void meet(ApplyTx entry, JobVersion waiter, Link met) {
         StateTx state = entry.state();
         drop(state, waiter.key(), Role.AWAITS, met.other(), entry.index());
         put(state, waiter.key(), Role.FOLLOWS, met);
@@ -137,14 +118,16 @@ public final class Dependencies {
         if (!after.awaitsJobs() && !waiter.stopped()) {
             GateCommands.evaluate(entry, waiter, Trigger.QUEUED_ALLOCS);
             state.noteRun(waiter.key()); // A job without work ends here.
+            entry.spend(ApplyTx.JOB_STEPS);
         }
     }
 
-    private static void fail(ApplyTx entry, JobVersion waiter, JobKey awaited) {
+    static void fail(ApplyTx entry, JobVersion waiter, JobKey awaited) {
         JobGate gate = JobGate.of(entry.state(), waiter.key());
         if (gate.failed().isEmpty()) {
             GateCommands.put(entry.state(), waiter.key(), gate.counting(gate.openCount(), awaited.id()), entry.index());
             entry.state().noteRun(waiter.key());
+            entry.spend(ApplyTx.JOB_STEPS);
         }
     }
 
@@ -179,8 +162,10 @@ public final class Dependencies {
     }
 
     /** Removes both rows of each dependency in which the job has this role. */
-    static void dropAll(StateTx state, JobKey job, Role role, long index) {
-        DependencyRows.of(state, job, role).forEach(link -> drop(state, job, role, link.other(), index));
+    static void dropAll(ApplyTx entry, JobKey job, Role role) {
+        List<Link> links = DependencyRows.of(entry.state(), job, role);
+        links.forEach(link -> drop(entry.state(), job, role, link.other(), entry.index()));
+        entry.spend(links.size());
     }
 
     private static void put(StateTx state, JobKey job, Role role, Link link) {

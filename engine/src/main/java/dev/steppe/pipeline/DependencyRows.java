@@ -5,6 +5,7 @@ import dev.steppe.keyvalue.KeyValueTable;
 import dev.steppe.keyvalue.RowCodec;
 import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.state.StateReads;
@@ -75,8 +76,13 @@ public final class DependencyRows {
 
     /** Up to {@code limit} dependencies in which the job has this role, ordered by the other job's id. */
     public static List<Link> of(StateReads state, JobKey job, Role role, int limit) {
+        return after(state, job, role, "", limit);
+    }
+
+    /** The same, from behind the dependency with the job {@code afterId} on; empty = from the first on. */
+    static List<Link> after(StateReads state, JobKey job, Role role, String afterId, int limit) {
         String prefix = TABLE.storedKey(new Key(job, role, ""));
-        List<KeyValue> rows = state.keyValues(prefix, prefix, limit);
+        List<KeyValue> rows = state.keyValues(prefix, prefix + KeyCodec.escaped(afterId), limit);
         List<Link> links = new ArrayList<>(rows.size());
         for (KeyValue row : rows) {
             JobKey other =
@@ -89,6 +95,11 @@ public final class DependencyRows {
     /** All of them. */
     public static List<Link> of(StateReads state, JobKey job, Role role) {
         return of(state, job, role, Integer.MAX_VALUE);
+    }
+
+    /** Whether the link is one of {@code dependent}, and not of a purged job with its key, whose met ones stay. */
+    static boolean isCurrent(Link link, JobVersion dependent) {
+        return link.index() >= dependent.indexes().createIndex();
     }
 
     /** Whether the job has any role in any dependency. */

@@ -1,6 +1,7 @@
 package dev.steppe.pipeline;
 
 import dev.steppe.apply.ApplyTx;
+import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -16,7 +17,10 @@ import dev.steppe.state.StateReads;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -26,40 +30,87 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The jobs that dependencies connect with one job, in either direction, and whether they can be resumed
- * ({@code engine/docs/jobs/dependencies.md#resuming-a-pipeline}). Made for one state, and used by one thread.
+ * ({@code engine/docs/jobs/dependencies.md#resuming-a-pipeline}). Made for one state, which it reads in portions, and
+ * used by one thread.
  *
  * <p>A resumed job gets a version with the same specification that continues its run. Planners count what has succeeded
  * under any version of a run, but failures only under the current one.
  */
 public final class Pipeline {
+    private static final List<Role> ROLES = List.of(Role.values());
+    private static final int PAGE_COUNT = 256;
+    /** Reading so many allocations costs about as much as a step. */
+    private static final int ALLOCATIONS_PER_STEP = 32;
+
     private final StateReads state;
     private final JobKey given;
     private final SortedMap<JobKey, JobVersion> undone = new TreeMap<>();
     /** The jobs that are gone without having succeeded. */
     private final SortedSet<JobKey> lost = new TreeSet<>();
 
-    /** Reads all jobs and dependencies of the pipeline. */
-    public Pipeline(StateReads state, JobKey given) {
+    private final Function<Job, @Nullable Refusal> admission;
+    private final Set<JobKey> found = new HashSet<>(); // look-up only
+    private final ArrayDeque<Unread> unread = new ArrayDeque<>();
+    private @Nullable Iterator<JobVersion> unchecked; // null until all jobs are found
+    private @Nullable Refusal refusal;
+    private long stepsLeft;
+
+    /** The dependencies in which the job has this role, behind the one with the job {@code afterId}. */
+    private record Unread(JobKey job, Role role, String afterId) {}
+
+    /** Reads nothing but the given job. {@code admission} checks each job that would run again. */
+    public Pipeline(StateReads state, JobKey given, Function<Job, @Nullable Refusal> admission) {
         this.state = state;
         this.given = given;
-        SortedSet<JobKey> found = new TreeSet<>(List.of(given));
-        for (ArrayDeque<JobKey> open = new ArrayDeque<>(found); !open.isEmpty(); ) {
-            JobKey key = open.removeFirst();
-            classify(key);
-            for (Role role : Role.values()) {
-                for (Link link : DependencyRows.of(state, key, role)) {
-                    if (isCurrent(link, role.isOfDependent() ? key : link.other()) && found.add(link.other())) {
-                        open.add(link.other());
-                    }
+        this.admission = admission;
+        add(given);
+    }
+
+    /** Reads on for about so many steps; returns whether all is read, so that the results are valid. */
+    public boolean read(int stepCount) {
+        stepsLeft = stepCount == Integer.MAX_VALUE ? Long.MAX_VALUE : stepCount;
+        while (stepsLeft > 0 && !unread.isEmpty()) {
+            read(unread.removeFirst());
+        }
+        if (!unread.isEmpty()) {
+            return false;
+        } else if (unchecked == null) {
+            unchecked = undone.values().iterator();
+            refusal = refusalOfWhole();
+        }
+        while (stepsLeft > 0 && refusal == null && unchecked.hasNext()) {
+            JobVersion job = unchecked.next();
+            stepsLeft -= ApplyTx.JOB_STEPS + Dependency.allOf(job.spec()).size();
+            refusal = refusalOf(job);
+        }
+        return refusal != null || !unchecked.hasNext();
+    }
+
+    private void read(Unread next) {
+        List<Link> links = DependencyRows.after(state, next.job, next.role, next.afterId, PAGE_COUNT);
+        stepsLeft -= links.size();
+        for (Link link : links) {
+            if (!found.contains(link.other())) {
+                JobVersion dependent = state.job(next.role.isOfDependent() ? next.job : link.other());
+                if (dependent == null || DependencyRows.isCurrent(link, dependent)) {
+                    add(link.other());
                 }
             }
         }
+        if (links.size() == PAGE_COUNT) {
+            unread.addFirst(new Unread(
+                    next.job, next.role, links.get(PAGE_COUNT - 1).other().id()));
+        } else if (next.role.ordinal() + 1 < ROLES.size()) {
+            unread.addFirst(new Unread(next.job, ROLES.get(next.role.ordinal() + 1), ""));
+        } else {
+            classify(next.job);
+            stepsLeft -= 1 + state.allocationCountOf(next.job) / ALLOCATIONS_PER_STEP;
+        }
     }
 
-    /** A job may have the key of a purged one, whose met dependencies are still stored. */
-    private boolean isCurrent(Link link, JobKey dependent) {
-        JobVersion job = state.job(dependent);
-        return job == null || link.index() >= job.indexes().createIndex();
+    private void add(JobKey job) {
+        found.add(job);
+        unread.add(new Unread(job, ROLES.get(0), ""));
     }
 
     private void classify(JobKey key) {
@@ -88,9 +139,12 @@ public final class Pipeline {
         return Collections.unmodifiableSortedMap(undone);
     }
 
-    /** The jobs that entry {@code index} has resumed, ordered by key; {@code state} must have that entry. */
+    /** The jobs of the resumption that entry {@code index} has ended, ordered by key; {@code state} has that entry. */
     public static List<JobKey> resumedBy(StateReads state, long index) {
-        List<JobKey> jobs = new ArrayList<>();
+        List<JobKey> jobs = new ArrayList<>(ResumptionPart.jobsEndedBy(state, index));
+        if (!jobs.isEmpty()) {
+            return jobs;
+        }
         for (int place = 0; place < ApplyTx.IDS_MAX; place++) {
             Evaluation evaluation = state.evaluation(Evaluation.idAt(index, place));
             if (evaluation == null || evaluation.trigger() != Trigger.JOB_REGISTER) {
@@ -101,8 +155,12 @@ public final class Pipeline {
         return jobs;
     }
 
-    /** Why the pipeline cannot be resumed; null if it can. {@code admission} checks each job that would run again. */
-    public @Nullable Refusal refusal(Function<Job, @Nullable Refusal> admission) {
+    /** Why the pipeline cannot be resumed; null if it can. */
+    public @Nullable Refusal refusal() {
+        return refusal;
+    }
+
+    private @Nullable Refusal refusalOfWhole() {
         JobVersion job = state.job(given);
         if (job == null && RunOutcomes.row(state, given, null) == null && !DependencyRows.isInPipeline(state, given)) {
             return Refusal.of(RefusalCode.JOB_NOT_FOUND, given);
@@ -114,16 +172,10 @@ public final class Pipeline {
             return Refusal.of(
                     RefusalCode.ENTRY_TOO_LARGE, undone.size(), "jobs", ApplyTx.IDS_MAX, "submit the jobs again");
         }
-        for (JobVersion step : undone.values()) {
-            Refusal refusal = refusalOf(step, admission);
-            if (refusal != null) {
-                return refusal;
-            }
-        }
         return null;
     }
 
-    private @Nullable Refusal refusalOf(JobVersion job, Function<Job, @Nullable Refusal> admission) {
+    private @Nullable Refusal refusalOf(JobVersion job) {
         for (Link link : DependencyRows.of(state, job.key(), Role.AWAITS)) {
             JobVersion awaited = state.job(link.other());
             if (awaited == null) {

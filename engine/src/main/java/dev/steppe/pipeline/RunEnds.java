@@ -21,8 +21,8 @@ import java.util.List;
  *
  * <p>No command knows that it ends a run. The transaction notes each job whose version it writes, or whose allocation
  * or evaluation ends, and this class settles these jobs after the command. A cancellation writes a version in turn, so
- * it reaches all jobs behind it in further rounds, without recursion. Settling a job in vain changes nothing, which
- * lets the shortcuts omit the notes of jobs that cannot have ended.
+ * it reaches all jobs behind it in further rounds, without recursion, as far as the entry has steps. Settling a job in
+ * vain changes nothing, which lets the shortcuts omit the notes of jobs that cannot have ended.
  */
 public final class RunEnds {
     private static final String REMOVED = "it was removed before it had ended";
@@ -31,25 +31,30 @@ public final class RunEnds {
 
     /** Called after the command of each entry. */
     public static void settle(ApplyTx entry) {
-        StateTx state = entry.state();
         for (int i = 0; i < entry.withdrawn().size(); i++) {
-            Dependencies.release(entry, entry.withdrawn().get(i));
+            Release.begin(entry, entry.withdrawn().get(i));
         }
+        settleNoted(entry, entry.index());
+    }
+
+    /** Settles the jobs that were noted so far; for {@code originIndex} see {@link Release}. */
+    static void settleNoted(ApplyTx entry, long originIndex) {
+        StateTx state = entry.state();
         for (List<JobKey> noted = state.takeNotedRuns(); !noted.isEmpty(); noted = state.takeNotedRuns()) {
             for (int i = 0; i < noted.size(); i++) {
                 JobVersion job = state.job(noted.get(i));
                 if (job != null && RunOutcomes.isFor(job)) {
-                    settle(entry, job);
+                    settle(entry, job, originIndex);
                 }
             }
         }
     }
 
-    private static void settle(ApplyTx entry, JobVersion job) {
+    private static void settle(ApplyTx entry, JobVersion job, long originIndex) {
         if (!job.stopped() && !JobGate.of(entry.state(), job.key()).failed().isEmpty()) {
             GateCommands.evaluate(entry, entry.putStopped(job), Trigger.JOB_DEREGISTER);
         } else if (store(entry, job) || (job.stopped() && job.indexes().modifyIndex() == entry.index())) {
-            Dependencies.release(entry, job.key());
+            Release.begin(entry, job.key(), originIndex);
         }
     }
 
@@ -113,7 +118,7 @@ public final class RunEnds {
                     entry.index());
         }
         if (state.hasGates() && JobGate.TABLE.stored(state, job.key()) != null) {
-            Dependencies.dropAll(state, job.key(), Role.AWAITS, entry.index());
+            Dependencies.dropAll(entry, job.key(), Role.AWAITS);
             state.dropKeyValue(JobGate.TABLE.storedKey(job.key()), entry.index());
         }
     }
@@ -133,6 +138,6 @@ public final class RunEnds {
 
     private static void forget(ApplyTx entry, JobKey key) {
         entry.state().dropKeyValue(RunOutcomes.TABLE.storedKey(key), entry.index());
-        Dependencies.dropAll(entry.state(), key, Role.FOLLOWS, entry.index());
+        Dependencies.dropAll(entry, key, Role.FOLLOWS);
     }
 }

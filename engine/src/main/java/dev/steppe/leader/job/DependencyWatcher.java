@@ -4,9 +4,12 @@ import dev.steppe.command.Command;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.placement.Progress;
 import dev.steppe.pipeline.JobGate;
+import dev.steppe.pipeline.OpenResumption;
 import dev.steppe.pipeline.ProgressReader;
+import dev.steppe.pipeline.Release;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.Journal;
 import dev.steppe.state.StateView;
@@ -19,12 +22,13 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Proposes the evaluations of released or canceled jobs for which their entry had no ids left. Below level 4, notices
- * that a job has ended which others await, and has apply settle their dependencies
- * ({@code engine/docs/jobs/dependencies.md}). Reads no journal of allocations while no gate lists a job. Time is log
- * time. Owned by the leader agent.
+ * Proposes the parts of unfinished releases and resumptions, one at a time, and the evaluations of released or canceled
+ * jobs for which their entry had no ids left. Below level 4, notices that a job has ended which others await, and has
+ * apply settle their dependencies ({@code engine/docs/jobs/dependencies.md}). Reads no journal of allocations while no
+ * gate lists a job. Time is log time. Owned by the leader agent.
  */
 public final class DependencyWatcher {
     private static final int JOBS_MAX = 256;
@@ -38,6 +42,10 @@ public final class DependencyWatcher {
 
     private final TreeSet<JobKey> changed = new TreeSet<>();
     private final TreeSet<JobKey> proposed = new TreeSet<>();
+    /** The row of the open resumption, or else of the oldest unfinished release; null if there is neither. */
+    private @Nullable KeyValue unfinished;
+
+    private long nextPartMs;
     private long checkedIndex;
     private long repeatMs;
 
@@ -45,6 +53,7 @@ public final class DependencyWatcher {
     public void start(StateView view) {
         stop();
         JobGate.TABLE.keys(view).forEach(job -> read(job, view));
+        readUnfinished(view);
     }
 
     public void stop() {
@@ -54,10 +63,14 @@ public final class DependencyWatcher {
         changed.clear();
         proposed.clear();
         checkedIndex = 0;
+        unfinished = null;
     }
 
     /** Follows the view that comes directly after the last one. */
     public void published(StateView view) {
+        if (!view.journal().keys().isEmpty()) {
+            readUnfinished(view);
+        }
         if (!view.hasGates() && awaitedBy.isEmpty()) {
             return;
         }
@@ -77,6 +90,16 @@ public final class DependencyWatcher {
                 .mapToObj(view::evaluation)
                 .filter(Objects::nonNull)
                 .forEach(row -> note(row.job()));
+    }
+
+    /** Each part changes the row of the resumption, or else that of the oldest release. The next part is then due. */
+    private void readUnfinished(StateView view) {
+        KeyValue release = view.follows(ApplyRule.PIPELINES_ADVANCE_IN_PARTS) ? Release.first(view) : null;
+        KeyValue resumption =
+                view.follows(ApplyRule.PIPELINES_ADVANCE_IN_PARTS) ? OpenResumption.TABLE.stored(view, "") : null;
+        KeyValue row = resumption == null ? release : resumption;
+        nextPartMs = Objects.equals(row, unfinished) ? nextPartMs : Long.MIN_VALUE;
+        unfinished = row;
     }
 
     private void note(JobKey job) {
@@ -106,6 +129,10 @@ public final class DependencyWatcher {
 
     /** Proposes what is due in the newest committed view. */
     public void doWork(StateView view, long nowMs, Consumer<Command> proposals) {
+        if (unfinished != null && nowMs >= nextPartMs) {
+            nextPartMs = nowMs + REPEAT_MS;
+            proposals.accept(new Command.SettleDependencies(List.of()));
+        }
         if (!proposed.isEmpty() && nowMs >= repeatMs) {
             due.addAll(proposed);
             proposed.clear();

@@ -444,7 +444,12 @@ public enum ApplyRule {
      * The message of a report is an optional field of its allocation. Before, it is a key-value row, which stays until
      * it is replaced or collected.
      */
-    ALLOCATIONS_HAVE_FIELDS(5);
+    ALLOCATIONS_HAVE_FIELDS(5),
+    /**
+     * An entry takes a bounded number of steps along dependencies, and later entries finish a release, a cancellation
+     * or a resumption; an edit checks only its new dependencies for a cycle. Before, one entry does all of it.
+     */
+    PIPELINES_ADVANCE_IN_PARTS(5);
 
     /** The newest level that this build supports; its leader raises the region to it. */
     public static final int NEWEST_LEVEL = 5;

@@ -129,7 +129,7 @@ final class ApplyAgent<R> implements WakeableAgent {
         int appliedCount = 0;
         while (replica.appliedIndex() < targetIndex && appliedCount < ENTRY_COUNT && hasAppliedNext()) {
             appliedCount++;
-            if (isAtEndOfBatch()) {
+            if (isAtEndOfBatch() || speculation.isBatchFull()) {
                 break;
             }
         }

@@ -66,6 +66,11 @@ final class Speculation<R> {
         return hasCommandFailed;
     }
 
+    /** Whether the state machine wants the running batch to end. */
+    boolean isBatchFull() {
+        return machine != null && machine.isBatchFull();
+    }
+
     /** The last entry that the state machine has applied, committed or not. */
     long lastIndex() {
         return replica.appliedIndex() + entryCount;
@@ -88,7 +93,7 @@ final class Speculation<R> {
             apply(machine);
             appliedCount++;
             boolean isAtImage = isBeforeImage && replica.bytesSinceImage() + entryBytes >= imageBytes;
-            if (isAtImage || StateHashHistory.isMark(lastIndex())) {
+            if (isAtImage || StateHashHistory.isMark(lastIndex()) || isBatchFull()) {
                 break;
             }
         }

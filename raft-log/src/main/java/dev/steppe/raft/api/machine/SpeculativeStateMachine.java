@@ -18,6 +18,15 @@ public interface SpeculativeStateMachine<R> extends StateMachine<R> {
     /** As {@link #apply}, with the same result, for a command that may never be committed. */
     R applyUncommitted(EntryPosition at, DirectBuffer buffer, int offset, int length);
 
+    /**
+     * Whether the commands since the last end of a batch have cost so much that the batch should end now, committed or
+     * not. Agents that share the thread then get their turn. Need not be deterministic. By default only the number of
+     * entries ends a batch.
+     */
+    default boolean isBatchFull() {
+        return false;
+    }
+
     /** A batch of uncommitted commands ends with entry {@code index}. */
     void appended(long index, long logTimeMs);
 
