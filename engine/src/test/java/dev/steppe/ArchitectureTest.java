@@ -30,11 +30,12 @@ final class ArchitectureTest extends ArchitectureContract {
                 model.timetable  | DETERMINISTIC |
                 model.job        | DETERMINISTIC | pattern model.field model.condition model.job.need model.job.policy model.timetable
                 model.config     | DETERMINISTIC | model.job
-                model.placement  | DETERMINISTIC | model.field model.job model.job.policy model.job.need model.node
                 model.node       | DETERMINISTIC | model.field model.job
-                model.quota      | DETERMINISTIC | model.placement model.job
+                model.reason     | DETERMINISTIC |
+                model.placement  | DETERMINISTIC | model.field model.job model.job.policy model.job.need model.node model.reason
+                model.quota      | DETERMINISTIC | model.placement model.job model.reason
                 model.retention  | DETERMINISTIC | model.placement
-                model.rollout    | DETERMINISTIC | model.job model.placement
+                model.rollout    | DETERMINISTIC | model.job model.placement model.reason
                 model.refusal    | DETERMINISTIC | model.job model.placement
                 model.volume     | DETERMINISTIC | model.job model.placement
                 model.keyvalue   | DETERMINISTIC | model.job

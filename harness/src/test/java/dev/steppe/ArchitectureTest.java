@@ -12,7 +12,7 @@ final class ArchitectureTest extends ArchitectureContract {
             client.link client.network client.setup client.provider client.session codec command connect console feasible
             fsm gate gate.compare gate.fork
             gateway hcl jobfile jobspec keyvalue metrics model.condition model.config model.job
-            model.job.need model.job.policy model.node model.placement model.quota model.refusal model.retention model.rollout
+            model.job.need model.job.policy model.node model.placement model.quota model.reason model.refusal model.retention model.rollout
             model.timetable model.volume planner raft.api raft.api.machine raft.log raft.node
             raft.quorum raft.recovery raft.snapshot raft.storage raft.storage.file rank
             reconcile runtime server server.planning sim sim.engine sim.region state state.table text transport

@@ -10,7 +10,7 @@ final class ArchitectureTest extends ArchitectureContract {
             access api archive budget client client.disk client.jobcheck client.machine client.setup client.archive client.artifact client.consul client.driver client.fingerprint client.health client.link client.provider
             client.network client.session client.vault command connect download feasible fsm gateway hcl ip jobfile jobspec keyvalue metrics model.config
             model.acl model.job model.job.need model.job.policy model.keyvalue model.node model.placement model.quota
-            model.refusal model.retention model.rollout model.time model.timetable model.volume pattern planner queue raft.api
+            model.reason model.refusal model.retention model.rollout model.time model.timetable model.volume pattern planner queue raft.api
             raft.log raft.node raft.quorum raft.recovery raft.storage raft.storage.file rebalance reconcile region
             replication runtime server state state.page text transport transport.tcp transport.tls
             claim move pipeline

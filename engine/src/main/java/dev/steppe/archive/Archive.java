@@ -227,7 +227,7 @@ public final class Archive implements AutoCloseable {
         private boolean isAligned;
 
         @Override
-        public void collected(List<CollectedAllocation> rows, long logTimeMs) {
+        public void collected(List<CollectedAllocation> rows, long logTimeMs, int level) {
             int end = 0;
             do {
                 int start = end;
@@ -238,7 +238,8 @@ public final class Archive implements AutoCloseable {
                     int tasksBytes = tasks == null ? 0 : tasks.states().lengthBytes();
                     heldBytes += ROW_HEAP_BYTES + tasksBytes + row.fields().heapBytes();
                 }
-                submit(new ArchiveRequest.Collected(nextPosition, logTimeMs, List.copyOf(rows.subList(start, end))));
+                submit(new ArchiveRequest.Collected(
+                        nextPosition, logTimeMs, level, List.copyOf(rows.subList(start, end))));
                 nextPosition += end - start;
             } while (end < rows.size());
         }

@@ -16,7 +16,8 @@ sealed interface ArchiveRequest {
     void deliver(ArchiveWriter writer, HistoryStore open) throws MalformedBytes;
 
     /** A collection at {@code logTimeMs} removed these rows, maybe none; the first one has {@code position}. */
-    record Collected(long position, long logTimeMs, List<CollectedAllocation> rows) implements ArchiveRequest {
+    record Collected(long position, long logTimeMs, int level, List<CollectedAllocation> rows)
+            implements ArchiveRequest {
         @Override
         public void deliver(ArchiveWriter writer, HistoryStore open) {
             writer.onCollected(open, this);

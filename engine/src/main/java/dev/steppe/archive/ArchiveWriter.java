@@ -209,7 +209,11 @@ final class ArchiveWriter {
         recount(open, collected.position(), collected.logTimeMs());
         for (int i = 0; i < count; i++) {
             CollectedAllocation row = rows.get(i);
-            add(open, collected.position() + i, row.row().id(), codec.encode(row, collected.logTimeMs()));
+            add(
+                    open,
+                    collected.position() + i,
+                    row.row().id(),
+                    codec.encode(row, collected.logTimeMs(), collected.level()));
         }
     }
 

@@ -45,8 +45,9 @@ final class RowCodec {
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(1_024);
     private final WireWriter out = new WireWriter(buffer);
 
-    byte[] encode(CollectedAllocation collected, long collectedAtMs) {
-        out.begin(buffer, 0).i64(collectedAtMs);
+    /** The row for readers of this apply level. */
+    byte[] encode(CollectedAllocation collected, long collectedAtMs, int level) {
+        out.forLevel(level).begin(buffer, 0).i64(collectedAtMs);
         PlacementCodecs.ALLOCATION.put(collected.row(), out);
         TaskStatesRow tasks = collected.taskStates();
         int form = tasks == null ? ABSENT : tasks.states().isCompact() ? COMPACT : TEXT;

@@ -1,6 +1,8 @@
 package dev.steppe.capacity;
 
 import dev.steppe.model.job.Resources;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
 
 /**
  * The dimensions of resources, in the order in which they are checked
@@ -14,9 +16,18 @@ public enum Dimension {
     private final String text;
     private final String unit;
 
+    @SuppressWarnings("ImmutableEnumChecker") // A reason never changes.
+    private final CodedReason shortage;
+
     Dimension(String text, String unit) {
         this.text = text;
         this.unit = unit;
+        shortage = ReasonCode.RESOURCE.with(text);
+    }
+
+    /** The reason of a node that has too little of it. */
+    public CodedReason shortage() {
+        return shortage;
     }
 
     /** What an amount of it counts, as in "404 MiB of memory". */
@@ -24,7 +35,7 @@ public enum Dimension {
         return unit;
     }
 
-    /** The name shown to operators and used in failure reasons. */
+    /** The name shown to operators. */
     public String text() {
         return text;
     }

@@ -11,6 +11,7 @@ import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.PackedTaskStates;
 import dev.steppe.model.placement.TaskStatesRow;
+import dev.steppe.model.reason.ReleasedSpelling;
 import java.util.List;
 import java.util.SortedMap;
 
@@ -18,6 +19,13 @@ import java.util.SortedMap;
 public final class PlacementCodecs {
     private static final ValueCodec<List<Integer>> CORE_IDS = BasicCodecs.NUMBER.rows();
     private static final ValueCodec<SortedMap<String, Integer>> COUNTS = BasicCodecs.NUMBER.byName();
+    private static final ValueCodec<SortedMap<String, Integer>> FILTERED =
+            ReasonCodecs.counts(ReleasedSpelling.FILTERED);
+    private static final ValueCodec<SortedMap<String, Integer>> EXHAUSTED =
+            ReasonCodecs.counts(ReleasedSpelling.EXHAUSTED);
+    private static final ValueCodec<List<String>> MISSING =
+            ReasonCodecs.spelled(ReleasedSpelling.MISSING).rows();
+    private static final ValueCodec<String> STOP_CAUSE = ReasonCodecs.spelled(ReleasedSpelling.STOP);
     private static final ValueCodec<SortedMap<String, Boolean>> CLASSES = BasicCodecs.FLAG.byName();
 
     private static final ValueCodec<List<Held.Port>> PORTS = ValueCodec.<Held.Port>of(
@@ -78,8 +86,8 @@ public final class PlacementCodecs {
                                 .var(failure.nodesEvaluated())
                                 .var(failure.nodesFiltered())
                                 .var(failure.nodesExhausted());
-                        COUNTS.put(failure.filteredBy(), out);
-                        COUNTS.put(failure.exhaustedBy(), out);
+                        FILTERED.put(failure.filteredBy(), out);
+                        EXHAUSTED.put(failure.exhaustedBy(), out);
                         DETAIL.put(failure.detail(), out);
                     },
                     in -> new GroupFailure(
@@ -88,8 +96,8 @@ public final class PlacementCodecs {
                             in.number(),
                             in.number(),
                             in.number(),
-                            COUNTS.take(in),
-                            COUNTS.take(in),
+                            FILTERED.take(in),
+                            EXHAUSTED.take(in),
                             DETAIL.take(in)))
             .rows();
 
@@ -101,7 +109,7 @@ public final class PlacementCodecs {
                     (blockage, out) -> {
                         CLASSES.put(blockage.classes(), out);
                         out.flag(blockage.escaped());
-                        BasicCodecs.TEXTS.put(blockage.missing(), out);
+                        MISSING.put(blockage.missing(), out);
                         boolean hasAge = !blockage.since().equals(Blockage.Since.UNKNOWN);
                         out.text(hasAge ? AGE_FOLLOWS : "");
                         if (hasAge) {
@@ -113,7 +121,7 @@ public final class PlacementCodecs {
                     in -> {
                         SortedMap<String, Boolean> classes = CLASSES.take(in);
                         boolean escaped = in.flag();
-                        List<String> missing = BasicCodecs.TEXTS.take(in);
+                        List<String> missing = MISSING.take(in);
                         String marker = in.text();
                         Blockage.Since since =
                                 marker.isEmpty() ? Blockage.Since.UNKNOWN : new Blockage.Since(in.var(), in.var());
@@ -166,8 +174,8 @@ public final class PlacementCodecs {
         out.var(row.score());
         out.constant(EnumCodec.DESIRED_STATUS, row.status().desired())
                 .constant(EnumCodec.CLIENT_STATUS, row.status().client())
-                .constant(EnumCodec.HEALTH, row.status().health())
-                .text(row.status().description());
+                .constant(EnumCodec.HEALTH, row.status().health());
+        STOP_CAUSE.put(row.status().description(), out);
         if (out.isHash()) {
             putHistory(row, out);
             putIndexes(row, out);
@@ -199,7 +207,7 @@ public final class PlacementCodecs {
                         in.constant(EnumCodec.DESIRED_STATUS),
                         in.constant(EnumCodec.CLIENT_STATUS),
                         in.constant(EnumCodec.HEALTH),
-                        in.text()),
+                        STOP_CAUSE.take(in)),
                 in.var(),
                 in.var(),
                 HELD.take(in),

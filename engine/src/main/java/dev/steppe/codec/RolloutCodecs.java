@@ -1,6 +1,7 @@
 package dev.steppe.codec;
 
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.reason.ReleasedSpelling;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.Deployment.Canaries;
 import dev.steppe.model.rollout.Deployment.GroupState;
@@ -117,14 +118,15 @@ public final class RolloutCodecs {
     /** Arguments of an operator's command by name. */
     public static final ValueCodec<SortedMap<String, String>> ARGUMENTS = BasicCodecs.TEXT_MAP;
 
+    private static final ValueCodec<String> DESCRIPTION = ReasonCodecs.spelled(ReleasedSpelling.DEPLOYMENT);
+
     private RolloutCodecs() {}
 
     private static void putDeployment(Deployment row, ValueWriter out) {
         out.index(row.id()).job(row.job());
         out.index(row.version().jobCreateIndex()).index(row.version().jobVersion());
-        out.constant(EnumCodec.DEPLOYMENT_STATUS, row.status())
-                .constant(EnumCodec.STATUS_REASON, row.reason())
-                .text(row.description());
+        out.constant(EnumCodec.DEPLOYMENT_STATUS, row.status()).constant(EnumCodec.STATUS_REASON, row.reason());
+        DESCRIPTION.put(row.description(), out);
         if (out.isHash()) {
             MEMBERSHIP.putOptional(row.membership(), out);
             GROUPS.put(row.groups(), out);
@@ -142,7 +144,7 @@ public final class RolloutCodecs {
                 new Deployment.Version(in.index(), in.index()),
                 in.constant(EnumCodec.DEPLOYMENT_STATUS),
                 in.constant(EnumCodec.STATUS_REASON),
-                in.text(),
+                DESCRIPTION.take(in),
                 GROUPS.take(in),
                 MEMBERSHIP.takeOptional(in),
                 in.index(),

@@ -6,6 +6,8 @@ import dev.steppe.command.Command.AdoptWork;
 import dev.steppe.command.Command.ChangeMoves;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReleasedSpelling;
 import java.util.List;
 
 /** Codecs of the commands that hold, adopt and move work. */
@@ -81,30 +83,43 @@ final class WorkCodecs {
             },
             in -> new AdoptWork(WORK.take(in), in.var()));
 
-    private static final ValueCodec<List<ChangeMoves.Change>> CHANGES = ValueCodec.<ChangeMoves.Change>of(
+    private static final ValueCodec<List<ChangeMoves.Change>> TARGETS = ValueCodec.<ChangeMoves.Change>of(
                     (change, out) -> {
                         BasicCodecs.ALLOCATION_ID.put(change.id(), out);
-                        out.text(change.text());
+                        out.text(change.toNodeId());
                     },
                     in -> new ChangeMoves.Change(BasicCodecs.ALLOCATION_ID.take(in), in.text()))
+            .rows();
+
+    private static final ValueCodec<CodedReason> MOVE_REASON = ReasonCodecs.reason(ReleasedSpelling.MOVE);
+
+    private static final ValueCodec<List<ChangeMoves.Change>> REASONS = ValueCodec.<ChangeMoves.Change>of(
+                    (change, out) -> {
+                        BasicCodecs.ALLOCATION_ID.put(change.id(), out);
+                        MOVE_REASON.put(change.reason(), out);
+                    },
+                    in -> new ChangeMoves.Change(BasicCodecs.ALLOCATION_ID.take(in), MOVE_REASON.take(in)))
             .rows();
 
     static final ValueCodec<ChangeMoves> MOVES = ValueCodec.of(
             (command, out) -> {
                 EnumCodec.MOVE_OPERATION.put(command.operation(), out);
-                CHANGES.put(command.changes(), out);
+                (command.operation().hasTargets() ? TARGETS : REASONS).put(command.changes(), out);
             },
-            in -> new ChangeMoves(EnumCodec.MOVE_OPERATION.take(in), CHANGES.take(in)));
+            in -> {
+                ChangeMoves.Step step = EnumCodec.MOVE_OPERATION.take(in);
+                return new ChangeMoves(step, (step.hasTargets() ? TARGETS : REASONS).take(in));
+            });
 
     private static final ValueCodec<List<AllocationId>> OUTAGES = BasicCodecs.ALLOCATION_ID.rows();
 
     static final ValueCodec<Command.QueueMoves> QUEUE_MOVES = ValueCodec.of(
             (command, out) -> {
-                CHANGES.put(command.moves(), out);
+                TARGETS.put(command.moves(), out);
                 OUTAGES.put(command.outages(), out);
                 BasicCodecs.JOB_KEY.putOptional(command.roomFor(), out);
             },
-            in -> new Command.QueueMoves(CHANGES.take(in), OUTAGES.take(in), BasicCodecs.JOB_KEY.takeOptional(in)));
+            in -> new Command.QueueMoves(TARGETS.take(in), OUTAGES.take(in), BasicCodecs.JOB_KEY.takeOptional(in)));
 
     private WorkCodecs() {}
 }

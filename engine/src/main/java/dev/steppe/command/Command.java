@@ -23,6 +23,8 @@ import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Waiting;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.model.retention.Cutoffs;
 import dev.steppe.model.rollout.RolloutMembership;
 import dev.steppe.model.rollout.RolloutVerb;
@@ -887,12 +889,27 @@ public sealed interface Command {
     /** Changes the moves of these allocations. */
     @Internal
     record ChangeMoves(Step operation, List<Change> changes) implements OfOperator {
-        /** {@code text} is how the log spells the argument of the step. */
+        /** Refuses a change with an argument that the step does not take. */
+        public ChangeMoves {
+            operation.check(changes);
+        }
+
+        /**
+         * The argument of the step for one move.
+         *
+         * @param toNodeId empty unless the step {@linkplain Step#hasTargets() has targets}
+         * @param reason none if it has
+         */
         @Internal
-        public record Change(AllocationId id, String text) {
-            /** The target, in the steps up to {@link Step#BEGIN}. In the others, the text is a reason or empty. */
-            public String toNodeId() {
-                return text;
+        public record Change(AllocationId id, String toNodeId, CodedReason reason) {
+            /** For a step with targets. */
+            public Change(AllocationId id, String toNodeId) {
+                this(id, toNodeId, ReasonCode.NONE.reason());
+            }
+
+            /** For any other step. */
+            public Change(AllocationId id, CodedReason reason) {
+                this(id, "", reason);
             }
         }
 
@@ -914,7 +931,23 @@ public sealed interface Command {
             /** Moves without a successor wait, for this reason. */
             WAIT,
             /** Moves whose successors are not healthy fail. */
-            FAIL
+            FAIL;
+
+            /** Whether its changes name nodes; otherwise they have reasons. */
+            public boolean hasTargets() {
+                return this == QUEUE || this == FORCE || this == BEGIN;
+            }
+
+            private void check(List<Change> changes) {
+                for (Change change : changes) {
+                    if (hasTargets()
+                            ? !change.reason().isNone()
+                            : !change.toNodeId().isEmpty()) {
+                        throw new IllegalArgumentException(
+                                "the step " + this + " of moves takes no " + (hasTargets() ? "reason" : "target"));
+                    }
+                }
+            }
         }
     }
 
@@ -928,5 +961,10 @@ public sealed interface Command {
     record QueueMoves(
             List<ChangeMoves.Change> moves,
             List<AllocationId> outages,
-            @Nullable JobKey roomFor) implements OfOperator {}
+            @Nullable JobKey roomFor) implements OfOperator {
+        /** Refuses a move with a reason. */
+        public QueueMoves {
+            ChangeMoves.Step.QUEUE.check(moves);
+        }
+    }
 }

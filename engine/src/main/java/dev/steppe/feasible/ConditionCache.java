@@ -5,6 +5,7 @@ import dev.steppe.model.job.JobTemplateCache;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.DeviceAsk;
 import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.reason.CodedReason;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +40,7 @@ public final class ConditionCache {
     public record Numbered(Long number, GroupConditions conditions) {}
 
     /** The first reason why the node cannot run {@code group} of {@code job}, with this syntax; null if it can. */
-    public @Nullable String refusal(Job job, TaskGroup group, NodeRow node, ConditionParser parser) {
+    public @Nullable CodedReason refusal(Job job, TaskGroup group, NodeRow node, ConditionParser parser) {
         return refusal(conditionsOf(job, group, parser), node);
     }
 
@@ -61,12 +62,12 @@ public final class ConditionCache {
 
     /** The first reason why the node does not meet conditions of this cache; null if it does. */
     @SuppressWarnings("ReferenceEquality") // Another object only costs another check.
-    public @Nullable String refusal(Numbered set, NodeRow node) {
+    public @Nullable CodedReason refusal(Numbered set, NodeRow node) {
         int at = 2 * positionOf(node.ordinal(), set.number);
         if (passes[at] == node.node() && set.number.equals(passes[at + 1])) {
             return null;
         }
-        String reason = set.conditions.refusal(node.node());
+        CodedReason reason = set.conditions.refusal(node.node());
         if (reason == null) {
             passes[at] = node.node();
             passes[at + 1] = set.number;

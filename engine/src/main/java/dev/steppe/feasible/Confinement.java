@@ -1,5 +1,7 @@
 package dev.steppe.feasible;
 
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
@@ -18,22 +20,23 @@ public final class Confinement {
     private final int[] nodes;
     private final boolean isListed;
     private final Cause cause;
-    private final String prefix;
-    private final String elsewhere;
+    private final CodedReason missing;
+    private final CodedReason elsewhere;
 
     /** Why the gang is kept in these domains. */
     public enum Cause {
         /** To find out whether it fits there. The reasons of other nodes are not needed. */
-        TRIAL("which is being tried"),
-        CHOICE("which the gang has chosen"),
-        MEMBERS("where the other members run"),
+        TRIAL(ReasonCode.TOPOLOGY_NOT_TRIED),
+        CHOICE(ReasonCode.TOPOLOGY_NOT_CHOSEN),
+        MEMBERS(ReasonCode.TOPOLOGY_NOT_OF_MEMBERS),
         /** It fits nowhere, and this is where it comes closest. */
-        MOST_ROOM("which has the most room");
+        MOST_ROOM(ReasonCode.TOPOLOGY_NOT_ROOMIEST);
 
-        private final String clause;
+        @SuppressWarnings("ImmutableEnumChecker") // A code never changes.
+        private final ReasonCode code;
 
-        Cause(String clause) {
-            this.clause = clause;
+        Cause(ReasonCode code) {
+            this.code = code;
         }
     }
 
@@ -48,21 +51,22 @@ public final class Confinement {
                 .toArray();
         // A list is read for each member, whereas the index passes over the other nodes about once.
         isListed = nodes.length <= FEW_NODES || (long) nodes.length * memberCount <= 2L * domains.nodeCount();
-        prefix = "topology: " + TargetNames.shown(domains.attribute());
+        String attribute = TargetNames.shown(domains.attribute());
+        missing = ReasonCode.TOPOLOGY_MISSING.with(attribute);
         if (chosen.size() == 1) {
-            elsewhere = prefix + " is not " + TargetNames.shown(domains.valueOf(chosen.get(0))) + ", " + cause.clause;
+            elsewhere = cause.code.with(attribute, TargetNames.shown(domains.valueOf(chosen.get(0))));
         } else {
-            elsewhere = prefix
-                    + (chosen.isEmpty() ? " has no value that suits the gang" : " has a value that is not needed");
+            elsewhere = (chosen.isEmpty() ? ReasonCode.TOPOLOGY_UNSUITABLE : ReasonCode.TOPOLOGY_NOT_NEEDED)
+                    .with(attribute);
         }
     }
 
     /** Why the node is infeasible; null if it is in one of the domains. */
     @Nullable
-    String refusal(int ordinal) {
+    CodedReason refusal(int ordinal) {
         int domain = domains.ofNode(ordinal);
         if (domain == Domains.NONE) {
-            return prefix + " is missing";
+            return missing;
         }
         return chosen.get(domain) ? null : elsewhere;
     }

@@ -6,6 +6,8 @@ import dev.steppe.model.node.Equipment.Plugin;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.model.volume.Volume;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -42,29 +44,25 @@ final class CsiVolumes {
 
     /** Why the volume cannot be used on the node, or null. */
     @Nullable
-    String refusal(NodeRow node, VolumeAsk request, String source) {
+    CodedReason refusal(NodeRow node, VolumeAsk request, String source) {
         Volume volume = context.find(Volume.Kind.CSI, job.namespace(), source);
         if (volume == null) {
-            return about(source) + " not found";
+            return ReasonCode.CSI_VOLUME_UNKNOWN.with(source);
         }
         Plugin plugin = node.node().equipment().plugins().get(volume.where());
         if (plugin == null) {
-            return "CSI plugin " + volume.where() + " is missing";
+            return ReasonCode.CSI_PLUGIN_MISSING.with(volume.where());
         }
         if (!plugin.healthy()) {
-            return "CSI plugin " + volume.where() + " is unhealthy";
+            return ReasonCode.CSI_PLUGIN_UNHEALTHY.with(volume.where());
         }
         if (plugin.volumesMax() > 0 && volumesOn(node, volume.where()) >= plugin.volumesMax()) {
-            return "CSI plugin " + volume.where() + " has its most volumes, " + plugin.volumesMax();
+            return ReasonCode.CSI_PLUGIN_FULL.with(volume.where(), plugin.volumesMax());
         }
         if (!isReachable(volume, plugin)) {
-            return about(source) + " cannot be reached from the node's topology";
+            return ReasonCode.CSI_VOLUME_UNREACHABLE.with(source);
         }
         return request.readOnly() ? ofReader(volume, source) : ofWriter(volume, request, source);
-    }
-
-    private static String about(String source) {
-        return "CSI volume " + source;
     }
 
     private static boolean isReachable(Volume volume, Plugin plugin) {
@@ -76,23 +74,23 @@ final class CsiVolumes {
         return topology.entrySet().containsAll(segments.entrySet());
     }
 
-    private static @Nullable String ofReader(Volume volume, String source) {
-        return volume.ready() && volume.readable() ? null : about(source) + " takes no more readers";
+    private static @Nullable CodedReason ofReader(Volume volume, String source) {
+        return volume.ready() && volume.readable() ? null : ReasonCode.CSI_READERS_USED_UP.with(source);
     }
 
-    private @Nullable String ofWriter(Volume volume, VolumeAsk request, String source) {
+    private @Nullable CodedReason ofWriter(Volume volume, VolumeAsk request, String source) {
         if (!volume.ready() || !volume.writable()) {
-            return about(source) + " takes no more writers";
+            return ReasonCode.CSI_WRITERS_USED_UP.with(source);
         }
         if (isShared(volume, request)) {
             return null;
         }
         for (Volume.Claim claim : volume.claims()) {
             if (claim.write() && context.proposal().view().allocation(claim.allocation()) == null) {
-                return about(source) + " waits for the claim of an allocation that is gone";
+                return ReasonCode.CSI_CLAIM_STALE.with(source);
             }
             if (claim.write() && !claim.job().equals(job)) {
-                return about(source) + " is written by job " + claim.job();
+                return ReasonCode.CSI_OTHER_WRITER.with(source, claim.job());
             }
         }
         return null;

@@ -1,13 +1,13 @@
 package dev.steppe.feasible;
 
 import dev.steppe.model.condition.Constraint;
-import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import org.agrona.collections.Int2IntCounterMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A constraint on the nodes of a job's allocations relative to each other. Counts the relevant allocations, and decides
@@ -29,7 +29,7 @@ interface DistinctRule {
     boolean admits(NodeRow node);
 
     /** The reason why the node was rejected. */
-    String reason(NodeRow node);
+    CodedReason reason(NodeRow node);
 
     /** The constraint as the job has it. */
     Constraint written();
@@ -64,8 +64,8 @@ interface DistinctRule {
         }
 
         @Override
-        public String reason(NodeRow node) {
-            return Constraint.Operator.DISTINCT_HOSTS.text();
+        public CodedReason reason(NodeRow node) {
+            return ReasonCode.DISTINCT_HOSTS.reason();
         }
     }
 
@@ -126,16 +126,14 @@ interface DistinctRule {
         }
 
         @Override
-        public String reason(NodeRow row) {
-            Node node = row.node();
-            return "distinct_property: " + written.left() + ofValue(property.valueOn(node));
-        }
-
-        private String ofValue(@Nullable String value) {
+        public CodedReason reason(NodeRow row) {
             if (most < 0) {
-                return " allows " + written.right() + ", which is no number";
+                return ReasonCode.PROPERTY_LIMIT_INVALID.with(written.left(), written.right());
             }
-            return value == null ? " is missing" : "=" + value + " used by " + countOf(value);
+            String value = property.valueOn(row.node());
+            return value == null
+                    ? ReasonCode.PROPERTY_MISSING.with(written.left())
+                    : ReasonCode.PROPERTY_USED_UP.with(written.left(), value, countOf(value));
         }
 
         private int countOf(String value) {

@@ -6,6 +6,7 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.reason.CodedReason;
 import dev.steppe.move.MovesUnderWay;
 import dev.steppe.reconcile.JobMoves;
 import dev.steppe.state.proposal.LiveVisitor;
@@ -96,13 +97,13 @@ final class DistinctRules implements LiveVisitor {
 
     /** The first reason why it cannot, or null. */
     @Nullable
-    String refusal(NodeRow node) {
+    CodedReason refusal(NodeRow node) {
         DistinctRule rule = unmet(node);
         return rule == null ? null : rule.reason(node);
     }
 
     /** All reasons why it cannot. */
-    List<String> refusals(NodeRow node) {
+    List<CodedReason> refusals(NodeRow node) {
         return allUnmet(node).stream().map(rule -> rule.reason(node)).toList();
     }
 

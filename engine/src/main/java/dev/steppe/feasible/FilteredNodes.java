@@ -1,5 +1,7 @@
 package dev.steppe.feasible;
 
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.SortedMap;
@@ -14,12 +16,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FilteredNodes {
     private static final int REASONS_MAX = 100;
-    private static final String OTHERS = "other reasons";
 
     private final FleetCensus.Cohorts cohorts;
-    private final SortedMap<String, Integer> byReason = new TreeMap<>();
+    private final SortedMap<CodedReason, Integer> byReason = new TreeMap<>();
     private final SortedMap<String, Integer> byClass = new TreeMap<>();
-    private @Nullable String[] furtherReasons = {}; // by ordinal
+    private @Nullable CodedReason[] furtherReasons = {}; // by ordinal
     private int[] admitted = {};
     private int count;
 
@@ -32,10 +33,10 @@ public final class FilteredNodes {
     }
 
     /** Counts {@code nodeCount} infeasible candidates of the cohort of the node at {@code ordinal}. */
-    void exclude(int ordinal, int nodeCount, String reason) {
+    void exclude(int ordinal, int nodeCount, CodedReason reason) {
         // The reasons must fit one log entry, and a check may return a different reason for each node.
         boolean isOneTooMany = byReason.size() >= REASONS_MAX && !byReason.containsKey(reason);
-        byReason.merge(isOneTooMany ? OTHERS : reason, nodeCount, Integer::sum);
+        byReason.merge(isOneTooMany ? ReasonCode.OTHER_REASONS.reason() : reason, nodeCount, Integer::sum);
         add(byClass, cohorts.byNode()[ordinal], nodeCount);
         count += nodeCount;
     }
@@ -57,16 +58,16 @@ public final class FilteredNodes {
     }
 
     /** A copy that also excludes each node for whose ordinal {@code reasons} is not null. */
-    FilteredNodes narrowedBy(IntFunction<@Nullable String> reasons) {
+    FilteredNodes narrowedBy(IntFunction<@Nullable CodedReason> reasons) {
         FilteredNodes narrowed = new FilteredNodes(cohorts);
         narrowed.byReason.putAll(byReason);
         narrowed.byClass.putAll(byClass);
         narrowed.count = count;
-        narrowed.furtherReasons = new String[cohorts.byNode().length];
+        narrowed.furtherReasons = new CodedReason[cohorts.byNode().length];
         int[] left = new int[admitted.length];
         int leftCount = 0;
         for (int ordinal : admitted) {
-            String reason = reasons.apply(ordinal);
+            CodedReason reason = reasons.apply(ordinal);
             if (reason == null) {
                 left[leftCount++] = ordinal;
             } else {
@@ -79,7 +80,7 @@ public final class FilteredNodes {
     }
 
     /** Why volumes or distinct constraints excluded a node that meets the requirements; else null. */
-    public @Nullable String furtherReason(int ordinal) {
+    public @Nullable CodedReason furtherReason(int ordinal) {
         return ordinal < furtherReasons.length ? furtherReasons[ordinal] : null;
     }
 
@@ -110,7 +111,7 @@ public final class FilteredNodes {
     }
 
     /** Number of infeasible candidates by reason; beyond a hundred different reasons the rest are counted together. */
-    public SortedMap<String, Integer> byReason() {
+    public SortedMap<CodedReason, Integer> byReason() {
         return Collections.unmodifiableSortedMap(byReason);
     }
 

@@ -1,6 +1,7 @@
 package dev.steppe.feasible;
 
 import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.reason.CodedReason;
 import java.util.BitSet;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -19,12 +20,12 @@ public final class FleetFeasibility {
     private final BitSet metForJob = new BitSet();
     private final BitSet seenByGroup = new BitSet();
     private final BitSet metForGroup = new BitSet();
-    private final @Nullable String[] constraintTexts; // by position of the requirement
+    private final @Nullable CodedReason[] constraintReasons; // by position of the requirement
     private int poolNodeCount;
 
     FleetFeasibility(GroupFeasibility group, FleetCensus.Cohorts cohorts) {
         filteredNodes = new FilteredNodes(cohorts);
-        constraintTexts = new String[group.conditions().requirements().size()];
+        constraintReasons = new CodedReason[group.conditions().requirements().size()];
         int[] singles = group.exceptions();
         int[] leftCounts =
                 cohorts.all().stream().mapToInt(cohort -> cohort.nodeCount).toArray();
@@ -88,9 +89,9 @@ public final class FleetFeasibility {
         availableIn.merge(row.node().datacenter(), nodeCount, Integer::sum);
         if (unmet != FamilyVerdictCache.MET) {
             NodeRequirement requirement = group.conditions().requirements().get(unmet);
-            String known = constraintTexts[unmet];
-            String reason = known == null ? requirement.reason(row.node()) : known;
-            constraintTexts[unmet] = requirement instanceof NodeRequirement.Condition ? reason : null;
+            CodedReason known = constraintReasons[unmet];
+            CodedReason reason = known == null ? requirement.reason(row.node()) : known;
+            constraintReasons[unmet] = requirement instanceof NodeRequirement.Condition ? reason : null;
             filteredNodes.exclude(row.ordinal(), nodeCount, reason);
         }
         return true;

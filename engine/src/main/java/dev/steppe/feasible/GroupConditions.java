@@ -8,6 +8,7 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.DeviceAsk;
 import dev.steppe.model.job.need.VolumeAsk;
 import dev.steppe.model.node.Node;
+import dev.steppe.model.reason.CodedReason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -144,7 +145,7 @@ public final class GroupConditions {
     }
 
     /** The first reason why the node cannot run the group; null if it can. */
-    public @Nullable String refusal(Node node) {
+    public @Nullable CodedReason refusal(Node node) {
         for (NodeRequirement nodeRequirement : requirements) {
             if (!nodeRequirement.isMetBy(node)) {
                 return nodeRequirement.reason(node);
@@ -187,7 +188,7 @@ public final class GroupConditions {
     }
 
     /** All reasons why the node cannot run the group, in order; empty if it can. */
-    List<String> refusals(Node node) {
+    List<CodedReason> refusals(Node node) {
         return requirements.stream()
                 .filter(nodeRequirement -> !nodeRequirement.isMetBy(node))
                 .map(requirement -> requirement.reason(node))

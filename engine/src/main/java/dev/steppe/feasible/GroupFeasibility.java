@@ -5,6 +5,7 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.reason.CodedReason;
 import dev.steppe.state.NodePartition;
 import dev.steppe.state.NodePartitions;
 import dev.steppe.state.StateReads;
@@ -138,7 +139,7 @@ public final class GroupFeasibility {
      * The first reason why the node is infeasible, in the order of {@code engine/docs/reference/feasibility.md}; null
      * if it is feasible.
      */
-    public @Nullable String reason(int nodeOrdinal) {
+    public @Nullable CodedReason reason(int nodeOrdinal) {
         NodeRow row = view.nodeAt(nodeOrdinal);
         int unmet = unmet(row);
         if (unmet != FamilyVerdictCache.MET) {
@@ -160,9 +161,9 @@ public final class GroupFeasibility {
      * All reasons why the node is infeasible, in the same order. Checks every requirement: for display, not for
      * planners.
      */
-    public List<String> reasons(int nodeOrdinal) {
+    public List<CodedReason> reasons(int nodeOrdinal) {
         NodeRow row = view.nodeAt(nodeOrdinal);
-        List<String> reasons = new ArrayList<>(cache.conditions().refusals(row.node()));
+        List<CodedReason> reasons = new ArrayList<>(cache.conditions().refusals(row.node()));
         reasons.addAll(placementConstraints.refusals(row));
         return reasons;
     }

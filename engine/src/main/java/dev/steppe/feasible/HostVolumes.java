@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * Feasibility of host volumes, static and registered ones ({@code engine/docs/reference/feasibility.md#host-volumes}).
  */
 final class HostVolumes {
-    static final String REASON = "missing compatible host volumes";
 
     private static final String READER = "single-node-reader-only";
     private static final String WRITER = "single-node-writer";

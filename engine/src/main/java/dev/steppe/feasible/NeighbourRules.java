@@ -6,6 +6,8 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Assignment;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.state.VerifyView;
 import dev.steppe.state.proposal.ProposedRows;
 import java.util.List;
@@ -16,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 record NeighbourRules(List<NeighbourCheck> checks, Job job, TaskGroup group) {
     /** The first reason against the node under {@code rows}; null if there is none. */
     @Nullable
-    String refusal(NodeRow node, ProposedRows rows) {
+    CodedReason refusal(NodeRow node, ProposedRows rows) {
         List<Assignment> neighbours = rows.liveOn(node.ordinal()).stream()
                 .flatMap(live -> described(live, rows.view()))
                 .toList();
@@ -24,10 +26,10 @@ record NeighbourRules(List<NeighbourCheck> checks, Job job, TaskGroup group) {
             try {
                 String reason = check.refusal(node.node(), job, group, neighbours);
                 if (reason != null) {
-                    return reason;
+                    return ReasonCode.TEXT.with(reason);
                 }
             } catch (RuntimeException e) {
-                return "feasibility check " + check.getClass().getName() + " threw " + e;
+                return ReasonCode.CHECK_THREW.with(check.getClass().getName(), e);
             }
         }
         return null;

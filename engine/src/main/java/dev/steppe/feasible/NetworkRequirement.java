@@ -5,6 +5,8 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.NetworkAsk;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeNetwork;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -42,19 +44,21 @@ record NetworkRequirement(NetworkAsk request, @Nullable String driverBridge, boo
     }
 
     @Override
-    public String reason(Node node) {
+    public CodedReason reason(Node node) {
         NetworkAsk.Port port = unavailablePort(node);
         return port == null || !hasMode(node)
-                ? "missing network" + obstacle(node)
-                : "missing host network " + port.hostNetwork() + " for port " + port.label();
+                ? missingMode(node)
+                : ReasonCode.MISSING_HOST_NETWORK.with(port.hostNetwork(), port.label());
     }
 
-    /** That of the mode, else that of its kind, as {@code cni} is for {@code cni/NAME}. */
-    private String obstacle(Node node) {
+    /** Quotes the obstacle of the mode, else that of its kind, as {@code cni} is for {@code cni/NAME}. */
+    private CodedReason missingMode(Node node) {
         String ofKind = node.attributes()
                 .get(NodeNetwork.obstacleAttribute(request.mode().split("/", 2)[0]));
         String obstacle = node.attributes().getOrDefault(NodeNetwork.obstacleAttribute(request.mode()), ofKind);
-        return obstacle == null || !quotesObstacle ? "" : " " + request.mode() + ": " + obstacle;
+        return obstacle == null || !quotesObstacle
+                ? ReasonCode.MISSING_NETWORK.reason()
+                : ReasonCode.NETWORK_UNUSABLE.with(request.mode(), obstacle);
     }
 
     @Override

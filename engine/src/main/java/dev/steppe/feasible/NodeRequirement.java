@@ -4,6 +4,8 @@ import dev.steppe.base.InvariantBroken;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.Node;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.pattern.Glob;
 import java.util.List;
 import java.util.SortedMap;
@@ -18,7 +20,7 @@ interface NodeRequirement {
     boolean isMetBy(Node node);
 
     /** The reason why a node does not meet it. */
-    String reason(Node node);
+    CodedReason reason(Node node);
 
     /**
      * Whether each node has to be checked; otherwise all nodes of a {@link NodeFamilies family} have the same result.
@@ -50,8 +52,8 @@ interface NodeRequirement {
         }
 
         @Override
-        public String reason(Node node) {
-            return "datacenter";
+        public CodedReason reason(Node node) {
+            return ReasonCode.OTHER_DATACENTER.reason();
         }
 
         @Override
@@ -68,8 +70,8 @@ interface NodeRequirement {
         }
 
         @Override
-        public String reason(Node node) {
-            return "node pool";
+        public CodedReason reason(Node node) {
+            return ReasonCode.OTHER_NODE_POOL.reason();
         }
     }
 
@@ -81,8 +83,8 @@ interface NodeRequirement {
         }
 
         @Override
-        public String reason(Node node) {
-            return condition.written().toString();
+        public CodedReason reason(Node node) {
+            return ReasonCode.CONSTRAINT.with(condition.written());
         }
 
         @Override
@@ -135,8 +137,8 @@ interface NodeRequirement {
         }
 
         @Override
-        public String reason(Node node) {
-            return "missing drivers";
+        public CodedReason reason(Node node) {
+            return ReasonCode.MISSING_DRIVERS.reason();
         }
     }
 
@@ -148,8 +150,8 @@ interface NodeRequirement {
         }
 
         @Override
-        public String reason(Node node) {
-            return "missing devices";
+        public CodedReason reason(Node node) {
+            return ReasonCode.MISSING_DEVICES.reason();
         }
 
         @Override
@@ -166,19 +168,20 @@ interface NodeRequirement {
         }
 
         @Override
-        public String reason(Node node) {
-            String reason = refusal(node);
-            return reason == null ? "" : reason;
+        public CodedReason reason(Node node) {
+            CodedReason reason = refusal(node);
+            return reason == null ? ReasonCode.NONE.reason() : reason;
         }
 
         @Nullable
-        String refusal(Node node) {
+        CodedReason refusal(Node node) {
             try {
-                return check.refusal(node, job, group);
+                String text = check.refusal(node, job, group);
+                return text == null ? null : ReasonCode.TEXT.with(text);
             } catch (InvariantBroken e) {
                 throw e;
             } catch (RuntimeException e) {
-                return "feasibility check " + check.getClass().getName() + " threw " + e;
+                return ReasonCode.CHECK_THREW.with(check.getClass().getName(), e);
             }
         }
 

@@ -7,6 +7,7 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.VolumeAsk;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.reason.CodedReason;
 import dev.steppe.state.proposal.ProposedRows;
 import java.util.ArrayList;
 import java.util.List;
@@ -130,26 +131,26 @@ public final class PlacementConstraints {
                 && ofNeighbours(node) == null;
     }
 
-    private @Nullable String ofTopology(NodeRow node) {
+    private @Nullable CodedReason ofTopology(NodeRow node) {
         return confinement == null ? null : confinement.refusal(node.ordinal());
     }
 
-    private @Nullable String ofNeighbours(NodeRow node) {
+    private @Nullable CodedReason ofNeighbours(NodeRow node) {
         return neighbourRules == null ? null : neighbourRules.refusal(node, Objects.requireNonNull(proposal));
     }
 
     /** The first reason why the node is infeasible, or null. */
-    public @Nullable String refusal(NodeRow node) {
-        String reason = volumes.refusal(node);
+    public @Nullable CodedReason refusal(NodeRow node) {
+        CodedReason reason = volumes.refusal(node);
         reason = reason == null ? distinctRules.refusal(node) : reason;
         reason = reason == null ? ofTopology(node) : reason;
         return reason == null ? ofNeighbours(node) : reason;
     }
 
     /** All reasons why the node is infeasible, but only the first one for volumes. */
-    List<String> refusals(NodeRow node) {
-        List<String> reasons = new ArrayList<>();
-        String ofVolumes = volumes.refusal(node);
+    List<CodedReason> refusals(NodeRow node) {
+        List<CodedReason> reasons = new ArrayList<>();
+        CodedReason ofVolumes = volumes.refusal(node);
         if (ofVolumes != null) {
             reasons.add(ofVolumes);
         }

@@ -4,6 +4,7 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.reason.CodedReason;
 import dev.steppe.state.StateReads;
 import java.util.BitSet;
 import java.util.Comparator;
@@ -56,9 +57,9 @@ public record PluginChecks(List<FeasibilityCheck> all) {
     /** The first reason against this very node; null if there is none. */
     public @Nullable String refusal(Node node, Job job, TaskGroup group) {
         for (FeasibilityCheck check : all) {
-            String reason = new NodeRequirement.Added(check, job, group).refusal(node);
+            CodedReason reason = new NodeRequirement.Added(check, job, group).refusal(node);
             if (reason != null) {
-                return reason;
+                return reason.text();
             }
         }
         return null;

@@ -4,6 +4,8 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.VolumeAsk;
 import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.state.StateView;
 import dev.steppe.state.proposal.ProposedRows;
 import java.util.ArrayList;
@@ -84,17 +86,17 @@ final class VolumeRequirements {
      * first.
      */
     @Nullable
-    String refusal(NodeRow node) {
+    CodedReason refusal(NodeRow node) {
         Requests now = current;
         if (now == null) {
             return null;
         }
         for (Request request : now.requests()) {
-            String reason = null;
+            CodedReason reason = null;
             if (request.volume().kind() == VolumeAsk.Kind.CSI) {
                 reason = now.csi().refusal(node, request.volume(), request.source());
             } else if (!now.host().areOn(node, request.volume(), request.source(), request.reserved())) {
-                reason = HostVolumes.REASON;
+                reason = ReasonCode.MISSING_HOST_VOLUMES.reason();
             }
             if (reason != null) {
                 return reason;

@@ -55,7 +55,7 @@ final class CollectionCommands {
         List<CollectedAllocation> collected = withDetails(state, allocations);
         state.removeAllocations(allocations);
         VolumeClaims.forget(entry, allocations);
-        history.collected(collected, entry.nowMs());
+        history.collected(collected, entry.nowMs(), state.level());
         List<Evaluation> evaluations = chosen(command.evaluations(), state::evaluation, rules::isCollectable);
         state.removeEvaluations(evaluations);
         List<Deployment> deployments = chosen(command.deployments(), state::deployment, rules::isCollectable);

@@ -8,6 +8,8 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation.Trigger;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.Deployment;
@@ -34,7 +36,9 @@ final class DeploymentCommands {
         if (refusal != null || deployment == null) {
             return refusal == null ? entry.done() : refusal;
         }
-        DeploymentTransitions.fail(entry, deployment, command.reason(), command.detail());
+        CodedReason plain = command.reason().code().reason();
+        CodedReason cause = command.detail().isEmpty() ? plain : ReasonCode.WITH_DETAIL.with(plain, command.detail());
+        DeploymentTransitions.fail(entry, deployment, command.reason(), cause);
         return entry.doneForDeployment(deployment);
     }
 
@@ -162,7 +166,7 @@ final class DeploymentCommands {
                 .groups()
                 .forEach(
                         group -> groups.add(DeploymentTransitions.rearmed(entry, deployment, group, group.canaries())));
-        DeploymentTransitions.move(entry, deployment.withGroups(groups, entry.index()), to, StatusReason.NONE, "");
+        DeploymentTransitions.move(entry, deployment.withGroups(groups, entry.index()), to, StatusReason.NONE);
         if (!command.paused() || isOfWaitingGang(entry, deployment)) {
             createEvaluation(entry, deployment);
         }

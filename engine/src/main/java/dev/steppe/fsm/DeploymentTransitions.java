@@ -10,6 +10,9 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.Update;
 import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.placement.Plan;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
+import dev.steppe.model.reason.ReleasedSpelling;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutMembership;
@@ -193,14 +196,14 @@ final class DeploymentTransitions {
         if (row != null && row.indexes().createIndex() == deployment.version().jobCreateIndex()) {
             entry.state().putJob(row.withStable(true, entry.index()));
         }
-        return move(entry, deployment, DeploymentStatus.SUCCESSFUL, StatusReason.NONE, "");
+        return move(entry, deployment, DeploymentStatus.SUCCESSFUL, StatusReason.NONE);
     }
 
     /** Cancels every deployment of the job that is running, blocked or unblocking. */
     static void cancelActive(EntryTx entry, JobKey key, StatusReason reason) {
         for (Deployment deployment : entry.state().deploymentsOfJob(key)) {
             if (deployment.status().isActive()) {
-                move(entry, deployment, DeploymentStatus.CANCELLED, reason, reason.text());
+                move(entry, deployment, DeploymentStatus.CANCELLED, reason);
             }
         }
     }
@@ -221,7 +224,7 @@ final class DeploymentTransitions {
         for (StagedSpec staged = newest; staged != null; staged = staged.covered()) {
             Deployment pending = entry.pendingOf(staged);
             if (pending != null && pending.status() == DeploymentStatus.PENDING) {
-                move(entry, pending, DeploymentStatus.CANCELLED, reason, reason.text());
+                move(entry, pending, DeploymentStatus.CANCELLED, reason);
             }
         }
     }
@@ -254,15 +257,14 @@ final class DeploymentTransitions {
      * its version is current and one of its groups has auto-revert, the job is reverted to the newest stable version;
      * the job is evaluated again in any case.
      */
-    static Deployment fail(EntryTx entry, Deployment deployment, StatusReason reason, String detail) {
-        String cause = detail.isEmpty() ? reason.text() : reason.text() + ": " + detail;
+    static Deployment fail(EntryTx entry, Deployment deployment, StatusReason reason, CodedReason cause) {
         if (deployment.status() == DeploymentStatus.PENDING) {
             unstage(entry, deployment);
             return move(entry, deployment, DeploymentStatus.FAILED, reason, cause);
         }
         JobVersion current = entry.state().job(deployment.job());
-        String sequel = current == null ? "" : revert(entry, deployment, current);
-        Deployment failed = move(entry, deployment, DeploymentStatus.FAILED, reason, cause + sequel);
+        CodedReason outcome = current == null ? cause : revert(entry, deployment, current, cause);
+        Deployment failed = move(entry, deployment, DeploymentStatus.FAILED, reason, outcome);
         JobVersion now = entry.state().job(deployment.job());
         if (now != null) {
             entry.createEvaluation(now, Trigger.DEPLOYMENT_WATCHER, 0, deployment.id());
@@ -289,17 +291,23 @@ final class DeploymentTransitions {
         if (latest == null || latest.status() != DeploymentStatus.FAILED) {
             return;
         }
-        String sequel = revert(entry, latest, current);
+        CodedReason outcome = revert(entry, latest, current, latest.codedReason());
         JobVersion now = entry.state().job(key);
         if (now != null && now.version() != current.version()) {
-            move(entry, latest, DeploymentStatus.FAILED, latest.reason(), latest.description() + sequel);
+            move(entry, latest, DeploymentStatus.FAILED, latest.reason(), outcome);
             entry.createEvaluation(now, Trigger.DEPLOYMENT_WATCHER, 0, latest.id());
         }
     }
 
     /** Stores another status and disarms the stall time. */
+    static Deployment move(EntryTx entry, Deployment deployment, DeploymentStatus status, StatusReason reason) {
+        return move(entry, deployment, status, reason, reason.code().reason());
+    }
+
+    /** The same with a description that says more than {@code reason}. */
     static Deployment move(
-            EntryTx entry, Deployment deployment, DeploymentStatus status, StatusReason reason, String description) {
+            EntryTx entry, Deployment deployment, DeploymentStatus status, StatusReason reason, CodedReason cause) {
+        String description = ReleasedSpelling.DEPLOYMENT.spell(cause);
         Deployment moved = deployment.withStatus(status, reason, description, entry.index());
         RolloutMembership membership = deployment.membership();
         if (membership != null) {
@@ -312,33 +320,34 @@ final class DeploymentTransitions {
     }
 
     /**
-     * Registers the newest stable version again if the deployment has auto-revert; returns the rest of the description.
+     * Registers the newest stable version again if the deployment has auto-revert; returns {@code cause} with the
+     * outcome.
      */
-    private static String revert(EntryTx entry, Deployment deployment, JobVersion current) {
+    private static CodedReason revert(EntryTx entry, Deployment deployment, JobVersion current, CodedReason cause) {
         boolean isWanted = deployment.groups().stream().anyMatch(Deployment.GroupState::autoRevert);
         boolean isCurrent = current.version() == deployment.version().jobVersion() && !current.stopped();
         if (!isWanted || !isCurrent) {
-            return "";
+            return cause;
         }
         JobVersion stable = entry.state().stableVersion(deployment.job());
         if (stable == null) {
-            return "; not rolling back: no version is stable";
+            return ReasonCode.NO_STABLE_VERSION.with(cause);
         }
         Job spec = ScaledCounts.keep(entry.state(), current, stable.spec());
         long hash = spec.equals(stable.spec()) ? stable.specHash() : entry.specHash(spec);
         if (hash == current.specHash()) {
-            return "; not rolling back: version " + stable.version() + " has the same spec";
+            return ReasonCode.STABLE_VERSION_SAME.with(cause, stable.version());
         }
         StagedSpec staged = entry.state().staged(deployment.job());
         if (staged != null) {
             // A new version would supersede the staged one and end its rollout in every region.
-            return "; not rolling back: version " + staged.version() + " waits to be run";
+            return ReasonCode.VERSION_STAGED.with(cause, staged.version());
         }
         long version = entry.nextVersion(deployment.job());
         JobVersion row = JobRows.next(current, spec, version, stable.specVersion(), hash, entry.index());
         Opaque source = JobRecords.sourceOf(entry, deployment.job(), stable.version());
         JobRecords.putCurrent(entry, JobRows.submittedAt(row, stable.submitTimeMs()));
         JobRecords.putSource(entry, deployment.job(), version, source);
-        return "; rolling back to version " + stable.version();
+        return ReasonCode.ROLLING_BACK.with(cause, stable.version());
     }
 }

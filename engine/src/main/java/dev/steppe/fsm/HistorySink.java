@@ -14,7 +14,7 @@ public interface HistorySink {
     /** Discards them. */
     HistorySink NONE = new HistorySink() {
         @Override
-        public void collected(List<CollectedAllocation> rows, long logTimeMs) {
+        public void collected(List<CollectedAllocation> rows, long logTimeMs, int level) {
             // No archive is configured.
         }
 
@@ -33,8 +33,10 @@ public interface HistorySink {
      * Collected allocations {@code rows}, possibly none, at {@code logTimeMs}. Every server gets the same calls in the
      * same order; calls after the last snapshot are repeated after a restart. The view without the rows is published
      * afterwards. May block until there is space.
+     *
+     * @param level of the state; builds of that level must be able to read the archive
      */
-    void collected(List<CollectedAllocation> rows, long logTimeMs);
+    void collected(List<CollectedAllocation> rows, long logTimeMs, int level);
 
     /** Whether the details of collected allocations are kept; otherwise apply does not look them up. */
     default boolean keepsDetails() {

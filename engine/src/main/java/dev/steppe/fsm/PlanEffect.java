@@ -127,8 +127,7 @@ final class PlanEffect {
         Plan.DeploymentChange change = plan.deployment();
         if (change.cancelId() != 0) {
             StatusReason reason = job == null || job.stopped() ? StatusReason.STOPPED : StatusReason.SUPERSEDED;
-            DeploymentTransitions.move(
-                    entry, deployment(change.cancelId()), DeploymentStatus.CANCELLED, reason, reason.text());
+            DeploymentTransitions.move(entry, deployment(change.cancelId()), DeploymentStatus.CANCELLED, reason);
         }
         if (!change.create().isEmpty()) {
             JobVersion now = current();

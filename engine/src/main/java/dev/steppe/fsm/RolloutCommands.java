@@ -11,6 +11,8 @@ import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.placement.Plan;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.Deployment;
@@ -103,8 +105,7 @@ final class RolloutCommands {
         return switch (command.verb()) {
             case RUN -> run(entry, deployment);
             case COMPLETE -> complete(entry, deployment, isRequested);
-            case PREPARE ->
-                applied(entry, DeploymentTransitions.move(entry, deployment, target, StatusReason.NONE, ""));
+            case PREPARE -> applied(entry, DeploymentTransitions.move(entry, deployment, target, StatusReason.NONE));
             case COMMIT, UNBLOCK -> applied(entry, DeploymentTransitions.succeed(entry, deployment));
             case FAIL ->
                 applied(
@@ -247,7 +248,7 @@ final class RolloutCommands {
         JobRecords.putSource(entry, pending.job(), row.version(), source);
         DeploymentTransitions.cancelActive(entry, pending.job(), StatusReason.SUPERSEDED);
         Deployment running = DeploymentTransitions.move(
-                entry, armed(entry, pending, row), DeploymentStatus.RUNNING, StatusReason.NONE, "");
+                entry, armed(entry, pending, row), DeploymentStatus.RUNNING, StatusReason.NONE);
         entry.createEvaluation(row, Trigger.JOB_REGISTER, 0, running.id());
         boolean isDone =
                 !row.spec().hasDeployments() && entry.state().follows(ApplyRule.ROLLOUTS_WAIT_FOR_DEPLOYMENTS_ONLY);
@@ -277,19 +278,23 @@ final class RolloutCommands {
     }
 
     /**
-     * The requesting region; empty if this region itself noticed that another one failed, because the command does not
-     * name it.
+     * The reason with the requesting region, unless this region itself noticed that another one failed, because the
+     * command does not name it.
      */
-    private static String requestedBy(Deployment deployment, Command.MoveRollout command) {
+    private static CodedReason requestedBy(Deployment deployment, Command.MoveRollout command) {
         RolloutMembership membership = deployment.membership();
         boolean isOwn = membership != null && membership.region().equals(command.fromRegion());
-        return isOwn && command.reason() == StatusReason.PEER ? "" : "said by " + command.fromRegion();
+        CodedReason plain = command.reason().code().reason();
+        return isOwn && command.reason() == StatusReason.PEER
+                ? plain
+                : ReasonCode.FAILED_BY_REGION.with(plain, command.fromRegion());
     }
 
     private static Deployment cancel(EntryTx entry, Deployment deployment, Command.MoveRollout command) {
         DeploymentTransitions.unstage(entry, deployment);
-        String description = command.reason().text() + "; said by " + command.fromRegion();
-        return DeploymentTransitions.move(entry, deployment, DeploymentStatus.CANCELLED, command.reason(), description);
+        CodedReason cause =
+                ReasonCode.CANCELLED_BY_REGION.with(command.reason().code().reason(), command.fromRegion());
+        return DeploymentTransitions.move(entry, deployment, DeploymentStatus.CANCELLED, command.reason(), cause);
     }
 
     private static VerbOutcome notMoved(Deployment deployment, Command.MoveRollout command) {

@@ -4,11 +4,11 @@ import dev.steppe.command.Command;
 import dev.steppe.model.job.AmountRules;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.keyvalue.KeyValue;
-import dev.steppe.model.placement.Restriction;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.model.quota.LimitStatus;
 import dev.steppe.model.quota.QuotaBudget;
 import dev.steppe.model.quota.QuotaLimit;
+import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.state.StateReads;
 import dev.steppe.state.VerifyView;
 import java.util.List;
@@ -75,9 +75,9 @@ public final class RegionLimits {
         return free;
     }
 
-    /** Why an allocation is not placed, as a failure stores it. */
+    /** Why an allocation is not placed, for people. */
     public static String reasonOf(String name) {
-        return new Restriction.Limit(name).reason();
+        return ReasonCode.LIMIT.with(name).text();
     }
 
     /** Why the limits do not allow {@code need} in {@code view}; null if they do. */

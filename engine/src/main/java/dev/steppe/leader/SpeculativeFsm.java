@@ -66,7 +66,7 @@ final class SpeculativeFsm implements SpeculativeStateMachine<CommandOutcome> {
     /** {@code index} is that of the log, without the shift of the view. */
     private record Batch(long index, AppendedView view, boolean isSnapshotRequested) {}
 
-    private record Collected(long index, List<CollectedAllocation> rows, long logTimeMs) {}
+    private record Collected(long index, List<CollectedAllocation> rows, long logTimeMs, int level) {}
 
     /** The state machine for a log from its first entry. */
     SpeculativeFsm(Consumer<AppendedView> onAppended, Consumer<StateView> onCommitted, HistorySink history) {
@@ -155,7 +155,7 @@ final class SpeculativeFsm implements SpeculativeStateMachine<CommandOutcome> {
         }
         while (!uncommittedHistory.isEmpty() && uncommittedHistory.getFirst().index() <= index) {
             Collected collected = uncommittedHistory.removeFirst();
-            history.collected(collected.rows(), collected.logTimeMs());
+            history.collected(collected.rows(), collected.logTimeMs(), collected.level());
         }
         while (!uncommitted.isEmpty() && uncommitted.getFirst().index() <= index) {
             Batch batch = uncommitted.removeFirst();
@@ -225,11 +225,11 @@ final class SpeculativeFsm implements SpeculativeStateMachine<CommandOutcome> {
     /** Holds back the allocations that uncommitted entries collect. */
     private final class DeferredHistory implements HistorySink {
         @Override
-        public void collected(List<CollectedAllocation> rows, long logTimeMs) {
+        public void collected(List<CollectedAllocation> rows, long logTimeMs, int level) {
             if (applyingIndex == 0) {
-                history.collected(rows, logTimeMs);
+                history.collected(rows, logTimeMs, level);
             } else {
-                uncommittedHistory.add(new Collected(applyingIndex, rows, logTimeMs));
+                uncommittedHistory.add(new Collected(applyingIndex, rows, logTimeMs, level));
             }
         }
 

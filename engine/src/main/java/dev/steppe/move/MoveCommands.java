@@ -8,6 +8,8 @@ import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.MoveStatus;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.move.StoredMove.Phase;
@@ -104,7 +106,7 @@ public final class MoveCommands {
             Allocation row = Objects.requireNonNull(entry.state().allocation(move.id()));
             if (isTracking(entry.state())) {
                 StoredMove stored = Objects.requireNonNull(StoredMove.of(entry.state(), row.id()));
-                new MoveProgress(entry, row.slot().job()).put(row.id(), stored.in(Phase.PLACING_INSTEAD, ""));
+                new MoveProgress(entry, row.slot().job()).put(row.id(), stored.in(Phase.PLACING_INSTEAD));
             } else {
                 UntrackedMoves.begin(entry, row);
             }
@@ -121,13 +123,13 @@ public final class MoveCommands {
             } else if (state.node(move.toNodeId()) == null) {
                 return Refusal.of(RefusalCode.NODE_UNKNOWN, move.toNodeId());
             }
-            String obstacle = !ids.add(row.id())
-                    ? "it is listed twice"
+            CodedReason obstacle = !ids.add(row.id())
+                    ? ReasonCode.TEXT.with("it is listed twice")
                     : row.nodeId().equals(move.toNodeId())
-                            ? "it is on that node already"
+                            ? ReasonCode.TEXT.with("it is on that node already")
                             : MoveRules.obstacle(state, row, isPaced);
             if (obstacle != null) {
-                return Refusal.of(RefusalCode.NOT_MOVABLE, row.slot().name(), obstacle);
+                return Refusal.of(RefusalCode.NOT_MOVABLE, row.slot().name(), obstacle.text());
             }
         }
         return null;
@@ -142,8 +144,13 @@ public final class MoveCommands {
                     move.id(),
                     isTracking(entry.state())
                             ? new StoredMove(
-                                    position, move.toNodeId(), terms.apply(move.id()), Phase.WAITING, "", false)
-                            : StoredMove.untracked(position, move.toNodeId(), ""));
+                                    position,
+                                    move.toNodeId(),
+                                    terms.apply(move.id()),
+                                    Phase.WAITING,
+                                    ReasonCode.NONE.reason(),
+                                    false)
+                            : StoredMove.untracked(position, move.toNodeId(), ReasonCode.NONE.reason()));
         }
     }
 
@@ -164,14 +171,14 @@ public final class MoveCommands {
         StoredMove after = switch (step) {
             case BEGIN -> isWaiting && move.toNodeId().equals(change.toNodeId()) ? begun(state, row, move) : stored;
             // A cancellation also ends the wait for the job that was to get the room.
-            case SKIP -> isUnplaced ? move.in(Phase.SKIPPED, change.text()) : withoutRoom(stored, false);
+            case SKIP -> isUnplaced ? move.in(Phase.SKIPPED, change.reason()) : withoutRoom(stored, false);
             case HOLD -> isWaiting ? move.holdingRoom(true) : stored;
             case RELEASE -> withoutRoom(move, isWaiting);
-            case WAIT -> isUnplaced && !move.terms().isForced() ? move.in(Phase.WAITING, change.text()) : stored;
+            case WAIT -> isUnplaced && !move.terms().isForced() ? move.in(Phase.WAITING, change.reason()) : stored;
             case FAIL, QUEUE, FORCE -> stored;
         };
         if (step == Command.ChangeMoves.Step.FAIL && stored.phase().isUnderWay()) {
-            progress.fail(row.id(), change.text());
+            progress.fail(row.id(), change.reason());
         } else if (!after.equals(stored)) {
             progress.put(row.id(), after);
         }
@@ -188,7 +195,7 @@ public final class MoveCommands {
         }
         boolean startsFirst = Disruption.startsFirst(state, row);
         return MoveRules.mayBegin(state, row, move, startsFirst)
-                ? move.in(startsFirst ? Phase.PLACING_BESIDE : Phase.PLACING_INSTEAD, "")
+                ? move.in(startsFirst ? Phase.PLACING_BESIDE : Phase.PLACING_INSTEAD)
                         .holdingRoom(true)
                 : move;
     }
@@ -197,7 +204,7 @@ public final class MoveCommands {
         entry.state()
                 .putKeyValue(
                         StoredMove.TABLE.storedKey(id),
-                        StoredMove.TABLE.values().encode(move),
+                        move.encodeAt(entry.state().level()),
                         entry.index());
     }
 }

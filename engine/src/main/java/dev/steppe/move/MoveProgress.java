@@ -12,6 +12,8 @@ import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.StopCause;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.move.StoredMove.Phase;
 import dev.steppe.reconcile.DisconnectTimeouts;
 import dev.steppe.state.StateTx;
@@ -73,42 +75,42 @@ public final class MoveProgress {
         if (successor != null
                 && successor.createIndex() == entry.index()
                 && successor.nodeId().equals(move.toNodeId())) {
-            put(row.id(), move.in(row.isTerminal() ? Phase.STARTING : Phase.PAIRED, ""));
+            put(row.id(), move.in(row.isTerminal() ? Phase.STARTING : Phase.PAIRED));
             settle(row.id()); // A later plan of the entry may have evicted the successor.
             return;
         }
         boolean isPaced = !move.terms().isForced();
-        String obstacle = MoveRules.obstacleOfJob(state, row, isPaced);
-        String reason = obstacle == null ? obstacleOfNode(row) : obstacle;
+        CodedReason obstacle = MoveRules.obstacleOfJob(state, row, isPaced);
+        CodedReason reason = obstacle == null ? obstacleOfNode(row) : obstacle;
         if (reason != null) {
-            put(row.id(), isPaced ? move.in(Phase.WAITING, "") : move.in(Phase.SKIPPED, reason));
+            put(row.id(), isPaced ? move.in(Phase.WAITING) : move.in(Phase.SKIPPED, reason));
         } else if (isPaced && !MoveRules.mayBegin(state, row, move, move.phase() == Phase.PLACING_BESIDE)) {
-            put(row.id(), move.in(Phase.WAITING, ""));
+            put(row.id(), move.in(Phase.WAITING));
         }
     }
 
-    private @Nullable String obstacleOfNode(Allocation row) {
+    private @Nullable CodedReason obstacleOfNode(Allocation row) {
         if (!isConnected(row)) {
-            return "its node is not ready";
+            return ReasonCode.SOURCE_NOT_READY.reason();
         }
-        return DisconnectTimeouts.hasToReconnect(row) ? "it has not reconnected yet" : null;
+        return DisconnectTimeouts.hasToReconnect(row) ? ReasonCode.NOT_RECONNECTED.reason() : null;
     }
 
     private void settlePair(Allocation row, StoredMove move) {
         Allocation successor = successorOf(row);
         JobVersion job = state.job(key);
-        String fault = faultOf(successor);
+        CodedReason fault = faultOf(successor);
         if (successor == null || fault != null) {
             giveUp(row, move.in(Phase.FAILED, Objects.requireNonNull(fault)));
         } else if (job == null || job.stopped() || isUnwanted(row)) {
-            giveUp(row, move.in(Phase.SKIPPED, StoredMove.ENDED));
+            giveUp(row, move.in(Phase.SKIPPED, ReasonCode.ALLOCATION_ENDED.reason()));
         } else if (!row.origin().isOf(job)) {
-            giveUp(row, move.in(Phase.WAITING, "")); // It begins again if the update leaves the allocation in place.
+            giveUp(row, move.in(Phase.WAITING)); // It begins again if the update leaves the allocation in place.
         } else if (isLeaving(successor) || isDraining(successor)) {
-            giveUp(row, move.in(Phase.SKIPPED, "its successor has to leave node " + successor.nodeId()));
+            giveUp(row, move.in(Phase.SKIPPED, ReasonCode.SUCCESSOR_LEAVING.with(successor.nodeId())));
         } else if (isHealthy(successor) || row.isTerminal() || !isConnected(row) || isLeaving(row)) {
             stop(row, false);
-            put(row.id(), move.in(isHealthy(successor) ? Phase.DONE : Phase.STARTING, ""));
+            put(row.id(), move.in(isHealthy(successor) ? Phase.DONE : Phase.STARTING));
             evaluate();
         }
     }
@@ -116,9 +118,9 @@ public final class MoveProgress {
     /** The predecessor is gone. So a successor that fails is replaced at once, even if its job never reschedules. */
     private void settleStarting(Allocation row, StoredMove move) {
         Allocation successor = successorOf(row);
-        String fault = faultOf(successor);
+        CodedReason fault = faultOf(successor);
         if (successor != null && isHealthy(successor)) {
-            put(row.id(), move.in(Phase.DONE, ""));
+            put(row.id(), move.in(Phase.DONE));
         } else if (successor != null
                 && successor.status().desired() == Allocation.DesiredStatus.STOP
                 && !isLost(successor)) {
@@ -126,7 +128,7 @@ public final class MoveProgress {
                     row.id(),
                     move.in(
                             Phase.SKIPPED,
-                            "its successor was stopped: " + successor.status().causeText()));
+                            ReasonCode.SUCCESSOR_STOPPED.with(successor.status().codedReason())));
         } else if (fault != null) {
             put(row.id(), move.in(Phase.FAILED, fault));
             if (successor != null
@@ -139,19 +141,21 @@ public final class MoveProgress {
     }
 
     /** Why the successor will not become healthy; null if it may. */
-    private @Nullable String faultOf(@Nullable Allocation successor) {
+    private @Nullable CodedReason faultOf(@Nullable Allocation successor) {
         if (successor == null || isLost(successor) || !isConnected(successor)) {
-            return "its successor was lost with its node";
+            return ReasonCode.SUCCESSOR_LOST.reason();
         } else if (successor.status().desired() == Allocation.DesiredStatus.EVICT) {
-            return "its successor was evicted";
+            return ReasonCode.SUCCESSOR_EVICTED.reason();
         } else if (successor.status().client().isTerminal()) {
             String message = state.reportMessage(successor.id());
-            return "its successor has " + (successor.status().client() == ClientStatus.FAILED ? "failed" : "ended")
-                    + (message.isEmpty() ? "" : ": " + message);
+            boolean hasFailed = successor.status().client() == ClientStatus.FAILED;
+            return message.isEmpty()
+                    ? (hasFailed ? ReasonCode.SUCCESSOR_FAILED : ReasonCode.SUCCESSOR_ENDED).reason()
+                    : (hasFailed ? ReasonCode.SUCCESSOR_FAILED_WITH : ReasonCode.SUCCESSOR_ENDED_WITH).with(message);
         } else if (successor.isTerminal()) {
-            return "its successor was stopped: " + successor.status().causeText();
+            return ReasonCode.SUCCESSOR_STOPPED.with(successor.status().codedReason());
         }
-        return successor.status().health() == Health.UNHEALTHY ? "its successor is unhealthy" : null;
+        return successor.status().health() == Health.UNHEALTHY ? ReasonCode.SUCCESSOR_UNHEALTHY.reason() : null;
     }
 
     /** Nobody judges the health of work that runs to completion. */
@@ -187,7 +191,7 @@ public final class MoveProgress {
     }
 
     /** Ends a move whose successor is placed, and has not become healthy in time. */
-    void fail(AllocationId id, String reason) {
+    void fail(AllocationId id, CodedReason reason) {
         settle(id); // An operator may have declared it healthy.
         StoredMove move = MovesUnderWay.of(state, id);
         Allocation row = state.allocation(id);

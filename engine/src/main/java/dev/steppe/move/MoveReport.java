@@ -7,6 +7,8 @@ import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Move;
 import dev.steppe.model.placement.MoveStatus;
 import dev.steppe.model.placement.MoveStatus.State;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.move.StoredMove.Phase;
 import dev.steppe.reconcile.DisruptionBudget;
 import dev.steppe.state.StateReads;
@@ -56,8 +58,9 @@ public final class MoveReport {
         return switch (stored.phase()) {
             case UNTRACKED -> ofUntracked(move, row, stored);
             case WAITING -> ofWaiting(move, row, stored);
-            case PLACING_BESIDE, PLACING_INSTEAD, PAIRED, STARTING -> new MoveStatus(move, State.MOVING, "");
-            case DONE -> new MoveStatus(move, State.DONE, "");
+            case PLACING_BESIDE, PLACING_INSTEAD, PAIRED, STARTING ->
+                new MoveStatus(move, State.MOVING, ReasonCode.NONE.reason());
+            case DONE -> new MoveStatus(move, State.DONE, ReasonCode.NONE.reason());
             case FAILED -> new MoveStatus(move, State.FAILED, stored.reason());
             case SKIPPED -> new MoveStatus(move, State.SKIPPED, stored.reason());
         };
@@ -66,41 +69,45 @@ public final class MoveReport {
     private MoveStatus ofWaiting(Move move, Allocation row, StoredMove stored) {
         JobVersion job = state.job(row.slot().job());
         if (row.isTerminal()) {
-            return new MoveStatus(move, State.SKIPPED, StoredMove.ENDED);
+            return new MoveStatus(move, State.SKIPPED, ReasonCode.ALLOCATION_ENDED.reason());
         } else if (job == null) {
-            return new MoveStatus(move, State.WAITING, "its job is gone");
+            return new MoveStatus(move, State.WAITING, ReasonCode.JOB_GONE.reason());
         }
-        String reason = budgets.computeIfAbsent(
+        CodedReason reason = budgets.computeIfAbsent(
                         job.key(), key -> new DisruptionBudget(state, job, MovesUnderWay.ofJob(state, key)))
                 .refusalOfMove(row);
         if (reason == null
                 && stored.phase() == Phase.WAITING
-                && !stored.reason().isEmpty()) {
+                && !stored.reason().isNone()) {
             reason = stored.reason();
         }
         int arrivingCount = arrivingCounts.getOrDefault(stored.toNodeId(), 0);
         if (reason == null && arrivingCount >= StoredMove.PER_TARGET_MAX) {
-            reason = arrivingCount + " moves to node " + stored.toNodeId() + " are under way";
+            reason = ReasonCode.TARGET_BUSY.with(arrivingCount, stored.toNodeId());
         }
-        return new MoveStatus(move, State.WAITING, reason == null ? "earlier moves begin first" : reason);
+        return new MoveStatus(move, State.WAITING, reason == null ? ReasonCode.EARLIER_MOVES_FIRST.reason() : reason);
     }
 
     private MoveStatus ofUntracked(Move move, Allocation row, StoredMove stored) {
         boolean hasBegun = row.history().transition().migrate();
-        if (!stored.reason().isEmpty()) {
+        if (!stored.reason().isNone()) {
             return new MoveStatus(move, State.SKIPPED, stored.reason());
         } else if (!row.isTerminal()) {
-            return hasBegun ? new MoveStatus(move, State.MOVING, "") : ofWaiting(move, row, stored);
+            return hasBegun
+                    ? new MoveStatus(move, State.MOVING, ReasonCode.NONE.reason())
+                    : ofWaiting(move, row, stored);
         }
         AllocationId nextId = hasBegun ? row.history().next() : null;
         Allocation next = nextId == null ? null : state.allocation(nextId);
         if (next == null) {
-            return new MoveStatus(move, State.SKIPPED, StoredMove.ENDED);
+            return new MoveStatus(move, State.SKIPPED, ReasonCode.ALLOCATION_ENDED.reason());
         }
         boolean isStarting = !next.isTerminal() && next.status().client() == Allocation.ClientStatus.PENDING;
         return new MoveStatus(
                 move,
                 isStarting ? State.MOVING : State.DONE,
-                next.nodeId().equals(stored.toNodeId()) ? "" : "it went to node " + next.nodeId() + " instead");
+                next.nodeId().equals(stored.toNodeId())
+                        ? ReasonCode.NONE.reason()
+                        : ReasonCode.WENT_ELSEWHERE.with(next.nodeId()));
     }
 }

@@ -3,6 +3,8 @@ package dev.steppe.move;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.move.StoredMove.Phase;
 import dev.steppe.pipeline.JobGate;
 import dev.steppe.reconcile.DisruptionBudget;
@@ -18,26 +20,26 @@ public final class MoveRules {
      * Why the allocation cannot move to any node; null if it can. {@code isPaced}: within its group's {@code migrate}
      * limits.
      */
-    public static @Nullable String obstacle(StateReads state, Allocation row, boolean isPaced) {
+    public static @Nullable CodedReason obstacle(StateReads state, Allocation row, boolean isPaced) {
         boolean isMoving =
                 MovesUnderWay.of(state, row.id()) != null || MovesUnderWay.isIn(Phase.PAIRED, state, row.previous());
-        return isMoving && !row.isTerminal() ? "it is being moved" : obstacleOfJob(state, row, isPaced);
+        return isMoving && !row.isTerminal() ? ReasonCode.ALREADY_MOVING.reason() : obstacleOfJob(state, row, isPaced);
     }
 
     /** The same, whatever moves are under way. */
-    static @Nullable String obstacleOfJob(StateReads state, Allocation row, boolean isPaced) {
+    static @Nullable CodedReason obstacleOfJob(StateReads state, Allocation row, boolean isPaced) {
         JobVersion job = state.job(row.slot().job());
         if (row.isTerminal()
                 || job == null
                 || job.stopped()
                 || row.history().transition().migrate()) {
-            return "it has ended, or is about to";
+            return ReasonCode.ALLOCATION_ENDING.reason();
         } else if (job.spec().type().isOnEveryNode()) {
-            return "its job runs on every node";
+            return ReasonCode.ON_EVERY_NODE.reason();
         } else if (!row.origin().isOf(job) || row.origin().canary()) {
-            return "an update of its job is not finished";
+            return ReasonCode.UPDATE_UNFINISHED.reason();
         } else if (JobGate.of(state, job.key()).isClosed()) {
-            return "its job is held, and would start no successor";
+            return ReasonCode.JOB_HELD.reason();
         }
         boolean isPinned = job.spec().type() != JobType.SERVICE
                 || job.spec()
@@ -47,7 +49,7 @@ public final class MoveRules {
                                 .migrate()
                                 .maxParallel()
                         < 1;
-        return isPaced && isPinned ? "only services whose migrate limits allow it are rebalanced" : null;
+        return isPaced && isPinned ? ReasonCode.NOT_MIGRATABLE.reason() : null;
     }
 
     /** Whether the job can spare the movable allocation now, and no outage follows that the request does not allow. */

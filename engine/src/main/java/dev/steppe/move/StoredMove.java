@@ -5,37 +5,44 @@ import dev.steppe.keyvalue.KeyCodec;
 import dev.steppe.keyvalue.KeyValueTable;
 import dev.steppe.keyvalue.RowCodec;
 import dev.steppe.keyvalue.UnreadableRow;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Opaque;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.TaskStateKeys;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
+import dev.steppe.model.reason.ReleasedSpelling;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.VerifyView;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A move that was asked for, and how far it is ({@code engine/docs/internals/moves.md}).
  *
  * @param position in the order of all moves
- * @param reason why it waits for its target, was skipped or has failed; otherwise empty
+ * @param reason why it waits for its target, was skipped or has failed; otherwise none
  * @param holdsRoom whether the queue keeps other jobs from the room that it needs and frees
  */
-public record StoredMove(long position, String toNodeId, Terms terms, Phase phase, String reason, boolean holdsRoom) {
+public record StoredMove(
+        long position, String toNodeId, Terms terms, Phase phase, CodedReason reason, boolean holdsRoom) {
     /** The most moves of one request, which is one entry of the log. */
     public static final int MOVES_MAX = 10_000;
 
     /** So many moves are under way to one node at a time: a node that starts nothing is found out by few of them. */
     public static final int PER_TARGET_MAX = 3;
 
-    /** Why a move is skipped whose allocation no longer runs. */
-    public static final String ENDED = "the allocation has ended";
-
     /** By the allocation that moves, which owns the row. */
     public static final KeyValueTable<AllocationId, StoredMove> TABLE = new KeyValueTable<>(
             "move/",
             new KeyCodec<>(AllocationId::toString, StoredMove::idOf),
-            RowCodec.json(1, StoredMove::toFields, StoredMove::ofFields),
+            RowCodec.json(1, move -> move.toFields(true), StoredMove::ofFields),
             (state, id, row) -> state.allocation(id) == null);
+
+    private static final RowCodec<StoredMove> SPELLED =
+            RowCodec.json(1, move -> move.toFields(false), StoredMove::ofFields);
 
     /**
      * What the request allows.
@@ -93,19 +100,29 @@ public record StoredMove(long position, String toNodeId, Terms terms, Phase phas
     }
 
     /** A move as a region below apply level 4 stores it. */
-    public static StoredMove untracked(long position, String toNodeId, String skipReason) {
+    public static StoredMove untracked(long position, String toNodeId, CodedReason skipReason) {
         return new StoredMove(position, toNodeId, Terms.EARLIER, Phase.UNTRACKED, skipReason, false);
     }
 
-    private JsonFields toFields() {
+    /** The row for a state of this apply level. */
+    Opaque encodeAt(int level) {
+        RowCodec<StoredMove> codec = ApplyRule.REASONS_ARE_CODES.holdsAt(level) ? TABLE.values() : SPELLED;
+        return codec.encode(new StoredMove(position, toNodeId, terms, phase, reason.at(level), holdsRoom));
+    }
+
+    private JsonFields toFields(boolean hasCodes) {
         JsonFields fields = new JsonFields().put("Position", position).put("To", toNodeId);
         if (phase == Phase.UNTRACKED) {
-            return fields.put("Skipped", reason);
+            return fields.put("Skipped", ReleasedSpelling.MOVE.spell(reason));
         }
         JobKey roomFor = terms.roomFor();
-        return fields.put("Phase", phase.name())
-                .put("Reason", reason)
-                .put("HoldsRoom", holdsRoom)
+        fields.put("Phase", phase.name());
+        if (hasCodes) {
+            fields.putUnlessEmpty("CodedReason", reason.isNone() ? List.of() : reason.words());
+        } else {
+            fields.put("Reason", ReleasedSpelling.MOVE.spell(reason));
+        }
+        return fields.put("HoldsRoom", holdsRoom)
                 .put("AllowsOutage", terms.allowsOutage())
                 .put("Forced", terms.isForced())
                 .put("RoomFor", roomFor == null ? "" : KeyCodec.ofJob(roomFor));
@@ -113,14 +130,16 @@ public record StoredMove(long position, String toNodeId, Terms terms, Phase phas
 
     private static StoredMove ofFields(JsonFields fields) {
         if (fields.text("Phase").isEmpty()) {
-            return untracked(fields.number("Position"), fields.text("To"), fields.text("Skipped"));
+            return untracked(
+                    fields.number("Position"), fields.text("To"), ReleasedSpelling.MOVE.parse(fields.text("Skipped")));
         }
+        List<String> words = fields.texts("CodedReason");
         return new StoredMove(
                 fields.number("Position"),
                 fields.text("To"),
                 new Terms(fields.flag("AllowsOutage"), fields.flag("Forced"), KeyCodec.jobOf(fields.text("RoomFor"))),
                 Phase.valueOf(fields.text("Phase")),
-                fields.text("Reason"),
+                words.isEmpty() ? ReleasedSpelling.MOVE.parse(fields.text("Reason")) : CodedReason.ofWords(words),
                 fields.flag("HoldsRoom"));
     }
 
@@ -141,7 +160,7 @@ public record StoredMove(long position, String toNodeId, Terms terms, Phase phas
     /** The same if it is {@linkplain Phase#UNTRACKED untracked}, and was not skipped. */
     public static @Nullable StoredMove untrackedOf(VerifyView state, AllocationId id) {
         StoredMove move = of(state, id);
-        return move != null && move.phase == Phase.UNTRACKED && move.reason.isEmpty() ? move : null;
+        return move != null && move.phase == Phase.UNTRACKED && move.reason.isNone() ? move : null;
     }
 
     /** The index of the entry that has stored it. */
@@ -153,14 +172,25 @@ public record StoredMove(long position, String toNodeId, Terms terms, Phase phas
     public boolean isWaiting(@Nullable AllocationCursor row) {
         return phase == Phase.WAITING
                 || (phase == Phase.UNTRACKED
-                        && reason.isEmpty()
+                        && reason.isNone()
                         && row != null
                         && !row.isTerminal()
                         && !row.transition().migrate());
     }
 
+    /** Whether a state of this level would store the same reason for {@code other}. */
+    public boolean hasReason(CodedReason other, int level) {
+        CodedReason stored = other.at(level);
+        return reason.equals(stored) || reason.equals(ReleasedSpelling.MOVE.parse(ReleasedSpelling.MOVE.spell(stored)));
+    }
+
+    /** The same move in another phase, without a reason. */
+    public StoredMove in(Phase newPhase) {
+        return in(newPhase, ReasonCode.NONE.reason());
+    }
+
     /** The same move in another phase. One that is over holds no room, unless it has made room for a job. */
-    public StoredMove in(Phase newPhase, String newReason) {
+    public StoredMove in(Phase newPhase, CodedReason newReason) {
         boolean mayHold = !newPhase.isOver() || (newPhase == Phase.DONE && terms.roomFor() != null);
         return new StoredMove(position, toNodeId, terms, newPhase, newReason, holdsRoom && mayHold);
     }

@@ -28,7 +28,7 @@ public final class UntrackedMoves {
         }
         Allocation row = Objects.requireNonNull(state.allocation(change.id()));
         if (step == ChangeMoves.Step.SKIP) {
-            MoveCommands.put(entry, row.id(), StoredMove.untracked(move.position(), move.toNodeId(), change.text()));
+            MoveCommands.put(entry, row.id(), StoredMove.untracked(move.position(), move.toNodeId(), change.reason()));
         } else if (step == ChangeMoves.Step.BEGIN
                 && move.toNodeId().equals(change.toNodeId())
                 && canSpare(state, row)) {

@@ -206,7 +206,8 @@ public final class RunningWork {
         if (offer instanceof NodeOffer.Missing missing) {
             throw RefusedArgument.of(
                     RefusalCode.NOT_ADOPTABLE,
-                    running.slot().name() + " " + Adoption.misfit(running.nodeId(), missing.what()));
+                    running.slot().name() + " "
+                            + Adoption.misfit(running.nodeId(), missing.what().text()));
         }
         Held held = ((NodeOffer.Given) offer).held();
         occupancyOf(node).take(held);

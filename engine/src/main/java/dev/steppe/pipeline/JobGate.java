@@ -15,6 +15,8 @@ import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.placement.DependencyStatus;
 import dev.steppe.model.placement.DependencyStatus.Awaited;
 import dev.steppe.model.placement.Progress.Outcome;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.pipeline.DependencyRows.Link;
 import dev.steppe.state.StateReads;
 import dev.steppe.state.VerifyView;
@@ -252,15 +254,16 @@ public record JobGate(
                 failed);
     }
 
-    /** This gate of {@code job} for people; each reason completes "the job waits for". */
-    public List<String> reasons(StateReads state, JobKey job) {
-        List<String> reasons = new ArrayList<>(isHeld ? List.of("its release") : List.of());
+    /** What this gate of {@code job} awaits; the text of each reason completes "the job waits for". */
+    public List<CodedReason> reasons(StateReads state, JobKey job) {
+        List<CodedReason> reasons = new ArrayList<>(isHeld ? List.of(ReasonCode.GATE_RELEASE.reason()) : List.of());
         for (Awaited each : first(state, job, NAMED_MAX)) {
-            reasons.add((each.kind() == Dependency.SUCCESS ? "the success of job " : "the end of job ") + each.jobId());
+            reasons.add((each.kind() == Dependency.SUCCESS ? ReasonCode.GATE_SUCCESS : ReasonCode.GATE_END)
+                    .with(each.jobId()));
         }
         int moreCount = awaitedCount() - NAMED_MAX;
         if (moreCount > 0) {
-            reasons.add(moreCount + " more");
+            reasons.add(ReasonCode.GATE_MORE.with(moreCount));
         }
         return reasons;
     }

@@ -5,9 +5,9 @@ import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
-import dev.steppe.model.placement.QuotaShortage;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.model.quota.QuotaBudget;
+import dev.steppe.model.reason.CodedReason;
 import dev.steppe.rank.AccountScope;
 import dev.steppe.rank.Charge;
 import dev.steppe.state.StateView;
@@ -52,7 +52,7 @@ final class AccountBudget {
      * @param excess by how much the allocation is too large; null if less CPU, memory and amounts would not help
      */
     record Shortage(
-            @Nullable QuotaShortage quota,
+            @Nullable CodedReason quota,
             List<String> limits,
             boolean isClaimed,
             @Nullable Charge excess) {}

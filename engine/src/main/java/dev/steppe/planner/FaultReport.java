@@ -5,12 +5,14 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.Waiting;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.planner.EvaluationRun.Step;
 import dev.steppe.rank.ScorerException;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +20,9 @@ import org.jspecify.annotations.Nullable;
  * the log.
  */
 final class FaultReport {
-    private static final int REASON_MAX_CHARS = 500;
+    private static final int MESSAGE_MAX_CHARS = 500;
+    /** Leaves room for the words before the exception. */
+    private static final int EXCEPTION_MAX_CHARS = 485;
 
     private FaultReport() {}
 
@@ -27,16 +31,23 @@ final class FaultReport {
      * wants no allocations, so that there is nothing to report.
      */
     static Step.@Nullable Conclude of(Evaluation evaluation, StateView view, Throwable cause) {
-        String said = cause instanceof ScorerException ? String.valueOf(cause.getMessage()) : "planning threw " + cause;
-        return of(evaluation, view.job(evaluation.job()), view, said);
+        CodedReason reason = cause instanceof ScorerException
+                ? ReasonCode.TEXT.with(cut(cause.getMessage(), MESSAGE_MAX_CHARS))
+                : ReasonCode.PLANNING_THREW.with(cut(cause, EXCEPTION_MAX_CHARS));
+        return of(evaluation, view.job(evaluation.job()), view, reason);
+    }
+
+    private static String cut(@Nullable Object value, int maxChars) {
+        String text = String.valueOf(value);
+        return text.substring(0, Math.min(maxChars, text.length()));
     }
 
     /** The plan can neither be written to the log nor be split: each group fails with this reason. */
     static PlanAttempt tooLong(
             Evaluation evaluation, @Nullable JobVersion job, StateView view, long sizeBytes, long bytesMax) {
         boolean allAtOnce = job != null && job.spec().allAtOnce();
-        String reason = "the plan may take " + sizeBytes + " bytes of the log, and an entry has room for " + bytesMax
-                + (allAtOnce ? "; ask for fewer allocations, or leave out AllAtOnce" : "");
+        CodedReason reason =
+                (allAtOnce ? ReasonCode.GANG_PLAN_TOO_LONG : ReasonCode.PLAN_TOO_LONG).with(sizeBytes, bytesMax);
         Step.Conclude end = of(evaluation, job, view, reason);
         return end == null
                 ? PlanAttempt.nothing(view.index())
@@ -44,11 +55,11 @@ final class FaultReport {
     }
 
     private static Step.@Nullable Conclude of(
-            Evaluation evaluation, @Nullable JobVersion job, StateView view, String said) {
+            Evaluation evaluation, @Nullable JobVersion job, StateView view, CodedReason reason) {
         if (job == null || job.stopped()) {
             return null;
         }
-        String reason = said.substring(0, Math.min(REASON_MAX_CHARS, said.length()));
+
         List<GroupFailure> failures = new ArrayList<>();
         job.spec().groups().forEach(group -> failures.add(failure(job, group, view, reason)));
         boolean isBlocked = evaluation.status() == Evaluation.Status.BLOCKED;
@@ -59,7 +70,7 @@ final class FaultReport {
                 isBlocked ? Waiting.NONE : Waiting.FOR_CALM);
     }
 
-    private static GroupFailure failure(JobVersion job, TaskGroup group, StateView view, String reason) {
+    private static GroupFailure failure(JobVersion job, TaskGroup group, StateView view, CodedReason reason) {
         int readyCount = 0;
         for (int ordinal = 0; ordinal < view.nodes().nodeCount(); ordinal++) {
             readyCount += view.nodeAt(ordinal).isReady() ? 1 : 0;
@@ -68,15 +79,12 @@ final class FaultReport {
                 job.key(),
                 allocation -> !allocation.isTerminal() && allocation.group().equals(group.name()));
         int wantedCount = job.spec().type().isOnEveryNode() ? readyCount : group.count();
-        TreeMap<String, Integer> reasons = new TreeMap<>();
-        reasons.put(reason, readyCount);
-        return new GroupFailure(
+        return GroupFailure.of(
                 group.name(),
                 Math.max(0, wantedCount - liveCount),
                 readyCount,
-                readyCount,
-                0,
-                reasons,
-                new TreeMap<>());
+                Map.of(reason, readyCount),
+                Map.of(),
+                GroupFailure.Detail.NONE);
     }
 }

@@ -8,9 +8,10 @@ import dev.steppe.feasible.FleetFeasibility;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.NodeRow;
-import dev.steppe.model.placement.DeviceShortage;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.Restriction.Claim;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.rank.PlacementSearch;
 import dev.steppe.rank.Shortages;
 import dev.steppe.rank.Wish;
@@ -20,12 +21,11 @@ import dev.steppe.state.proposal.ProposedState;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The verdict of every ready node on one more allocation of a group, with the reasons shown to operators; see
@@ -68,7 +68,7 @@ final class FleetVerdicts {
             for (int i = 0; terms.claims() != null && i < refusals.admitted().length; i++) {
                 Claim claim = shortages.hasCapacity(i) ? terms.claimOn(refusals.admitted()[i]) : null;
                 if (claim != null) {
-                    shortages.set(i, claim.reason());
+                    shortages.set(i, claim.code().reason());
                     verdicts.claimed.set(i);
                 }
             }
@@ -103,21 +103,21 @@ final class FleetVerdicts {
             Resources requested = search.requestedOn(request, ordinal);
             Resources free = search.free(ordinal);
             if (admittedCount == admitted.length || admitted[admittedCount] != ordinal) {
-                String first = firstReason(ordinal);
+                CodedReason first = firstReason(ordinal);
                 List<String> all = all(first, groupContext.feasibility().reasons(ordinal));
-                verdicts.add(new NodeVerdict(id, NodeVerdict.Kind.FILTERED, first, all, requested, free));
+                verdicts.add(new NodeVerdict(id, NodeVerdict.Kind.FILTERED, first.text(), all, requested, free));
                 continue;
             }
             boolean isClaimed = claimed.get(admittedCount);
-            String shortage = shortages.at(admittedCount++);
+            CodedReason shortage = shortages.at(admittedCount++);
             verdicts.add(
                     shortage == null
                             ? new NodeVerdict(id, NodeVerdict.Kind.FITS, null, List.of(), requested, free)
                             : new NodeVerdict(
                                     id,
                                     NodeVerdict.Kind.EXHAUSTED,
-                                    DeviceShortage.reword(shortage),
-                                    all(DeviceShortage.reword(shortage), shortAmounts(need, ordinal)),
+                                    shortage.text(),
+                                    all(shortage, shortAmounts(need, ordinal)),
                                     requested,
                                     free,
                                     isClaimed));
@@ -126,55 +126,56 @@ final class FleetVerdicts {
     }
 
     /** Empty if a check of an embedder now accepts the node that the survey refused. */
-    private String firstReason(int ordinal) {
-        String further = filteredNodes.furtherReason(ordinal);
+    private CodedReason firstReason(int ordinal) {
+        CodedReason further = filteredNodes.furtherReason(ordinal);
         return further != null
                 ? further
-                : Objects.requireNonNullElse(groupContext.feasibility().reason(ordinal), "");
+                : Objects.requireNonNullElse(groupContext.feasibility().reason(ordinal), ReasonCode.NONE.reason());
     }
 
     /** The plan has changed since the first reason was found, so {@code others} may lack it. */
-    private static List<String> all(String first, List<String> others) {
-        Set<String> all = new LinkedHashSet<>();
-        all.add(first);
-        all.addAll(others);
-        return List.copyOf(all);
+    private static List<String> all(CodedReason first, List<CodedReason> others) {
+        return Stream.concat(Stream.of(first), others.stream())
+                .map(CodedReason::text)
+                .distinct()
+                .toList();
     }
 
-    private List<String> shortAmounts(NodeAmounts need, int ordinal) {
+    private List<CodedReason> shortAmounts(NodeAmounts need, int ordinal) {
         Resources excess = search.excess(request, ordinal);
-        List<String> names = new ArrayList<>();
+        List<CodedReason> lacks = new ArrayList<>();
         for (Dimension dimension : Dimension.values()) {
             if (dimension.of(excess) > 0) {
-                names.add(dimension.text());
+                lacks.add(dimension.shortage());
             }
         }
         if (need.coreCount() > 0 || need.deviceThousandths() > 0) {
             NodeAmounts free = NodeAmounts.partsOf(view.nodeAt(ordinal).node(), proposal.heldOn(ordinal));
             if (need.deviceThousandths() > free.deviceThousandths()) {
-                names.add(DeviceShortage.reword(GroupRequest.NO_DEVICES));
+                lacks.add(ReasonCode.DEVICES_IN_USE.reason());
             }
             if (need.coreCount() > free.coreCount()) {
-                names.add(GroupRequest.CORES);
+                lacks.add(GroupRequest.CORES);
             }
         }
         NamedAmounts named = GroupAmounts.ofNode(groupContext.group(), view.level());
         if (!named.isEmpty()) {
-            names.addAll(named.beyond(proposal.freeAmounts(ordinal)).toMap().keySet());
+            named.beyond(proposal.freeAmounts(ordinal))
+                    .toMap()
+                    .keySet()
+                    .forEach(name -> lacks.add(ReasonCode.RESOURCE.with(name)));
         }
-        return names;
+        return lacks;
     }
 
     /** The verdicts as counts, for {@code unplacedCount} allocations; {@code budgets} are the reasons beyond nodes. */
-    GroupFailure failure(int unplacedCount, List<String> budgets) {
-        SortedMap<String, Integer> exhaustedBy = new TreeMap<>(shortages.counts());
+    GroupFailure failure(int unplacedCount, List<CodedReason> budgets) {
+        SortedMap<CodedReason, Integer> exhaustedBy = new TreeMap<>(shortages.counts());
         budgets.forEach(reason -> exhaustedBy.put(reason, 0));
-        return new GroupFailure(
+        return GroupFailure.of(
                 groupContext.group().name(),
                 unplacedCount,
                 fleet.candidateCount(),
-                filteredNodes.count(),
-                exhaustedBy.values().stream().mapToInt(count -> count).sum(),
                 filteredNodes.byReason(),
                 exhaustedBy,
                 new GroupFailure.Detail(

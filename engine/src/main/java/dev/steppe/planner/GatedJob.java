@@ -7,11 +7,14 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Waiting;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.pipeline.JobGate;
 import dev.steppe.reconcile.ReconcileResult;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -62,17 +65,18 @@ public final class GatedJob {
     }
 
     /** Adds the placements that are put off to the attempt for {@link #withoutStarts}. */
-    static PlanAttempt waiting(PlanAttempt rest, ReconcileResult wanted, List<String> awaited, Evaluation evaluation) {
+    static PlanAttempt waiting(
+            PlanAttempt rest, ReconcileResult wanted, List<CodedReason> awaited, Evaluation evaluation) {
         if (wanted.placements().isEmpty()) {
             return rest;
         }
         SortedMap<String, Integer> counts = new TreeMap<>();
         wanted.placements().forEach(placement -> counts.merge(placement.group(), placement.count(), Integer::sum));
-        SortedMap<String, Integer> reasons = new TreeMap<>();
-        awaited.forEach(reason -> reasons.put("waits for " + reason, 0));
+        SortedMap<CodedReason, Integer> reasons = new TreeMap<>();
+        awaited.forEach(reason -> reasons.put(ReasonCode.GATED.with(reason), 0));
         List<GroupFailure> failures = new ArrayList<>();
-        counts.forEach(
-                (group, count) -> failures.add(new GroupFailure(group, count, 0, 0, 0, new TreeMap<>(), reasons)));
+        counts.forEach((group, count) ->
+                failures.add(GroupFailure.of(group, count, 0, Map.of(), reasons, GroupFailure.Detail.NONE)));
         Waiting waiting = BlockedReasons.waiting(BLOCKAGE, "", evaluation);
         Evaluation.Status end = waiting.trigger() == null ? Evaluation.Status.BLOCKED : Evaluation.Status.COMPLETE;
         return new PlanAttempt(

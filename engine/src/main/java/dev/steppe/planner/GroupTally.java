@@ -1,8 +1,8 @@
 package dev.steppe.planner;
 
-import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.placement.GroupFailure;
-import dev.steppe.model.placement.Restriction;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -38,15 +38,15 @@ final class GroupTally {
         return failure == null ? null : failure.verdicts().failure(Math.max(unplacedCount, expectedCount), reasons());
     }
 
-    private List<String> reasons() {
-        List<String> reasons = new ArrayList<>();
+    private List<CodedReason> reasons() {
+        List<CodedReason> reasons = new ArrayList<>();
         if (shortage != null) {
             if (shortage.quota() != null) {
-                reasons.add(shortage.quota().reason());
+                reasons.add(shortage.quota());
             }
-            shortage.limits().forEach(name -> reasons.add(RegionLimits.reasonOf(name)));
+            shortage.limits().forEach(name -> reasons.add(ReasonCode.LIMIT.with(name)));
             if (shortage.isClaimed()) {
-                reasons.add(Restriction.Claim.ACCOUNT.reason());
+                reasons.add(ReasonCode.ACCOUNT_CLAIMED.reason());
             }
         }
         return reasons;

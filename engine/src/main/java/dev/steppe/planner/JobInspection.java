@@ -14,9 +14,9 @@ import dev.steppe.model.placement.Blockage;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.placement.JobState;
-import dev.steppe.model.placement.JobState.Reason;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Waiting;
+import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.pipeline.BatchRun;
 import dev.steppe.pipeline.JobGate;
 import dev.steppe.reconcile.ReconcileResult;
@@ -71,10 +71,10 @@ public final class JobInspection {
     private JobState state(PluginChecks checks) {
         JobWaits waits = new JobWaits(view, job);
         if (hasDueEvaluation) {
-            return view.config().pausesPlanning() ? waits.only(Reason.PLANNING_PAUSED, 0) : JobState.PLANNING;
+            return view.config().pausesPlanning() ? waits.only(ReasonCode.PLANNING_PAUSED, 0) : JobState.PLANNING;
         }
         if (retry != null) {
-            return waits.only(Reason.PLANNING_RETRY, retry.waitUntilMs());
+            return waits.only(ReasonCode.AWAITS_PLANNING_RETRY, retry.waitUntilMs());
         }
         if (isNeverEvaluated() || isNewlyPlaced()) {
             return waits.state(List.of(), null);
@@ -85,15 +85,16 @@ public final class JobInspection {
         } catch (InvariantBroken e) {
             throw e;
         } catch (RuntimeException | LinkageError | AssertionError | StackOverflowError e) {
-            return waits.only(Reason.PLANNING_RETRY, 0); // A check of the embedder threw, as it does in a planner.
+            return waits.only(
+                    ReasonCode.AWAITS_PLANNING_RETRY, 0); // A check of the embedder threw, as it does in a planner.
         }
         if (blocked != null || wanted.isEmpty() || JobGate.of(view, job.key()).isClosed()) {
             return waits.state(wanted.placements(), blocked);
         }
         if (!isSwept() && view.activeDeployment(job) == null) {
-            return waits.only(Reason.EVALUATION, 0);
+            return waits.only(ReasonCode.AWAITS_EVALUATION, 0);
         }
-        return view.config().pausesPlanning() ? waits.only(Reason.PLANNING_PAUSED, 0) : JobState.PLANNING;
+        return view.config().pausesPlanning() ? waits.only(ReasonCode.PLANNING_PAUSED, 0) : JobState.PLANNING;
     }
 
     /**

@@ -13,9 +13,9 @@ import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.JobState;
-import dev.steppe.model.placement.JobState.Reason;
 import dev.steppe.model.placement.JobState.Wait;
 import dev.steppe.model.placement.Restriction.Claim;
+import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutMembership;
@@ -27,7 +27,6 @@ import dev.steppe.reconcile.Losses;
 import dev.steppe.reconcile.ReconcileResult.Placement;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,14 +42,13 @@ import org.jspecify.annotations.Nullable;
 final class JobWaits {
     private final StateView view;
     private final JobVersion job;
-    private final SortedMap<Key, Wait> waits =
-            new TreeMap<>(Comparator.comparing(Key::reason).thenComparing(Key::group));
+    /** Each key is the first wait of its reason and group. */
+    private final SortedMap<Wait, Wait> waits = new TreeMap<>(Wait.ORDER);
+
     /** The latest deployment of the current version. */
     private @Nullable Deployment current;
 
     private @Nullable StartOrder startOrder; // created on demand
-
-    private record Key(Reason reason, String group) {}
 
     /** {@code nodeId} is empty unless the job runs on every node. */
     private record Name(String group, int ordinal, String nodeId) {}
@@ -61,7 +59,7 @@ final class JobWaits {
     }
 
     /** The whole job waits for this alone, until log time {@code untilMs}; 0 = no time. */
-    JobState only(Reason reason, long untilMs) {
+    JobState only(ReasonCode reason, long untilMs) {
         add(reason, "", 0, untilMs);
         return JobState.waitingFor(List.copyOf(waits.values()));
     }
@@ -70,15 +68,15 @@ final class JobWaits {
     JobState state(List<Placement> wanted, @Nullable Evaluation blocked) {
         view.deploymentsOfJob(job.key()).forEach(this::addDeployment);
         if (current != null && current.status() == DeploymentStatus.FAILED) {
-            add(Reason.DEPLOYMENT_FAILED, "", 0, 0);
+            add(ReasonCode.DEPLOYMENT_FAILED, "", 0, 0);
         }
         Map<Name, Allocation> vacant = addAllocations();
         JobGate gate = job.stopped() ? JobGate.OPEN : JobGate.of(view, job.key());
         if (gate.isHeld()) {
-            add(Reason.RELEASE, "", 0, 0);
+            add(ReasonCode.AWAITS_RELEASE, "", 0, 0);
         }
         if (gate.awaitsJobs()) {
-            add(Reason.DEPENDENCIES, "", 0, 0);
+            add(ReasonCode.AWAITS_DEPENDENCIES, "", 0, 0);
         }
         for (Placement placement : wanted) {
             if (!gate.isClosed()) {
@@ -103,29 +101,29 @@ final class JobWaits {
     private void addKeptTimeLimits() {
         for (AllocationCursor row = view.cursorOfJob(job.key()); row.nextLive(row.position() + 1); ) {
             if (TimeExtensions.endMs(row, job, view) > TimeExtensions.endMs(row, view)) {
-                add(Reason.TIME_LIMIT, row.group(), 1, 0);
+                add(ReasonCode.AWAITS_TIME_LIMIT, row.group(), 1, 0);
             }
         }
     }
 
-    private Reason reasonOf(Placement wanted, @Nullable Evaluation blocked) {
+    private ReasonCode reasonOf(Placement wanted, @Nullable Evaluation blocked) {
         NamedAmounts need = wanted.version()
                 .spec()
                 .group(wanted.group())
                 .map(TaskGroup::limits)
                 .orElse(NamedAmounts.NONE);
         if (RegionLimits.shortage(need.times(job.spec().isGang() ? wanted.count() : 1), view) != null) {
-            return Reason.LIMIT;
+            return ReasonCode.AWAITS_LIMIT;
         }
         for (GroupFailure failure : blocked == null ? List.<GroupFailure>of() : blocked.failures()) {
             if (failure.group().equals(wanted.group()) && failure.quotaShortage() != null) {
-                return Reason.QUOTA;
+                return ReasonCode.AWAITS_QUOTA;
             } else if (failure.group().equals(wanted.group())
                     && failure.restrictions().contains(Claim.ACCOUNT)) {
-                return Reason.LIMIT;
+                return ReasonCode.AWAITS_LIMIT;
             }
         }
-        return Reason.CAPACITY;
+        return ReasonCode.AWAITS_CAPACITY;
     }
 
     private void addDeployment(Deployment deployment) {
@@ -137,12 +135,16 @@ final class JobWaits {
             return;
         }
         if (deployment.status() == DeploymentStatus.PAUSED || deployment.isHeld()) {
-            add(Reason.RESUMPTION, "", 0, 0);
+            add(ReasonCode.AWAITS_RESUMPTION, "", 0, 0);
         } else if (deployment.status() != DeploymentStatus.RUNNING) {
-            add(Reason.OTHER_REGIONS, "", 0, 0);
+            add(ReasonCode.AWAITS_OTHER_REGIONS, "", 0, 0);
         } else if (membership != null && deployment.isBaking()) {
             boolean isUnapproved = membership.stallByMs() == RolloutMembership.UNAPPROVED_MS;
-            add(isUnapproved ? Reason.PROMOTION : Reason.HEALTH, "", 0, isUnapproved ? 0 : membership.stallByMs());
+            add(
+                    isUnapproved ? ReasonCode.AWAITS_PROMOTION : ReasonCode.AWAITS_HEALTH,
+                    "",
+                    0,
+                    isUnapproved ? 0 : membership.stallByMs());
         } else {
             deployment.groups().forEach(this::addProgress);
         }
@@ -156,9 +158,9 @@ final class JobWaits {
                     - (int) canaries.placed().stream().filter(this::isHealthy).count();
         }
         if (lackingCount > 0) {
-            add(Reason.HEALTH, group.group(), lackingCount, group.requireProgressByMs());
+            add(ReasonCode.AWAITS_HEALTH, group.group(), lackingCount, group.requireProgressByMs());
         } else if (canaries.isWaiting()) {
-            add(Reason.PROMOTION, group.group(), canaries.desiredCount(), 0);
+            add(ReasonCode.AWAITS_PROMOTION, group.group(), canaries.desiredCount(), 0);
         }
     }
 
@@ -173,12 +175,12 @@ final class JobWaits {
         for (AllocationCursor row = view.cursorOfJob(job.key()); row.next(); ) {
             ClientStatus client = row.status().client();
             if (row.isShuttingDown()) {
-                add(Reason.CLIENT_STOP, row.group(), 1, 0);
+                add(ReasonCode.AWAITS_CLIENT_STOP, row.group(), 1, 0);
             } else if (client == ClientStatus.UNKNOWN && !row.isServerTerminal()) {
                 Evaluation followUp = followUpOf(row.record());
-                add(Reason.RECONNECTION, row.group(), 1, followUp == null ? 0 : followUp.waitUntilMs());
+                add(ReasonCode.AWAITS_RECONNECTION, row.group(), 1, followUp == null ? 0 : followUp.waitUntilMs());
             } else if (client == ClientStatus.PENDING && awaitsOtherJob(row)) {
-                add(Reason.START_ORDER, row.group(), 1, 0);
+                add(ReasonCode.AWAITS_START_ORDER, row.group(), 1, 0);
             }
             if (MovesUnderWay.isSpare(view, row)
                     || (!vacant.isEmpty() && DisconnectTimeouts.hasOutlasted(vacant.get(nameOf(row)), row))) {
@@ -217,21 +219,21 @@ final class JobWaits {
                 && followUp.trigger() == Evaluation.Trigger.ALLOC_RESCHEDULE
                 && last.history().transition().migrate();
         if (Losses.isGivenUp(job, last)) {
-            add(Reason.LOST_TOO_OFTEN, group.name(), 1, 0);
+            add(ReasonCode.LOST_TOO_OFTEN, group.name(), 1, 0);
         } else if (followUp != null
                 && followUp.trigger() == Evaluation.Trigger.ALLOC_FAILURE
                 && last.isServerTerminal()) {
-            add(Reason.CLIENT_STOP, group.name(), 1, followUp.waitUntilMs());
+            add(ReasonCode.AWAITS_CLIENT_STOP, group.name(), 1, followUp.waitUntilMs());
         } else if (isBatch && EndedAllocations.isDrained(job, Objects.requireNonNull(view.cursorAt(last.id())))) {
-            add(Reason.DRAINED, group.name(), 1, 0);
+            add(ReasonCode.WORK_DRAINED, group.name(), 1, 0);
         } else if (isStoppedOnItsNode(last)) {
-            add(Reason.STOPPED, group.name(), 1, 0);
+            add(ReasonCode.WORK_STOPPED, group.name(), 1, 0);
         } else if ((last.isServerTerminal() && !isDelayed) || !isWantedOn(last.nodeId())) {
             return;
         } else if (followUp != null && followUp.trigger() != Evaluation.Trigger.MAX_DISCONNECT_TIMEOUT) {
-            add(Reason.RESCHEDULE_DELAY, group.name(), 1, followUp.waitUntilMs());
+            add(ReasonCode.AWAITS_RESCHEDULE_DELAY, group.name(), 1, followUp.waitUntilMs());
         } else if (!isLeftToDeployment(last) && !isSurplus(last)) {
-            add(Reason.ATTEMPTS_USED_UP, group.name(), 1, 0);
+            add(ReasonCode.ATTEMPTS_USED_UP, group.name(), 1, 0);
         }
     }
 
@@ -271,10 +273,10 @@ final class JobWaits {
     }
 
     /** {@code untilMs} is log time; 0 = none. */
-    private void add(Reason reason, String group, int count, long untilMs) {
+    private void add(ReasonCode reason, String group, int count, long untilMs) {
         long wallMs = untilMs == 0 ? 0 : view.timeline().wallMs(untilMs, view.index());
-        waits.merge(
-                new Key(reason, group), Wait.of(reason).withGroup(group, count).withUntilMs(wallMs), JobWaits::sum);
+        Wait wait = Wait.ofCoded(reason.reason()).withGroup(group, count).withUntilMs(wallMs);
+        waits.merge(wait, wait, JobWaits::sum);
     }
 
     private static Wait sum(Wait left, Wait right) {

@@ -5,6 +5,9 @@ import dev.steppe.model.placement.Blockage;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.Restriction.Claim;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
+import dev.steppe.model.reason.ReleasedSpelling;
 import dev.steppe.state.StateView;
 import java.util.List;
 import java.util.Objects;
@@ -14,8 +17,8 @@ import java.util.stream.Stream;
 
 /** How an evaluation records that {@link TimeExtensions} has held updates back. Stateless. */
 public final class KeptTimeLimits {
-    /** The key among the missing resources of a blockage, and among the reasons of a failure. */
-    private static final String KEY = Claim.TIME_LIMIT.reason();
+    /** The key among the missing resources of a blockage. */
+    private static final String KEY = ReleasedSpelling.MISSING.spell(ReasonCode.TIME_LIMIT_KEPT.reason());
 
     private KeptTimeLimits() {}
 
@@ -56,15 +59,13 @@ public final class KeptTimeLimits {
     }
 
     private static GroupFailure noted(GroupFailure failure) {
-        SortedMap<String, Integer> reasons = new TreeMap<>(failure.exhaustedBy());
-        reasons.put(KEY, 0);
-        return new GroupFailure(
+        SortedMap<CodedReason, Integer> reasons = failure.exhaustedReasons();
+        reasons.put(ReasonCode.TIME_LIMIT_KEPT.reason(), 0);
+        return GroupFailure.of(
                 failure.group(),
                 failure.unplacedCount(),
                 failure.nodesEvaluated(),
-                failure.nodesFiltered(),
-                failure.nodesExhausted(),
-                failure.filteredBy(),
+                failure.filteredReasons(),
                 reasons,
                 failure.detail());
     }

@@ -14,6 +14,8 @@ import dev.steppe.model.job.Topology;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.History;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.rank.NodeFilter;
 import dev.steppe.rank.PlacementChoice;
 import dev.steppe.rank.PlacementSearch;
@@ -92,13 +94,14 @@ public final class PlacementTrial {
     }
 
     /** The first rule that the work would break on the node, whatever is free there; null if there is none. */
-    public @Nullable String violation(Work work, int node) {
+    public @Nullable CodedReason violation(Work work, int node) {
         return use(work).feasibility().reason(node);
     }
 
     /** Why the work cannot be placed on the node; null if it can. */
-    public @Nullable String refusal(Work work, int node) {
-        String reason = proposal.view().nodeAt(node).isReady() ? violation(work, node) : "it takes no allocations";
+    public @Nullable CodedReason refusal(Work work, int node) {
+        CodedReason reason =
+                proposal.view().nodeAt(node).isReady() ? violation(work, node) : ReasonCode.TARGET_NOT_READY.reason();
         return reason != null ? reason : search.shortage(wishOn(node, work), node);
     }
 

@@ -13,8 +13,8 @@ import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Held;
-import dev.steppe.model.placement.QuotaShortage;
 import dev.steppe.model.placement.Usage;
+import dev.steppe.model.reason.CodedReason;
 import dev.steppe.rank.Charge;
 import dev.steppe.rank.PlacementSearch;
 import dev.steppe.rank.Wish;
@@ -138,7 +138,7 @@ final class RemedySearch {
             return null;
         }
         Usage fewer = usage.minus(Usage.of(smaller));
-        QuotaShortage quota = shortage == null ? null : shortage.quota();
+        CodedReason quota = shortage == null ? null : shortage.quota();
         return new Remedy(
                 node.id(),
                 less,
@@ -146,7 +146,7 @@ final class RemedySearch {
                 named,
                 excess.ofLimits(),
                 new Remedy.Parts((int) fewer.coreCount(), fewer.devices()),
-                quota == null ? "" : quota.quota());
+                quota == null ? "" : quota.argument("quota"));
     }
 
     private boolean isFeasible(TaskGroup smaller, int ordinal) {

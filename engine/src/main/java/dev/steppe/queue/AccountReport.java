@@ -10,10 +10,10 @@ import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Evaluation;
-import dev.steppe.model.placement.GroupFailure;
-import dev.steppe.model.placement.QuotaShortage;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.model.quota.QuotaBudget;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.queue.QueueEntry.WaitingGroup;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
@@ -22,7 +22,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -81,7 +80,7 @@ final class AccountReport {
             partsOf(entry.job, waiting.group()).forEach((account, each) -> {
                 Usage need =
                         entry.job.allAtOnce() ? totals.merge(account, each.times(waiting.count()), Usage::plus) : each;
-                QuotaShortage shortage = mayReplace(account, entry.job, blocked)
+                CodedReason shortage = mayReplace(account, entry.job, blocked)
                         ? recordedShortage(blocked)
                         : budgetOf.apply(account).shortage(need);
                 // Only a planner knows the speed of cores, and the models of devices.
@@ -91,7 +90,7 @@ final class AccountReport {
                     shortage = recordedShortage(blocked);
                 }
                 if (shortage != null && (entry.job.allAtOnce() || !reasons.containsKey(account))) {
-                    reasons.put(account, account.isLimit() ? RegionLimits.reasonOf(account.name()) : shortage.reason());
+                    reasons.put(account, account.isLimit() ? RegionLimits.reasonOf(account.name()) : shortage.text());
                 }
             });
         }
@@ -167,10 +166,10 @@ final class AccountReport {
         return budgetOf(account).after(account.partOf(claimed, claimed.amounts()));
     }
 
-    private static @Nullable QuotaShortage recordedShortage(Evaluation blocked) {
+    private static @Nullable CodedReason recordedShortage(Evaluation blocked) {
         return blocked.failures().stream()
-                .map(GroupFailure::quotaShortage)
-                .filter(Objects::nonNull)
+                .flatMap(failure -> failure.exhaustedReasons().keySet().stream())
+                .filter(reason -> reason.code() == ReasonCode.QUOTA)
                 .findFirst()
                 .orElse(null);
     }

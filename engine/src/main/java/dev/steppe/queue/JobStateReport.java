@@ -13,7 +13,6 @@ import dev.steppe.model.placement.JobState.Wait;
 import dev.steppe.model.placement.Restriction;
 import dev.steppe.planner.JobInspection;
 import dev.steppe.state.StateView;
-import java.util.Comparator;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +47,7 @@ public final class JobStateReport {
         JobStateReport report = new JobStateReport(job, blocked, view, leaders);
         return JobState.waitingFor(state.waits().stream()
                 .map(wait -> wait.reason() == Reason.CAPACITY ? report.withAccount(wait) : wait)
-                .sorted(Comparator.comparing(Wait::reason).thenComparing(Wait::group))
+                .sorted(Wait.ORDER)
                 .toList());
     }
 

@@ -4,8 +4,8 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.ExpectedStart;
-import dev.steppe.model.placement.ExpectedStart.Reason;
 import dev.steppe.model.placement.Usage;
+import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.pipeline.JobGate;
 import dev.steppe.queue.ForecastFleet.Opening;
 import dev.steppe.queue.ForecastFleet.Shape;
@@ -22,11 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds out why a job gets no start from a {@link StartForecast}, which owns it. */
 final class NoStartReasons {
-    static final ExpectedStart TOO_FAR_BACK =
-            ExpectedStart.unknown(Reason.TOO_FAR_BACK, "it is too far back in the queue");
+    static final ExpectedStart TOO_FAR_BACK = ExpectedStart.unknown(ReasonCode.TOO_FAR_BACK.reason());
 
-    private static final ExpectedStart SERVICES =
-            ExpectedStart.unknown(Reason.SERVICES_IN_THE_WAY, "services are in its way, and they have no end");
+    private static final ExpectedStart SERVICES = ExpectedStart.unknown(ReasonCode.SERVICES_IN_THE_WAY.reason());
 
     private final StateView view;
     private final ForecastFleet fleet;
@@ -46,7 +44,7 @@ final class NoStartReasons {
     }
 
     static ExpectedStart dependsOn(String omission) {
-        return ExpectedStart.unknown(Reason.NOT_FORECAST, "its start depends on " + omission);
+        return ExpectedStart.unknown(ReasonCode.START_DEPENDS.with(omission));
     }
 
     /** Null unless the job is held or awaits others. */
@@ -56,10 +54,10 @@ final class NoStartReasons {
         }
         JobGate gate = JobGate.of(view, entry.key());
         if (gate.isHeld()) {
-            return ExpectedStart.unknown(Reason.HELD, "it is held");
+            return ExpectedStart.unknown(ReasonCode.HELD.reason());
         }
         return gate.awaitsJobs()
-                ? ExpectedStart.unknown(Reason.AWAITS_JOB, "it awaits another job")
+                ? ExpectedStart.unknown(ReasonCode.AWAITS_JOB.reason())
                 : dependsOn("another attempt to place it");
     }
 
@@ -84,17 +82,14 @@ final class NoStartReasons {
             Room room =
                     roomWhenEmpty.computeIfAbsent(part.shape, shape -> Room.of(fleet.openingsWhenEmpty(shape.need)));
             if (room.count == 0) {
-                return ExpectedStart.unknown(
-                        Reason.NO_NODE_FITS, "no ready node could run it, even if that were empty");
+                return ExpectedStart.unknown(ReasonCode.NO_NODE_FITS.reason());
             } else if (job.omission == null && enough(job, part, room).isEmpty()) {
-                return ExpectedStart.unknown(
-                        Reason.NO_NODE_FITS,
-                        "the ready nodes could not run all of it at once, even if they were empty");
+                return ExpectedStart.unknown(ReasonCode.GANG_FITS_NOWHERE.reason());
             }
             for (ForecastAccount account : part.charges.keySet()) {
                 if (!account.admits(needOf(job, part, account), Usage.NONE)) {
-                    String name = (account.id.isLimit() ? "limit " : "quota ") + account.id.name();
-                    return ExpectedStart.unknown(Reason.EXCEEDS_LIMIT, "it needs more than the whole of " + name);
+                    ReasonCode code = account.id.isLimit() ? ReasonCode.EXCEEDS_LIMIT : ReasonCode.EXCEEDS_QUOTA;
+                    return ExpectedStart.unknown(code.with(account.id.name()));
                 }
             }
             return null;

@@ -24,9 +24,11 @@ import dev.steppe.model.placement.QueueStatus.Place;
 import dev.steppe.model.placement.QueueStatus.Reserved;
 import dev.steppe.model.placement.QueueStatus.Shape;
 import dev.steppe.model.placement.QueueStatus.WaitingJob;
-import dev.steppe.model.placement.Restriction;
 import dev.steppe.model.placement.Restriction.Claim;
 import dev.steppe.model.placement.Usage;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
+import dev.steppe.model.reason.ReleasedSpelling;
 import dev.steppe.pipeline.JobGate;
 import dev.steppe.planner.KeptTimeLimits;
 import dev.steppe.queue.QueueEntry.WaitingGroup;
@@ -250,12 +252,17 @@ public final class QueueReport {
 
     private List<String> reasonsOfGate(JobKey job) {
         JobGate gate = JobGate.of(view, job);
-        return gate.isClosed() ? gate.reasons(view, job) : List.of(ATTEMPT);
+        return gate.isClosed()
+                ? gate.reasons(view, job).stream().map(CodedReason::text).toList()
+                : List.of(ATTEMPT);
     }
 
     /** Accounts are judged as they are now. Of nodes, a blocked evaluation keeps the reasons of its last attempt. */
     private List<String> waitsFor(QueueEntry entry, Evaluation blocked) {
-        Set<String> reasons = new LinkedHashSet<>(blocked.blockage().missing());
+        Set<String> reasons = new LinkedHashSet<>();
+        blocked.blockage()
+                .missing()
+                .forEach(key -> reasons.add(ReleasedSpelling.MISSING.parse(key).text()));
         List<GroupFailure> failures = blocked.failures().stream()
                 .filter(failure -> !KeptTimeLimits.isOnlyReasonOf(failure))
                 .toList();
@@ -287,7 +294,7 @@ public final class QueueReport {
             reasons.add("a ready node with room in its datacenters"); // Full ones may have joined since.
         } else if (failure.exhaustedBy().isEmpty()) {
             reasons.add(
-                    "a feasible node (" + String.join("; ", failure.filteredBy().keySet()) + ")");
+                    "a feasible node (" + String.join("; ", failure.reasons().keySet()) + ")");
         }
         reasons.addAll(failure.lackedResources());
         if (failure.restrictions().contains(Claim.GRANTED)
@@ -312,9 +319,9 @@ public final class QueueReport {
     }
 
     private static List<String> lackedAccounts(GroupFailure failure) {
-        return failure.restrictions().stream()
-                .filter(restriction -> !(restriction instanceof Claim))
-                .map(Restriction::reason)
+        return failure.exhaustedReasons().keySet().stream()
+                .filter(reason -> reason.code() == ReasonCode.LIMIT || reason.code() == ReasonCode.QUOTA)
+                .map(CodedReason::text)
                 .toList();
     }
 

@@ -8,6 +8,7 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Held;
+import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.rank.fragment.FragmentTerm;
 import dev.steppe.rank.score.GroupRequest;
 import dev.steppe.rank.score.NodeOffer;
@@ -21,10 +22,7 @@ import org.jspecify.annotations.Nullable;
  * {@link GroupTerms}.
  */
 final class AssignableResources {
-    private static final NodeOffer TOO_MANY_ALLOCATIONS = new NodeOffer.Missing("max allocation exceeded");
-
-    /** Added to a reason if the node has what is missing as soon as allocations that were stopped have ended. */
-    private static final String STILL_HELD = ", still held by an allocation that is shutting down";
+    private static final NodeOffer TOO_MANY_ALLOCATIONS = new NodeOffer.Missing(ReasonCode.ALLOCATIONS_MAX.reason());
 
     private final JobVersion version;
     private final TaskGroup group;
@@ -102,7 +100,7 @@ final class AssignableResources {
     NodeOffer on(int ordinal, List<Allocation> gone, int number, boolean mayTakeOver) {
         NodeOffer offer = withoutAmounts(ordinal, gone, number, mayTakeOver);
         String lacking = amounts != null && offer instanceof NodeOffer.Given ? amounts.shortage(ordinal, gone) : null;
-        return lacking == null ? offer : new NodeOffer.Missing(lacking, true);
+        return lacking == null ? offer : new NodeOffer.Missing(ReasonCode.RESOURCE.with(lacking), true);
     }
 
     private NodeOffer withoutAmounts(int ordinal, List<Allocation> gone, int number, boolean mayTakeOver) {
@@ -140,7 +138,7 @@ final class AssignableResources {
         if (later instanceof NodeOffer.Missing) {
             return result;
         }
-        return mayTakeOver ? later : new NodeOffer.Missing(missing.what() + STILL_HELD);
+        return mayTakeOver ? later : new NodeOffer.Missing(ReasonCode.STILL_HELD.with(missing.what()));
     }
 
     private Occupancy occupancyOf(int ordinal, List<Allocation> gone, List<Allocation> shuttingDown) {

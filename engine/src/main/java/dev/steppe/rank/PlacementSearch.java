@@ -8,6 +8,7 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.Usage;
+import dev.steppe.model.reason.CodedReason;
 import dev.steppe.rank.fragment.FragmentPolicy;
 import dev.steppe.rank.fragment.FragmentTerm;
 import dev.steppe.rank.score.GroupRequestCache;
@@ -416,7 +417,7 @@ public final class PlacementSearch {
             if (needsOnlyAmounts && rows.allocationsMax(ordinals[i]) == 0) {
                 all.setFit(i, nodes.check(ordinals[i], requested));
             } else if (all.hasCapacity(i)) {
-                String amount = shortageOfAmounts(terms, ordinals[i]);
+                CodedReason amount = shortageOfAmounts(terms, ordinals[i]);
                 boolean isKnown =
                         isCapacityKnown || (amount != null && terms.assignable().hasPortsToSpare(ordinals[i]));
                 all.set(i, isKnown ? amount : shortage(terms, ordinals[i]));
@@ -430,7 +431,7 @@ public final class PlacementSearch {
      * exceeded}, {@code cpu}, {@code memory} or {@code disk}, the first in this order; null if the request fits.
      * Constraints and readiness are not checked.
      */
-    public @Nullable String shortage(Wish request, int nodeOrdinal) {
+    public @Nullable CodedReason shortage(Wish request, int nodeOrdinal) {
         return shortage(termsOf(request), nodeOrdinal);
     }
 
@@ -442,15 +443,15 @@ public final class PlacementSearch {
                 : shortageOfAmounts(terms, nodeOrdinal) != null;
     }
 
-    private @Nullable String shortage(GroupTerms terms, int nodeOrdinal) {
+    private @Nullable CodedReason shortage(GroupTerms terms, int nodeOrdinal) {
         return terms.offerOn(nodeOrdinal, List.of()) instanceof NodeOffer.Missing missing
                 ? missing.what()
                 : shortageOfAmounts(terms, nodeOrdinal);
     }
 
-    private @Nullable String shortageOfAmounts(GroupTerms terms, int nodeOrdinal) {
+    private @Nullable CodedReason shortageOfAmounts(GroupTerms terms, int nodeOrdinal) {
         int code = nodes.check(nodeOrdinal, terms.requestedOn(nodeOrdinal));
-        return code == NodeFit.FITS ? null : NodeFit.dimension(code).text();
+        return code == NodeFit.FITS ? null : NodeFit.dimension(code).shortage();
     }
 
     /**

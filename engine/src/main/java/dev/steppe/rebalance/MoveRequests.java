@@ -9,6 +9,8 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Move;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.refusal.RefusedArgument;
 import dev.steppe.move.MoveRules;
@@ -32,32 +34,33 @@ public record MoveRequests(List<Scorer> scorers, PluginChecks checks) {
      * @throws IllegalArgumentException with the reason why it cannot move
      */
     public Command moveNow(StateView view, Allocation row, String toNodeId) {
-        String obstacle = MoveRules.obstacle(view, row, false);
+        CodedReason obstacle = MoveRules.obstacle(view, row, false);
         String target = toNodeId;
         PlacementTrial trial = new PlacementTrial(view, scorers, checks);
         if (obstacle == null && target.isEmpty()) {
             int from = Objects.requireNonNull(view.node(row.nodeId())).ordinal();
             trial.stop(row);
             int to = trial.choose(PlacementTrial.Work.of(row, view), node -> node != from);
-            obstacle = to == PlacementTrial.NO_NODE ? "no other node can take it" : null;
+            obstacle = to == PlacementTrial.NO_NODE ? ReasonCode.TEXT.with("no other node can take it") : null;
             target = obstacle == null ? view.nodeAt(to).node().id() : "";
         } else if (obstacle == null) {
             obstacle = refusal(trial, view, row, target);
         }
         if (obstacle != null) {
-            throw notMovable(row.slot(), obstacle);
+            throw notMovable(row.slot(), obstacle.text());
         }
         return new ChangeMoves(ChangeMoves.Step.FORCE, List.of(new ChangeMoves.Change(row.id(), target)));
     }
 
     /** Why the node does not take the successor of {@code row}; null if it does. */
-    static @Nullable String refusal(PlacementTrial trial, StateView view, Allocation row, String toNodeId) {
+    static @Nullable CodedReason refusal(PlacementTrial trial, StateView view, Allocation row, String toNodeId) {
         NodeRow node = view.node(toNodeId);
         trial.stop(row);
-        String reason =
-                node == null ? "it does not exist" : trial.refusal(PlacementTrial.Work.of(row, view), node.ordinal());
+        CodedReason reason = node == null
+                ? ReasonCode.TARGET_UNKNOWN.reason()
+                : trial.refusal(PlacementTrial.Work.of(row, view), node.ordinal());
         trial.keep(row);
-        return reason == null ? null : "node " + toNodeId + " refuses it (" + reason + ")";
+        return reason == null ? null : ReasonCode.TARGET_REFUSES.with(toNodeId, reason);
     }
 
     /**
@@ -102,7 +105,7 @@ public record MoveRequests(List<Scorer> scorers, PluginChecks checks) {
                 StoredMove.TABLE.keys(view).stream()
                         .filter(id -> isCancelable(view, id))
                         .limit(StoredMove.MOVES_MAX)
-                        .map(id -> new ChangeMoves.Change(id, "it was canceled"))
+                        .map(id -> new ChangeMoves.Change(id, ReasonCode.MOVE_CANCELED.reason()))
                         .toList());
     }
 

@@ -13,6 +13,8 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.move.Disruption;
 import dev.steppe.move.MoveRules;
 import dev.steppe.move.MovesUnderWay;
@@ -67,6 +69,8 @@ public final class MoveRunner {
     /** A smaller successor may fit where the first ones of a line do not. */
     private static final int ROOM_TRIALS_MAX = 8;
 
+    private static final CodedReason NO_REASON = ReasonCode.NONE.reason();
+
     private final UntrackedMoveRunner untracked;
     private final TargetCheck targets;
     private final OpenMoves moves = new OpenMoves();
@@ -102,7 +106,7 @@ public final class MoveRunner {
         }
         StoredMove.TABLE.keys(view).forEach(id -> read(id, view));
         // Such a move may wait for a reservation, which the queue has yet to plan again.
-        due.removeIf(item -> !item.move().holdsRoom() && !item.move().reason().isEmpty());
+        due.removeIf(item -> !item.move().holdsRoom() && !item.move().reason().isNone());
     }
 
     /** Forgets everything. */
@@ -337,7 +341,7 @@ public final class MoveRunner {
             if (phase.isOver() || (phase != Phase.WAITING && proposedMs.containsKey(item))) {
                 return;
             } else if (row == null || (row.isTerminal() && item.isToArrive())) {
-                skip(item, StoredMove.ENDED);
+                skip(item, ReasonCode.ALLOCATION_ENDED.reason());
             } else if (phase == Phase.WAITING) {
                 examineWaiting(item, row);
             } else if (phase.isPlacing()) {
@@ -349,7 +353,7 @@ public final class MoveRunner {
 
         private void examineWaiting(Item item, Allocation row) {
             JobVersion job = view.job(item.job.key);
-            String obstacle = MoveRules.obstacle(view, row, true);
+            CodedReason obstacle = MoveRules.obstacle(view, row, true);
             // An update may leave the allocation in place.
             boolean awaitsUpdate = job != null
                     && !job.stopped()
@@ -359,20 +363,18 @@ public final class MoveRunner {
                 skip(item, Objects.requireNonNull(obstacle));
                 return;
             } else if (item.target.failureCount() >= FAILURES_MAX) {
-                skip(
-                        item,
-                        "moves to node " + item.target.id + " are halted: " + FAILURES_MAX + " have failed in a row");
+                skip(item, ReasonCode.TARGET_HALTED.with(item.target.id, FAILURES_MAX));
                 return;
             }
-            String delayed = item.move().holdsRoom() ? null : targets.delayedJob(item, view);
+            CodedReason delayed = item.move().holdsRoom() ? null : targets.delayedJob(item, view);
             if (delayed != null) {
                 waitFor(item, delayed, false, List.of(item.target.forRoom));
             } else if (item.job.underWay.stream().anyMatch(Item::isToArrive)
                     || budgetOf(job).refusalOfMove(row) != null) {
                 // What its job lacks may be the very room that it holds.
-                waitFor(item, "", view.blockedEvaluationOf(job.key()) == null, List.of(item.job.forTurn));
+                waitFor(item, NO_REASON, view.blockedEvaluationOf(job.key()) == null, List.of(item.job.forTurn));
             } else if (item.target.arrivingCount >= StoredMove.PER_TARGET_MAX) {
-                waitFor(item, "", true, List.of(item.target.forTurn));
+                waitFor(item, NO_REASON, true, List.of(item.target.forTurn));
             } else {
                 beginIfSafe(item, row, job);
             }
@@ -384,20 +386,16 @@ public final class MoveRunner {
                     && !item.move().terms().allowsOutage()
                     && budgetOf(job).servingCountBeside(row) == 0;
             if (!startsFirst && Disruption.allowsTwoAtOnce(view, row) && mayAccountsGrow(row)) {
-                waitFor(item, "other moves use the rest of its quota or limit", true, List.of(forAccounts));
+                waitFor(item, ReasonCode.ACCOUNT_USED_BY_MOVES.reason(), true, List.of(forAccounts));
             } else if (isOutage && Disruption.isOutage(view, row)) {
-                skip(item, "it would stop the only allocation of its group; plan again and allow outages");
+                skip(item, ReasonCode.OUTAGE_NOT_ALLOWED.reason());
             } else if (isOutage) {
-                waitFor(item, "no other allocation of its group is healthy", true, List.of(item.job.forTurn));
+                waitFor(item, ReasonCode.NO_HEALTHY_SIBLING.reason(), true, List.of(item.job.forTurn));
             } else {
                 TargetCheck.Objection objection = targets.objection(item, row, view);
                 if (objection == null) {
                     Phase phase = startsFirst ? Phase.PLACING_BESIDE : Phase.PLACING_INSTEAD;
-                    propose(
-                            Step.BEGIN,
-                            item,
-                            item.target.id,
-                            item.move().in(phase, "").holdingRoom(true));
+                    propose(Step.BEGIN, item, NO_REASON, item.move().in(phase).holdingRoom(true));
                 } else if (objection.isTransient()) {
                     waitFor(item, objection.reason(), true, List.of(item.target.forRoom, item.job.forRoom));
                 } else {
@@ -435,16 +433,12 @@ public final class MoveRunner {
                 return;
             }
             if (item.move().phase() == Phase.PLACING_BESIDE && !Disruption.startsFirst(view, row)) {
-                propose(Step.WAIT, item, "", item.move()); // Another move has taken the rest of an account.
+                propose(Step.WAIT, item, NO_REASON, item.move()); // Another move has taken the rest of an account.
                 return;
             }
-            String reason = targets.refusal(item, row, view);
+            CodedReason reason = targets.refusal(item, row, view);
             reason = reason == null ? targets.delayedJob(item, view) : reason;
-            skip(
-                    item,
-                    reason == null
-                            ? "the room on node " + item.target.id + " or in its quota is promised to others"
-                            : reason);
+            skip(item, reason == null ? ReasonCode.TARGET_PROMISED.with(item.target.id) : reason);
         }
 
         private void examineSuccessor(Item item, Allocation row) {
@@ -457,7 +451,7 @@ public final class MoveRunner {
                     ? 0
                     : group.policies().migrate().healthRules(group.update()).healthyDeadlineMs();
             if (successor == null || nowMs - successor.history().createTimeMs() >= allowedMs) {
-                String reason = "its successor was not healthy within the healthy_deadline";
+                CodedReason reason = ReasonCode.SUCCESSOR_LATE.reason();
                 propose(Step.FAIL, item, reason, item.move());
             }
         }
@@ -471,18 +465,18 @@ public final class MoveRunner {
                     job.key(), key -> new DisruptionBudget(view, job, MovesUnderWay.ofJob(view, key)));
         }
 
-        /** {@code reason} is empty if every server can derive it. */
-        private void waitFor(Item item, String reason, boolean wantsRoom, List<NavigableSet<Item>> lines) {
+        /** {@code reason} is none if every server can derive it. */
+        private void waitFor(Item item, CodedReason reason, boolean wantsRoom, List<NavigableSet<Item>> lines) {
             item.waitIn(lines);
             boolean holdsRoom = wantsRoom && !(isIdle(item.job) && isIdle(item.target));
             if (holdsRoom != item.move().holdsRoom()) {
                 propose(
                         holdsRoom ? Step.HOLD : Step.RELEASE,
                         item,
-                        "",
+                        NO_REASON,
                         item.move().holdingRoom(holdsRoom));
             }
-            if (!reason.equals(item.move().reason())) {
+            if (!item.move().hasReason(reason, view.level())) {
                 propose(Step.WAIT, item, reason, item.move().in(Phase.WAITING, reason));
             }
         }
@@ -500,7 +494,7 @@ public final class MoveRunner {
                         || isIdle(item.source)
                         || served.computeIfAbsent(
                                 roomFor, key -> isServed(key, item.move().requestIndex()))) {
-                    propose(Step.RELEASE, item, "", item.move().holdingRoom(false));
+                    propose(Step.RELEASE, item, NO_REASON, item.move().holdingRoom(false));
                 }
             }
         }
@@ -521,7 +515,7 @@ public final class MoveRunner {
             return previous != null && moves.item(previous) != null;
         }
 
-        private void skip(Item item, String reason) {
+        private void skip(Item item, CodedReason reason) {
             propose(Step.SKIP, item, reason, item.move().in(Phase.SKIPPED, reason));
         }
 
@@ -529,7 +523,7 @@ public final class MoveRunner {
          * Later decisions count on {@code proposed} until a view shows the row. A move that is under way keeps its
          * place until then, since apply may find that it has gone on.
          */
-        private void propose(Step step, Item item, String text, StoredMove proposed) {
+        private void propose(Step step, Item item, CodedReason reason, StoredMove proposed) {
             StoredMove expected = item.move().phase().isUnderWay() ? item.move() : proposed;
             if (expected.phase() != item.move().phase()) {
                 onProgress(item);
@@ -537,7 +531,11 @@ public final class MoveRunner {
             moves.change(item, expected);
             proposedMs.remove(item);
             proposedMs.put(item, nowMs);
-            changes.computeIfAbsent(step, unused -> new ArrayList<>()).add(new ChangeMoves.Change(item.id, text));
+            changes.computeIfAbsent(step, unused -> new ArrayList<>())
+                    .add(
+                            step == Step.BEGIN
+                                    ? new ChangeMoves.Change(item.id, item.target.id)
+                                    : new ChangeMoves.Change(item.id, reason));
         }
     }
 }

@@ -167,7 +167,7 @@ final class OpenMoves {
         StoredMove move = StoredMove.of(view, id);
         Allocation row = view.allocation(id);
         if (move != null && move.phase() == Phase.UNTRACKED) {
-            move = move.isWaiting(view.cursorAt(id)) ? move.in(Phase.WAITING, "") : null;
+            move = move.isWaiting(view.cursorAt(id)) ? move.in(Phase.WAITING) : null;
         }
         Item item = byId.get(id);
         if (item != null && (move == null || row == null || move.position() != item.position)) {

@@ -11,6 +11,8 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.move.StoredMove;
 import dev.steppe.planner.PlacementTrial;
 import dev.steppe.rebalance.OpenMoves.Item;
@@ -29,7 +31,7 @@ final class TargetCheck {
     private @Nullable PlacementTrial trial;
 
     /** Why the target does not take the successor, and whether that may change. */
-    record Objection(String reason, boolean isTransient) {}
+    record Objection(CodedReason reason, boolean isTransient) {}
 
     TargetCheck(PluginChecks checks, Function<String, List<Reservation>> reservations) {
         this.checks = checks;
@@ -43,7 +45,7 @@ final class TargetCheck {
 
     /** Why a move that holds no room yet must not take any: it would delay a waiting job. Null if it may. */
     @Nullable
-    String delayedJob(Item item, StateView view) {
+    CodedReason delayedJob(Item item, StateView view) {
         List<Reservation> all = reservations.apply(item.target.id);
         NodeRow target = view.node(item.target.id);
         if (all.isEmpty() || target == null) {
@@ -55,8 +57,8 @@ final class TargetCheck {
         NodeAmounts spare = NodeClaim.spare(free, binding, any -> true, Long.MAX_VALUE);
         return spare.covers(item.amounts)
                 ? null
-                : "node " + item.target.id + " is reserved for job "
-                        + binding.get(0).precedence().job().id();
+                : ReasonCode.TARGET_RESERVED.with(
+                        item.target.id, binding.get(0).precedence().job().id());
     }
 
     /** Whether the request says so, or the moves leave on the source what the job has reserved on the target. */
@@ -83,32 +85,32 @@ final class TargetCheck {
     @Nullable
     Objection objection(Item item, Allocation row, StateView view) {
         NodeRow target = view.node(item.target.id);
-        String refusal = refusal(item, row, view);
+        CodedReason refusal = refusal(item, row, view);
         if (target == null || !target.isReady()) {
             return new Objection(Objects.requireNonNull(refusal), false);
         } else if (refusal == null) {
             return leavesRoomForEarlierMoves(item, target, view)
                     ? null
-                    : new Objection("earlier moves need the room on node " + item.target.id, true);
+                    : new Objection(ReasonCode.TARGET_NEEDED_EARLIER.with(item.target.id), true);
         }
         JobVersion job = Objects.requireNonNull(view.job(item.job.key));
         TaskGroup group = job.spec().group(row.slot().group()).orElseThrow();
         if (hasPrecursor(item, item.target, other -> other.source.equals(item.target))) {
-            return new Objection("another move has to leave node " + item.target.id + " first", true);
+            return new Objection(ReasonCode.TARGET_NOT_LEFT.with(item.target.id), true);
         } else if (PlacementConstraints.isAboutSiblings(job.spec(), group)
                 && hasPrecursor(item, item.job, any -> true)) {
-            return new Objection("another move of its job has to be made first", true);
+            return new Objection(ReasonCode.SIBLING_MOVES_FIRST.reason(), true);
         }
         boolean mayFreeParts = view.shuttingDownOn(target.ordinal()).stream()
                 .anyMatch(other -> other.held().hasParts());
         return mayFreeParts
-                ? new Objection("allocations on node " + item.target.id + " have to end first", true)
+                ? new Objection(ReasonCode.TARGET_SHUTTING_DOWN.with(item.target.id), true)
                 : new Objection(refusal, false);
     }
 
     /** Why the planner would not place the successor on the target; null if it would. */
     @Nullable
-    String refusal(Item item, Allocation row, StateView view) {
+    CodedReason refusal(Item item, Allocation row, StateView view) {
         return tried(view, own -> MoveRequests.refusal(own, view, row, item.target.id));
     }
 
@@ -139,7 +141,7 @@ final class TargetCheck {
                 || NodeAmounts.freeOn(target.ordinal(), view).covers(peak);
     }
 
-    private @Nullable String tried(StateView view, Function<PlacementTrial, @Nullable String> question) {
+    private @Nullable CodedReason tried(StateView view, Function<PlacementTrial, @Nullable CodedReason> question) {
         try {
             PlacementTrial own = trial == null ? new PlacementTrial(view, List.of(), checks) : trial;
             trial = own;
@@ -149,7 +151,7 @@ final class TargetCheck {
             throw e;
         } catch (RuntimeException | LinkageError | AssertionError | StackOverflowError e) {
             trial = null;
-            return "it cannot be planned: " + e; // A check of the embedder threw.
+            return ReasonCode.MOVE_PLANNING_THREW.with(e); // A check of the embedder threw.
         }
     }
 }

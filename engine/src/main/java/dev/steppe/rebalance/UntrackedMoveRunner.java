@@ -8,6 +8,8 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.move.MoveRules;
 import dev.steppe.move.StoredMove;
 import dev.steppe.move.UntrackedMoves;
@@ -143,24 +145,26 @@ final class UntrackedMoveRunner {
         }
 
         private void decide(Allocation row, String toNodeId) {
-            String obstacle = MoveRules.obstacle(view, row, true);
+            CodedReason obstacle = MoveRules.obstacle(view, row, true);
             if (obstacle == null && !UntrackedMoves.canSpare(view, row)) {
                 jobsWithoutBudget.add(row.slot().job());
                 return;
             }
-            String refusal = obstacle == null ? refusal(row, toNodeId) : obstacle;
+            CodedReason refusal = obstacle == null ? refusal(row, toNodeId) : obstacle;
             NodeRow target = view.node(toNodeId);
             if (refusal == null) {
-                propose(ChangeMoves.Step.BEGIN, row, toNodeId);
+                propose(ChangeMoves.Step.BEGIN, new ChangeMoves.Change(row.id(), toNodeId));
             } else if (obstacle != null
                     || target == null
                     || view.shuttingDownOn(target.ordinal()).stream()
                             .noneMatch(other -> other.held().hasParts())) {
-                propose(ChangeMoves.Step.SKIP, row, refusal); // Otherwise an earlier move may still free a port.
+                propose(
+                        ChangeMoves.Step.SKIP,
+                        new ChangeMoves.Change(row.id(), refusal)); // Otherwise an earlier move may still free a port.
             }
         }
 
-        private @Nullable String refusal(Allocation row, String toNodeId) {
+        private @Nullable CodedReason refusal(Allocation row, String toNodeId) {
             try {
                 PlacementTrial own = trial == null ? new PlacementTrial(view, List.of(), checks) : trial;
                 trial = own;
@@ -170,13 +174,13 @@ final class UntrackedMoveRunner {
                 throw e;
             } catch (RuntimeException | LinkageError | AssertionError | StackOverflowError e) {
                 trial = null;
-                return "it cannot be planned: " + e; // A check of the embedder threw.
+                return ReasonCode.MOVE_PLANNING_THREW.with(e); // A check of the embedder threw.
             }
         }
 
-        private void propose(ChangeMoves.Step operation, Allocation row, String text) {
-            proposed.add(row.id());
-            changes.computeIfAbsent(operation, unused -> new ArrayList<>()).add(new ChangeMoves.Change(row.id(), text));
+        private void propose(ChangeMoves.Step operation, ChangeMoves.Change change) {
+            proposed.add(change.id());
+            changes.computeIfAbsent(operation, unused -> new ArrayList<>()).add(change);
         }
     }
 }

@@ -10,6 +10,8 @@ import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.StopCause;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateReads;
@@ -154,29 +156,30 @@ public final class DisruptionBudget {
     }
 
     /** Why the live allocation must not move now; null if it may. */
-    public @Nullable String refusalOfMove(Allocation row) {
+    public @Nullable CodedReason refusalOfMove(Allocation row) {
         TaskGroup own = job.spec().group(row.slot().group()).orElse(null);
         if (own == null || active != null || !row.origin().isOf(job)) {
-            return "its job is being updated";
+            return ReasonCode.JOB_UPDATING.reason();
         } else if (DisconnectTimeouts.hasToReconnect(row)) {
-            return "its node was disconnected, and it has not reconnected yet";
+            return ReasonCode.SOURCE_DISCONNECTED.reason();
         } else if (tallyOf(own.name()).isDrained) {
-            return "an allocation of its group is on a draining node";
+            return ReasonCode.SIBLING_DRAINING.reason();
         }
         for (TaskGroup group : job.spec().groups()) {
             int lackingCount = group.count() - tallyOf(group.name()).serving.cardinality();
             if (lackingCount > 0 && !group.name().equals(own.name())) {
-                return "the groups of a job move one after another, and " + lacks(group, lackingCount);
+                return ReasonCode.OTHER_GROUP_FIRST.with(lacks(group, lackingCount));
             }
         }
         int lackingCount = own.count() - 1 - servingCountBeside(row);
         int limit = own.policies().migrate().maxParallel();
-        return lackingCount < limit ? null : lacks(own, lackingCount) + ", and migrate.max_parallel is " + limit;
+        return lackingCount < limit ? null : ReasonCode.MAX_PARALLEL.with(lacks(own, lackingCount), limit);
     }
 
-    private static String lacks(TaskGroup group, int count) {
-        return "group " + group.name() + " has " + count
-                + (count == 1 ? " allocation that is" : " allocations that are") + " moving, missing or not healthy";
+    private static CodedReason lacks(TaskGroup group, int count) {
+        return count == 1
+                ? ReasonCode.GROUP_SHORT_BY_ONE.with(group.name())
+                : ReasonCode.GROUP_SHORT.with(group.name(), count);
     }
 
     /** Takes the live allocation for a drain, if its group can spare it. One that moves leaves by its move. */

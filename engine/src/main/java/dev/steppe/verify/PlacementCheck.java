@@ -10,9 +10,9 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.PlaceColumns;
-import dev.steppe.model.placement.QuotaShortage;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.model.quota.QuotaBudget;
+import dev.steppe.model.reason.CodedReason;
 import dev.steppe.model.rollout.Deployment;
 import java.util.HashSet;
 import java.util.List;
@@ -295,9 +295,9 @@ final class PlacementCheck {
     private @Nullable String takeFree(int row, NodeRow node, Resources amount) {
         QuotaBudget quota = context.quota();
         Usage usage = quota == null ? Usage.NONE : Usage.of(amount, places.held(row));
-        QuotaShortage shortage = quota == null ? null : quota.shortage(usage);
+        CodedReason shortage = quota == null ? null : quota.shortage(usage);
         if (shortage != null) {
-            return shortage.reason();
+            return shortage.text();
         }
         OccupancyCheck others = OccupancyCheck.matters(context, row, node) ? occupancy() : null;
         String conflict = others == null ? null : others.ofPlace(row, node);

@@ -17,6 +17,7 @@ import dev.steppe.model.placement.PlaceColumns;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Plan.StopReason;
 import dev.steppe.model.quota.QuotaBudget;
+import dev.steppe.model.reason.CodedReason;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.move.MovesUnderWay;
 import dev.steppe.state.AllocationCursor;
@@ -134,10 +135,8 @@ final class PlanContext {
      */
     @Nullable
     String infeasibility(int row, Job spec, TaskGroup group, NodeRow node) {
-        String reason = conditions.refusal(spec, group, node, conditionParser);
-        if (reason == null) {
-            reason = legacyChecks.refusal(this, row, spec, group, node);
-        }
+        CodedReason unmet = conditions.refusal(spec, group, node, conditionParser);
+        String reason = unmet == null ? legacyChecks.refusal(this, row, spec, group, node) : unmet.text();
         return reason == null ? null : "it does not meet the conditions of group " + group.name() + ": " + reason;
     }
 

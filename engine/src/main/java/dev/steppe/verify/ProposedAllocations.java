@@ -7,6 +7,7 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.reason.CodedReason;
 import dev.steppe.state.VerifyView;
 import dev.steppe.state.proposal.ProposedRows;
 import java.util.ArrayList;
@@ -66,7 +67,8 @@ final class ProposedAllocations implements ProposedRows {
         } else {
             known.useAgain(this, ordinal);
         }
-        return known.refusal(node);
+        CodedReason reason = known.refusal(node);
+        return reason == null ? null : reason.text();
     }
 
     @Override

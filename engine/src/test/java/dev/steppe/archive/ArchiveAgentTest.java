@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import dev.steppe.fsm.CollectedAllocation;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
@@ -41,7 +42,7 @@ final class ArchiveAgentTest {
 
     private static void tellAll(Archive archive) {
         for (int i = 0; i < ROWS; i++) {
-            archive.recorder().collected(List.of(CollectedAllocation.of(row(i))), i);
+            archive.recorder().collected(List.of(CollectedAllocation.of(row(i))), i, ApplyRule.NEWEST_LEVEL);
         }
     }
 
@@ -55,7 +56,7 @@ final class ArchiveAgentTest {
             CompletableFuture<Void> told = CompletableFuture.runAsync(() -> {
                 for (int i = 0; i < LOOKS; i++) {
                     Allocation row = row(i);
-                    archive.recorder().collected(List.of(CollectedAllocation.of(row)), i);
+                    archive.recorder().collected(List.of(CollectedAllocation.of(row)), i, ApplyRule.NEWEST_LEVEL);
                     assertEquals(Optional.of(row), archive.find(row.id(), 0));
                 }
             });
@@ -93,7 +94,7 @@ final class ArchiveAgentTest {
         try (Archive other = new Archive(directory.resolve("other"), 1, young)) {
             other.open();
             tellAll(other);
-            other.recorder().collected(List.of(), 2 * ROWS);
+            other.recorder().collected(List.of(), 2 * ROWS, ApplyRule.NEWEST_LEVEL);
             assertEquals(0, other.rowCount());
             snapshot = ImageBytes.of(other.recorder().capture());
         }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.base.OperatingFault;
 import dev.steppe.fsm.CollectedAllocation;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
@@ -317,7 +318,8 @@ final class ArchiveTest {
     }
 
     private static void collect(Archive archive, List<Allocation> rows, long timeMs) {
-        archive.recorder().collected(rows.stream().map(CollectedAllocation::of).toList(), timeMs);
+        archive.recorder()
+                .collected(rows.stream().map(CollectedAllocation::of).toList(), timeMs, ApplyRule.NEWEST_LEVEL);
     }
 
     private static Allocation row(int entry, int position) {

@@ -7,16 +7,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.base.OperatingFault;
 import dev.steppe.fsm.CollectedAllocation;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.field.Fields;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.Opaque;
+import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationFields;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.PackedTaskStates;
+import dev.steppe.model.placement.StopCause;
 import dev.steppe.model.placement.TaskStateKeys;
 import dev.steppe.model.placement.TaskStatesRow;
 import dev.steppe.state.ImageBytes;
 import dev.steppe.state.StateSamples;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -48,7 +52,7 @@ final class DiskArchiveTest {
         int count = (int) (4 * MIB / (tasksMaxBytes + 1_000));
         try (Archive archive = start("a", MIB, new byte[0])) {
             for (int i = 0; i < count; i++) {
-                archive.recorder().collected(List.of(row(i, tasksMaxBytes)), i);
+                archive.recorder().collected(List.of(row(i, tasksMaxBytes)), i, ApplyRule.NEWEST_LEVEL);
             }
             long sectionBytes = snapshot(archive).length;
             long filesBytes = Files.size(directory.resolve("a/rows")) + Files.size(directory.resolve("a/order"));
@@ -76,11 +80,30 @@ final class DiskArchiveTest {
         Fields fields = Fields.NONE.with(AllocationFields.MESSAGE, "oom");
         CollectedAllocation row = new CollectedAllocation(plain.row(), "machine", 77, plain.taskStates(), fields);
 
-        byte[] bytes = new RowCodec().encode(row, 0);
+        byte[] bytes = new RowCodec().encode(row, 0, ApplyRule.NEWEST_LEVEL);
 
         assertEquals(row, RowCodec.decode(bytes));
         String form = number == 2 ? "12" : "11";
         assertTrue(HexFormat.of().formatHex(bytes).contains("6d616368696e659a01" + form + "020208066f6f6d"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {4, 5})
+    void storesTheCauseOfAStopAsTheLevelOfTheStateDoes(int level) throws Exception {
+        Allocation.Status drained = Allocation.Status.of(
+                Allocation.DesiredStatus.STOP,
+                Allocation.ClientStatus.COMPLETE,
+                Allocation.Health.UNKNOWN,
+                StopCause.DRAINED);
+        CollectedAllocation row = CollectedAllocation.of(row(0, 5).row().withStatus(drained, 9));
+        try (Archive archive = start("a", MIB, new byte[0])) {
+            archive.recorder().collected(List.of(row), 1, level);
+
+            String section = new String(snapshot(archive), StandardCharsets.ISO_8859_1);
+
+            assertEquals(level == 4, section.contains("its node is drained"));
+            assertEquals(Optional.of(row), archive.findWithDetails(id(0), 0));
+        }
     }
 
     @Test
@@ -170,7 +193,7 @@ final class DiskArchiveTest {
     void keepsTheLaterEndOfAnAllocationThatIsCollectedTwice() throws Exception {
         try (Archive archive = start("a", MIB, new byte[0])) {
             collect(archive, 0, 2);
-            archive.recorder().collected(List.of(row(0, 5)), 2);
+            archive.recorder().collected(List.of(row(0, 5)), 2, ApplyRule.NEWEST_LEVEL);
             assertEquals(List.of(id(1), id(0)), archive.ids(id -> true));
             assertEquals(Optional.of(row(0, 5)), archive.findWithDetails(id(0), 0));
         }
@@ -195,7 +218,7 @@ final class DiskArchiveTest {
 
     private static void collect(Archive archive, int from, int to) {
         for (int i = from; i < to; i++) {
-            archive.recorder().collected(List.of(row(i, 600)), i);
+            archive.recorder().collected(List.of(row(i, 600)), i, ApplyRule.NEWEST_LEVEL);
         }
     }
 

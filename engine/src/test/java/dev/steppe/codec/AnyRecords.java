@@ -1,11 +1,15 @@
 package dev.steppe.codec;
 
+import dev.steppe.command.Command;
 import dev.steppe.model.field.Fields;
 import dev.steppe.model.job.Coordination;
 import dev.steppe.model.job.MemberLoss;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Opaque;
+import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.PackedTaskStates;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
 import java.lang.reflect.AnnotatedType;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
@@ -133,6 +137,13 @@ public final class AnyRecords {
             return Opaque.of(bytes);
         } else if (plain == PackedTaskStates.class) {
             return PackedTaskStates.wrap(((Opaque) draw(Opaque.class)).bytes());
+        } else if (plain == CodedReason.class) {
+            return random.nextBoolean() ? ReasonCode.NONE.reason() : ReasonCode.TARGET_NOT_LEFT.with(oneOf(NAMES));
+        } else if (plain == Command.ChangeMoves.Change.class) {
+            AllocationId id = (AllocationId) draw(AllocationId.class);
+            return random.nextBoolean()
+                    ? new Command.ChangeMoves.Change(id, oneOf(NAMES))
+                    : new Command.ChangeMoves.Change(id, (CodedReason) draw(CodedReason.class));
         } else if (plain == NamedAmounts.class) {
             return random.nextBoolean()
                     ? NamedAmounts.NONE

@@ -96,7 +96,7 @@ final class CommandGoldenTest {
     @Test
     void writesTheGoldenBytes() throws IOException {
         for (Command command : commands()) {
-            byte[] bytes = new byte[codec.encode(command, buffer, 0)];
+            byte[] bytes = new byte[codec.encode(command, 4, buffer, 0)];
             buffer.getBytes(0, bytes);
             assertEquals(golden(command), lines(bytes), command.getClass().getSimpleName());
         }

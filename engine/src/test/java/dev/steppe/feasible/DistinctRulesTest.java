@@ -5,6 +5,7 @@ import static dev.steppe.feasible.FeasibleWorld.group;
 import static dev.steppe.feasible.FeasibleWorld.job;
 import static dev.steppe.feasible.FeasibleWorld.node;
 import static dev.steppe.feasible.FeasibleWorld.place;
+import static dev.steppe.model.reason.ReasonTexts.textOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -83,18 +84,18 @@ final class DistinctRulesTest {
         DistinctRules rules = new DistinctRules(job, group);
         ProposedState proposal = new ProposedState(view);
         rules.use(proposal);
-        assertEquals("distinct_property: ${attr.rack}=r1 used by 1", rules.refusal(view.nodeAt(0)));
-        assertEquals("distinct_property: ${attr.rack} is missing", rules.refusal(view.nodeAt(1)));
+        assertEquals("distinct_property: ${attr.rack}=r1 used by 1", textOf(rules.refusal(view.nodeAt(0))));
+        assertEquals("distinct_property: ${attr.rack} is missing", textOf(rules.refusal(view.nodeAt(1))));
         proposal.stop(old);
         rules.use(proposal);
         assertNull(rules.refusal(view.nodeAt(0)), "a staged stop frees the value");
         AllocationId successor = place(proposal, job, "g", 0, "n0");
         rules.use(proposal);
-        assertEquals("distinct_property: ${attr.rack}=r1 used by 1", rules.refusal(view.nodeAt(0)));
+        assertEquals("distinct_property: ${attr.rack}=r1 used by 1", textOf(rules.refusal(view.nodeAt(0))));
         proposal.withdraw(successor);
         proposal.keep(old);
         rules.use(proposal);
-        assertEquals("distinct_property: ${attr.rack}=r1 used by 1", rules.refusal(view.nodeAt(0)));
+        assertEquals("distinct_property: ${attr.rack}=r1 used by 1", textOf(rules.refusal(view.nodeAt(0))));
     }
 
     /** Places allocations on the first node that admits them, and returns how many were placed. */
@@ -123,6 +124,6 @@ final class DistinctRulesTest {
     private static @Nullable String refusal(StateView view, Job job, TaskGroup group) {
         DistinctRules rules = new DistinctRules(job, group);
         rules.use(new ProposedState(view));
-        return rules.refusal(view.nodeAt(0));
+        return textOf(rules.refusal(view.nodeAt(0)));
     }
 }

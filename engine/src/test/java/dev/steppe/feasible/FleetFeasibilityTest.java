@@ -5,6 +5,7 @@ import static dev.steppe.feasible.FeasibleWorld.equipment;
 import static dev.steppe.feasible.FeasibleWorld.group;
 import static dev.steppe.feasible.FeasibleWorld.job;
 import static dev.steppe.feasible.FeasibleWorld.node;
+import static dev.steppe.model.reason.ReasonTexts.textsOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -76,7 +77,7 @@ final class FleetFeasibilityTest {
         FilteredNodes filtered = group.refusals();
         return List.of(
                 Arrays.toString(filtered.admitted()),
-                filtered.byReason(),
+                textsOf(filtered.byReason()),
                 filtered.byClass(),
                 filtered.admittedByClass(place -> place % 2 == 0),
                 group.survey().candidateCount(),

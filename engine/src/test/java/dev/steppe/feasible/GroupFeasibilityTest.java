@@ -7,6 +7,8 @@ import static dev.steppe.feasible.FeasibleWorld.job;
 import static dev.steppe.feasible.FeasibleWorld.needing;
 import static dev.steppe.feasible.FeasibleWorld.node;
 import static dev.steppe.feasible.FeasibleWorld.version;
+import static dev.steppe.model.reason.ReasonTexts.textOf;
+import static dev.steppe.model.reason.ReasonTexts.textsOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -76,8 +78,8 @@ final class GroupFeasibilityTest {
         nodes.forEach(world::with);
         GroupFeasibility requested = new FeasibilityMemo(1).of(version(job), group, world.view());
         for (int i = 0; i < nodes.size(); i++) {
-            assertEquals(expected.get(i), GroupConditions.of(job, group).refusal(nodes.get(i)));
-            assertEquals(expected.get(i), requested.reason(i));
+            assertEquals(expected.get(i), textOf(GroupConditions.of(job, group).refusal(nodes.get(i))));
+            assertEquals(expected.get(i), textOf(requested.reason(i)));
             assertEquals(i > 1, requested.isCandidate(i));
         }
     }
@@ -118,7 +120,7 @@ final class GroupFeasibilityTest {
     private static @Nullable String ofDriver(Map<String, Boolean> drivers, Map<String, String> attributes) {
         Equipment equipment = equipment(drivers, List.of(), List.of(NodeNetwork.HOST));
         TaskGroup group = group("g");
-        return GroupConditions.of(job("j", List.of(), group), group).refusal(node("n", attributes, equipment));
+        return textOf(GroupConditions.of(job("j", List.of(), group), group).refusal(node("n", attributes, equipment)));
     }
 
     @Test
@@ -163,8 +165,8 @@ final class GroupFeasibilityTest {
 
     private static @Nullable String refusalAt(int level, TaskGroup group, Node node) {
         ConditionParser parser = ConditionParser.in(rule -> rule.holdsAt(level));
-        return GroupConditions.of(job("j", List.of(), group), group, parser, List.of())
-                .refusal(node);
+        return textOf(GroupConditions.of(job("j", List.of(), group), group, parser, List.of())
+                .refusal(node));
     }
 
     /** Old clients do not report bridges. */
@@ -173,15 +175,15 @@ final class GroupFeasibilityTest {
         TaskGroup group = needing(group("g"), new NetworkAsk("bridge", List.of()));
         GroupConditions conditions = GroupConditions.of(job("j", List.of(), group), group);
         assertNull(conditions.refusal(node("n", Map.of("nomad.version", "0.11.9"))));
-        assertEquals("missing network", conditions.refusal(node("n", Map.of("nomad.version", "0.12.0"))));
+        assertEquals("missing network", textOf(conditions.refusal(node("n", Map.of("nomad.version", "0.12.0")))));
     }
 
     private static @Nullable String ofNetwork(String mode, String hostNetwork, NodeNetwork... networks) {
         NetworkAsk.Port port = new NetworkAsk.Port("http", 0, 0, hostNetwork, false);
         TaskGroup group = needing(group("g"), new NetworkAsk(mode, List.of(port)));
         Equipment equipment = equipment(Map.of(), List.of(), List.of(networks));
-        return GroupConditions.of(job("j", List.of(), group), group)
-                .refusal(node("n", Map.of("net", "public"), equipment));
+        return textOf(GroupConditions.of(job("j", List.of(), group), group)
+                .refusal(node("n", Map.of("net", "public"), equipment)));
     }
 
     @Test
@@ -236,7 +238,8 @@ final class GroupFeasibilityTest {
         Job job = job("j", List.of(), group);
         FeasibilityMemo memo = new FeasibilityMemo(1);
         assertEquals(
-                "missing drivers", memo.of(version(job), group, world.view()).reason(0));
+                "missing drivers",
+                textOf(memo.of(version(job), group, world.view()).reason(0)));
         StateView later = world.with(node("n0", Map.of("driver.exec", "1"))).view();
         assertNull(memo.of(version(job), group, later).reason(0));
     }
@@ -293,11 +296,11 @@ final class GroupFeasibilityTest {
         FeasibilityMemo memo = new FeasibilityMemo(2, List.of(unique));
         GroupFeasibility requested = memo.of(version(job("j", List.of(), group)), group, view);
         assertNull(requested.reason(0));
-        assertEquals("odd for j", requested.reason(1));
+        assertEquals("odd for j", textOf(requested.reason(1)));
         assertTrue(requested.escapes());
         assertEquals(
                 "odd for k",
-                memo.of(version(job("k", List.of(), group)), group, view).reason(1),
+                textOf(memo.of(version(job("k", List.of(), group)), group, view).reason(1)),
                 "the job is part of the question");
         FeasibilityMemo byClass = new FeasibilityMemo(2, List.of(even));
         GroupFeasibility shared = byClass.of(version(job("j", List.of(), group)), group, view);
@@ -315,10 +318,10 @@ final class GroupFeasibilityTest {
         FeasibilityMemo memo = new FeasibilityMemo(2, List.of(check));
         GroupFeasibility requested = memo.of(version(job), job.groups().get(0), view);
         assertFalse(requested.admits(0, 0));
-        assertEquals(Map.of(reason, 1), requested.refusals().byReason());
+        assertEquals(Map.of(reason, 1), textsOf(requested.refusals().byReason()));
         GroupConditions whereApplied =
                 GroupConditions.of(job, job.groups().get(0), ConditionParser.NEWEST, List.of(check));
-        assertEquals(reason, whereApplied.refusal(view.nodeAt(0).node()));
+        assertEquals(reason, textOf(whereApplied.refusal(view.nodeAt(0).node())));
     }
 
     @Test
@@ -329,9 +332,10 @@ final class GroupFeasibilityTest {
         }
         Job job = job("j", List.of(), group("g"));
         FeasibilityMemo memo = new FeasibilityMemo(2, List.of(new Broken()));
-        SortedMap<String, Integer> byReason = memo.of(version(job), job.groups().get(0), world.view())
-                .refusals()
-                .byReason();
+        SortedMap<String, Integer> byReason =
+                textsOf(memo.of(version(job), job.groups().get(0), world.view())
+                        .refusals()
+                        .byReason());
         assertEquals(101, byReason.size());
         assertEquals(50, byReason.get("other reasons"));
     }

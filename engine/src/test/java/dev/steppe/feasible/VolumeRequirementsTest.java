@@ -6,6 +6,7 @@ import static dev.steppe.feasible.FeasibleWorld.needing;
 import static dev.steppe.feasible.FeasibleWorld.node;
 import static dev.steppe.feasible.FeasibleWorld.place;
 import static dev.steppe.feasible.FeasibleWorld.storage;
+import static dev.steppe.model.reason.ReasonTexts.textOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
@@ -85,14 +86,14 @@ final class VolumeRequirementsTest {
         ProposedState proposal = new ProposedState(view);
         place(proposal, unknown, "g", 0, "n2");
         requested.use(proposal, 1);
-        assertEquals(NO_HOST_VOLUME, requested.reason(0));
+        assertEquals(NO_HOST_VOLUME, textOf(requested.reason(0)));
         assertNull(requested.reason(1), "there is a reader only");
-        assertEquals(NO_HOST_VOLUME, requested.reason(2), "who is not known may write");
+        assertEquals(NO_HOST_VOLUME, textOf(requested.reason(2)), "who is not known may write");
         assertNull(requested.reason(3));
         assertNull(feasibility(job, reader, volume).reason(0), "a reader disturbs nobody");
         place(proposal, job, "w", 1, "n3");
         requested.use(proposal, 2);
-        assertEquals(NO_HOST_VOLUME, requested.reason(3), "the plan itself put a writer there");
+        assertEquals(NO_HOST_VOLUME, textOf(requested.reason(3)), "the plan itself put a writer there");
     }
 
     @Test
@@ -116,9 +117,9 @@ final class VolumeRequirementsTest {
         ProposedState proposal = new ProposedState(view);
         proposal.stop(old);
         requested.use(proposal, 0);
-        assertEquals(NO_HOST_VOLUME, requested.reason(0));
+        assertEquals(NO_HOST_VOLUME, textOf(requested.reason(0)));
         assertNull(requested.reason(1));
-        assertEquals(NO_HOST_VOLUME, requested.reason(2), "a claim of an allocation that is gone binds nobody");
+        assertEquals(NO_HOST_VOLUME, textOf(requested.reason(2)), "a claim of an allocation that is gone binds nobody");
         place(proposal, job, "g", 0, "n1");
         requested.use(proposal, 1);
         assertNull(requested.reason(2), "the claim is consumed");
@@ -186,7 +187,7 @@ final class VolumeRequirementsTest {
         for (int ordinal = 0; ordinal < 2; ordinal++) {
             requested.use(new ProposedState(view), ordinal);
             assertNull(requested.reason(ordinal));
-            assertEquals(NO_HOST_VOLUME, requested.reason(1 - ordinal));
+            assertEquals(NO_HOST_VOLUME, textOf(requested.reason(1 - ordinal)));
         }
     }
 
@@ -197,14 +198,14 @@ final class VolumeRequirementsTest {
         TaskGroup group = needing(group("g"), NetworkAsk.NONE, each);
         GroupFeasibility requested = feasibility(job("j", List.of(), group), group);
         requested.use(new ProposedState(view), 3);
-        assertEquals("CSI volume data[3] not found", requested.reason(0));
+        assertEquals("CSI volume data[3] not found", textOf(requested.reason(0)));
         assertEquals(List.of("csi-volume:default:data[3]"), requested.missing());
         assertEquals(true, requested.escapes());
     }
 
     private @Nullable String refusal(int nodeOrdinal, VolumeAsk request, Volume... volumes) {
         TaskGroup group = needing(group("g"), NetworkAsk.NONE, request);
-        return feasibility(job("ours", List.of(), group), group, volumes).reason(nodeOrdinal);
+        return textOf(feasibility(job("ours", List.of(), group), group, volumes).reason(nodeOrdinal));
     }
 
     private GroupFeasibility feasibility(Job job, TaskGroup group, Volume... volumes) {

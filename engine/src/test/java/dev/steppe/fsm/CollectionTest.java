@@ -56,7 +56,7 @@ final class CollectionTest {
         private boolean keepsDetails;
 
         @Override
-        public void collected(List<CollectedAllocation> collected, long logTimeMs) {
+        public void collected(List<CollectedAllocation> collected, long logTimeMs, int level) {
             rows.addAll(collected);
         }
 

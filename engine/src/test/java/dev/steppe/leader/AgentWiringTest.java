@@ -110,7 +110,7 @@ final class AgentWiringTest implements HistorySink {
     }
 
     @Override
-    public void collected(List<CollectedAllocation> rows, long logTimeMs) {
+    public void collected(List<CollectedAllocation> rows, long logTimeMs, int level) {
         historyCalls.add("collected");
     }
 

@@ -39,7 +39,7 @@ final class SpeculativeFsmTest {
 
     private final class History implements HistorySink {
         @Override
-        public void collected(List<CollectedAllocation> rows, long logTimeMs) {
+        public void collected(List<CollectedAllocation> rows, long logTimeMs, int level) {
             collectedAtMs.add(logTimeMs);
         }
 

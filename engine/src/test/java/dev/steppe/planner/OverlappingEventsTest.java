@@ -27,6 +27,7 @@ import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.quota.QuotaLimit;
+import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.move.StoredMove;
 import dev.steppe.reconcile.DisconnectTimeouts;
 import java.util.List;
@@ -139,7 +140,9 @@ final class OverlappingEventsTest {
 
         StoredMove move = Objects.requireNonNull(StoredMove.of(fleet.view(), original.id()));
         assertEquals(isForced ? StoredMove.Phase.SKIPPED : StoredMove.Phase.WAITING, move.phase());
-        assertEquals(isForced ? "it has not reconnected yet" : "", move.reason());
+        assertEquals(
+                isForced ? ReasonCode.NOT_RECONNECTED : ReasonCode.NONE,
+                move.reason().code());
     }
 
     @Test

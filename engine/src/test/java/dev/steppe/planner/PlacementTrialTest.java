@@ -1,5 +1,6 @@
 package dev.steppe.planner;
 
+import static dev.steppe.model.reason.ReasonTexts.textOf;
 import static dev.steppe.planner.PlannerFixture.onNode;
 import static dev.steppe.planner.PlannerFixture.service;
 import static dev.steppe.planner.PlannerFixture.withTask;
@@ -56,13 +57,13 @@ final class PlacementTrialTest {
         PlacementTrial trial = trial();
 
         assertNull(trial.refusal(work, 0));
-        assertEquals("cpu", trial.refusal(work, 1));
+        assertEquals("cpu", textOf(trial.refusal(work, 1)));
         assertNull(trial.violation(work, 1));
-        assertEquals("${meta.id} != n2", trial.refusal(work, 2));
+        assertEquals("${meta.id} != n2", textOf(trial.refusal(work, 2)));
         assertNull(trial.place(work, 2));
         region.world.status(NodeStatus.DOWN, "n0");
         trial.reset(region.view());
-        assertEquals("it takes no allocations", trial.refusal(work, 0));
+        assertEquals("it takes no allocations", textOf(trial.refusal(work, 0)));
     }
 
     @Test
@@ -74,7 +75,7 @@ final class PlacementTrialTest {
 
         assertEquals(new Allocation.Slot(JobKey.of("web"), "g", 0), placed.slot());
         assertEquals("n0", placed.nodeId());
-        assertEquals("distinct_hosts", trial.violation(sibling, 0));
+        assertEquals("distinct_hosts", textOf(trial.violation(sibling, 0)));
         trial.withdraw(placed);
         assertNull(trial.violation(sibling, 0));
     }
@@ -88,7 +89,7 @@ final class PlacementTrialTest {
         Allocation first = trial.place(work, 3);
         trial.place(new Work(work.version(), work.group(), 1), 3);
 
-        assertEquals("mbit", trial.refusal(third, 3));
+        assertEquals("mbit", textOf(trial.refusal(third, 3)));
         trial.withdraw(first);
         assertNull(trial.refusal(third, 3));
     }
@@ -124,7 +125,7 @@ final class PlacementTrialTest {
         trial.stop(running);
         assertNull(trial.refusal(successor, 1));
         trial.keep(running);
-        assertEquals("cpu", trial.refusal(successor, 1));
+        assertEquals("cpu", textOf(trial.refusal(successor, 1)));
     }
 
     @Test
@@ -146,6 +147,6 @@ final class PlacementTrialTest {
         PlacementTrial trial = new PlacementTrial(region.view(), List.of(), new PluginChecks(List.of(check)));
 
         assertNull(trial.violation(work, 3));
-        assertEquals("unwanted", trial.violation(work, 4));
+        assertEquals("unwanted", textOf(trial.violation(work, 4)));
     }
 }

@@ -335,7 +335,9 @@ final class TopologyTest {
         assertEquals(
                 "topology: ${meta.rack} is not a, where the other members run",
                 trial.refusal(
-                        work, Objects.requireNonNull(region.view().node("b0")).ordinal()));
+                                work,
+                                Objects.requireNonNull(region.view().node("b0")).ordinal())
+                        .text());
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.steppe.rank;
 
+import static dev.steppe.model.reason.ReasonTexts.textOf;
 import static dev.steppe.rank.RankWorld.ALL;
 import static dev.steppe.rank.RankWorld.affinity;
 import static dev.steppe.rank.RankWorld.group;
@@ -28,6 +29,7 @@ import dev.steppe.model.node.NodeNetwork;
 import dev.steppe.model.node.NodeNetwork.Address;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Held;
+import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.rank.preempt.PreemptionSearch;
 import java.util.Arrays;
 import java.util.List;
@@ -62,7 +64,7 @@ final class AssignmentCasesTest {
                 placementChoice.held().ports());
         Allocation placed = world.place(request, placementChoice);
         assertNull(world.search().choose(request, ALL));
-        assertEquals("network: no free dynamic port", world.search().shortage(request, 0));
+        assertEquals("network: no free dynamic port", textOf(world.search().shortage(request, 0)));
         world.search().withdraw(placed);
         assertNotNull(world.search().choose(request, ALL));
     }
@@ -73,8 +75,10 @@ final class AssignmentCasesTest {
         RankWorld world = new RankWorld().node("a", BIG, ports(100, lastPort, NodeNetwork.HOST));
         world.live("other", "g", "a", 100_000, held("", 100, false));
         Wish request = world.request(versionOf(Job.of("web", asking(dynamic("http")))));
-        assertEquals(shortage, world.search().shortage(request, 0));
-        assertEquals(shortage, world.search().shortages(request, new int[] {0}).at(0));
+        assertEquals(shortage, textOf(world.search().shortage(request, 0)));
+        assertEquals(
+                shortage,
+                textOf(world.search().shortages(request, new int[] {0}).at(0)));
     }
 
     @Test
@@ -96,7 +100,9 @@ final class AssignmentCasesTest {
                 placementChoice.held().ports());
         world.place(request, placementChoice);
         assertNull(world.search().choose(request, ALL));
-        assertEquals("network: reserved port collision http=80", world.search().shortage(request, 0));
+        assertEquals(
+                "network: reserved port collision http=80",
+                textOf(world.search().shortage(request, 0)));
 
         NetworkAsk.Port anyway = new NetworkAsk.Port("http", 80, 0, "public", true);
         PlacementChoice shared = chosen(world, world.request(versionOf(Job.of("web2", asking(anyway)))));
@@ -106,7 +112,7 @@ final class AssignmentCasesTest {
         NetworkAsk.Port lost = new NetworkAsk.Port("http", 80, 0, "private", false);
         assertEquals(
                 "network: no address called private",
-                world.search().shortage(world.request(versionOf(Job.of("web3", asking(lost)))), 0));
+                textOf(world.search().shortage(world.request(versionOf(Job.of("web3", asking(lost)))), 0)));
     }
 
     @Test
@@ -133,7 +139,7 @@ final class AssignmentCasesTest {
         assertEquals(new Resources(4_000, 100, 0), placementChoice.resources());
         world.place(request, placementChoice);
         assertNull(world.search().choose(request, ALL));
-        assertEquals("cores", world.search().shortage(request, 0));
+        assertEquals("cores", textOf(world.search().shortage(request, 0)));
     }
 
     @Test
@@ -142,7 +148,7 @@ final class AssignmentCasesTest {
         world.live("other", "g", "a", 5_000, Held.NONE);
         Wish request = world.request(versionOf(Job.of("web", withNeeds(100, new TaskNeeds(2, 0, 0, List.of())))));
         assertNull(world.search().choose(request, ALL));
-        assertEquals("cpu", world.search().shortage(request, 0));
+        assertEquals("cpu", textOf(world.search().shortage(request, 0)));
     }
 
     @ParameterizedTest(name = "K16 weights {0} {1}")
@@ -191,7 +197,7 @@ final class AssignmentCasesTest {
                 List.of(new Held.Device("t", "nvidia/gpu/t4", List.of("2", "3"), 0)),
                 placementChoice.held().devices());
         world.place(two, placementChoice);
-        assertEquals("devices: no devices match request", world.search().shortage(two, 0));
+        assertEquals(ReasonCode.DEVICES_IN_USE.reason(), world.search().shortage(two, 0));
     }
 
     @Test
@@ -241,7 +247,7 @@ final class AssignmentCasesTest {
                         task("after", 800, new TaskLife(Phase.POSTSTOP, false, false, 0))));
         Wish request = world.request(versionOf(Job.of("web", group)));
         assertEquals(fits, world.search().choose(request, ALL) != null);
-        assertEquals(fits ? null : "cpu", world.search().shortage(request, 0));
+        assertEquals(fits ? null : "cpu", textOf(world.search().shortage(request, 0)));
     }
 
     @Test
@@ -261,7 +267,7 @@ final class AssignmentCasesTest {
         Allocation first = world.live("other", "g", "a", 1, Held.NONE);
         world.live("other", "g", "a", 1, Held.NONE);
         Wish request = world.request(versionOf(Job.of("web", group(1, 100))));
-        assertEquals("max allocation exceeded", world.search().shortage(request, 0));
+        assertEquals("max allocation exceeded", textOf(world.search().shortage(request, 0)));
         assertEquals("b", chosen(world, request).node().node().id());
         world.search().stop(first);
         assertNull(world.search().shortage(request, 0));
@@ -279,12 +285,12 @@ final class AssignmentCasesTest {
         TaskGroup group = TaskGroup.of("g", 1, Task.of("t", "exec", 100, 100));
         Wish request = world.request(versionOf(Job.of("web", group)));
         for (String node : List.of("cpu", "memory", "disk")) {
-            assertEquals(node, world.search().shortage(request, world.ordinal(node)));
+            assertEquals(node, textOf(world.search().shortage(request, world.ordinal(node))));
             assertTrue(world.search().scores(request, world.ordinal(node)).isEmpty());
         }
         NetworkAsk.Port lost = new NetworkAsk.Port("http", 80, 0, "private", false);
         Wish ports = world.request(versionOf(Job.of("web2", asking(lost))));
-        assertEquals("network: no address called private", world.search().shortage(ports, 0));
+        assertEquals("network: no address called private", textOf(world.search().shortage(ports, 0)));
     }
 
     @Test

@@ -18,12 +18,17 @@ import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
+import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.MoveStatus;
 import dev.steppe.model.placement.Plan;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
+import dev.steppe.model.reason.ReleasedSpelling;
 import dev.steppe.model.retention.Cutoffs;
 import dev.steppe.move.MoveReport;
+import dev.steppe.move.StoredMove;
 import dev.steppe.planner.EngineWorld;
 import dev.steppe.planner.Past;
 import dev.steppe.planner.Planner;
@@ -37,7 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The runner, the planner and apply, entry by entry, so that a test decides which of them is late. */
 final class MoveRunnerTest {
-    private final EngineWorld world = EngineWorld.withPast();
+    private EngineWorld world = EngineWorld.withPast();
     private final MoveRunner runner = new MoveRunner(new PluginChecks(List.of()), nodeId -> List.of());
 
     /** Runs the job on node a for hours, and adds node b. */
@@ -124,6 +129,43 @@ final class MoveRunnerTest {
         change(ChangeMoves.Step.BEGIN, rows);
         world.commit(nextPlan());
         assertEquals(2, world.live(JobKey.of("web")).size());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {4, 5})
+    void storesWhyAMoveHasFailedAsItsLevelDoes(int level) {
+        world = EngineWorld.atLevel(level);
+        List<Allocation> rows = run(web(1, 10, Update.NONE));
+        change(ChangeMoves.Step.QUEUE, rows);
+        change(ChangeMoves.Step.BEGIN, rows);
+        world.commit(nextPlan());
+
+        world.report(liveOn("b").get(0), ClientStatus.RUNNING, Health.UNHEALTHY);
+
+        AllocationId id = rows.get(0).id();
+        String row =
+                world.view().keyValue(StoredMove.TABLE.storedKey(id)).value().text();
+        assertEquals(
+                "\"To\":\"b\",\"Phase\":\"FAILED\","
+                        + (level == 4
+                                ? "\"Reason\":\"its successor is unhealthy\""
+                                : "\"CodedReason\":[\"successor-unhealthy\"]")
+                        + ",\"HoldsRoom\":false,\"AllowsOutage\":false,\"Forced\":false,\"RoomFor\":\"\"}",
+                row.substring(row.indexOf("\"To\"")));
+        world.apply(new Command.RaiseLevel(5));
+        assertEquals(
+                ReasonCode.SUCCESSOR_UNHEALTHY,
+                MoveReport.of(world.view()).get(id).codedReason().code());
+    }
+
+    @Test
+    void knowsAStoredReasonWhoseSentenceIsAmbiguous() {
+        CodedReason reason = ReasonCode.TARGET_RESERVED.with("a is reserved for job b", "c");
+        CodedReason read = ReleasedSpelling.MOVE.parse(ReleasedSpelling.MOVE.spell(reason));
+        StoredMove move = new StoredMove(1, "b", StoredMove.Terms.PLAIN, StoredMove.Phase.WAITING, read, false);
+
+        assertTrue(move.hasReason(reason, 4), "otherwise the runner would propose it without end");
+        assertFalse(move.hasReason(ReasonCode.TARGET_RESERVED.with("a", "c"), 4));
     }
 
     @Test

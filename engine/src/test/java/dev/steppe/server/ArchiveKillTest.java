@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.steppe.api.Engine;
 import dev.steppe.archive.Archive;
 import dev.steppe.fsm.CollectedAllocation;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.processes.JavaCommand;
@@ -48,7 +49,8 @@ final class ArchiveKillTest {
                         .collected(
                                 List.of(CollectedAllocation.of(StateSamples.allocation(
                                         AllocationId.of(2, i, 0), StateSamples.job("j", 1, 10), 0, "n", i))),
-                                i);
+                                i,
+                                ApplyRule.NEWEST_LEVEL);
             }
             assertNull(archive.fault());
             assertEquals(ROWS_AFTER, archive.rowCount());

@@ -5,6 +5,7 @@ import dev.steppe.api.EngineConfig;
 import dev.steppe.archive.Archive;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.fsm.CollectedAllocation;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Resources;
@@ -57,7 +58,7 @@ public final class ArchivingProcess {
                 rows.add(StateSamples.allocation(AllocationId.of(1, round, i), job, i, "node", round));
             }
             archive.recorder()
-                    .collected(rows.stream().map(CollectedAllocation::of).toList(), round);
+                    .collected(rows.stream().map(CollectedAllocation::of).toList(), round, ApplyRule.NEWEST_LEVEL);
             out.println("round " + round);
         }
         out.println("fault " + archive.fault());

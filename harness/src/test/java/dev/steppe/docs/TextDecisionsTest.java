@@ -30,16 +30,12 @@ final class TextDecisionsTest {
 
     /** The classes that may, and why. */
     private static final Map<String, String> EXCUSED = Map.of(
-            "Restriction", "decodes a stored spelling",
-            "QuotaShortage", "decodes a stored spelling",
-            "DeviceShortage", "words a stored spelling",
             "DiskFull", "the JDK gives no error number",
             "VaultResponse", "Vault gives no code",
             "TaskCheck", "the SPI of drivers names a refused value only in the message",
             "TaskDriverContract", "checks the wording",
             "BlockMapping", "chooses punctuation",
-            "JobFinding", "chooses punctuation",
-            "PlacementFailures", "words the reasons in Nomad's JSON");
+            "JobFinding", "chooses punctuation");
 
     @Test
     void onlyEntrancesAndWordingReadSuchTexts() throws IOException {

@@ -12,7 +12,7 @@ final class ArchitectureTest extends ArchitectureContract {
             model.retention model.rollout multiregion planner raft.api raft.api.machine raft.core raft.log
             raft.message raft.node raft.node.flight raft.quorum raft.snapshot
             raft.storage.memory rank region region.spi runtime server.planning state state.proposal
-            transport transport.memory keyvalue model.acl model.quota replication model.condition model.refusal
+            transport transport.memory keyvalue model.acl model.quota replication model.condition model.reason model.refusal
             raft.storage queue rebalance model.volume leader.node server
             claim move pipeline
             """).packages("""

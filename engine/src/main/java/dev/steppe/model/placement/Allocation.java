@@ -1,9 +1,12 @@
 package dev.steppe.model.placement;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import dev.steppe.base.Internal;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Resources;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReleasedSpelling;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -101,7 +104,7 @@ public record Allocation(
     /**
      * Desired and actual status.
      *
-     * @param description the spelling of its {@link #cause()}; empty unless it was stopped
+     * @param description the spelling of its {@link #codedReason()}, which never changes; empty unless it was stopped
      * @param cause why it was stopped, by the region or by its worker
      */
     public record Status(
@@ -119,7 +122,7 @@ public record Allocation(
         /** Canonical instances of all statuses without description, in the order of their components' constants. */
         private static final List<Status> WORDLESS = wordless();
 
-        /** Derives the cause from {@code description}, which is what rows, hashes and JSON hold. */
+        /** Derives the cause from {@code description}, which is what hashes and JSON hold. */
         public Status(
                 DesiredStatus desired,
                 ClientStatus client,
@@ -130,7 +133,7 @@ public record Allocation(
             this.client = client;
             this.health = health;
             this.description = description;
-            this.cause = StopCause.ofSpelling(description);
+            this.cause = StopCause.of(ReleasedSpelling.STOP.parse(description).code());
         }
 
         /** With the cause that {@code description} spells. */
@@ -152,9 +155,20 @@ public record Allocation(
             return of(desired, client, health, cause.spelling());
         }
 
+        /** The same with any reason of a stop. */
+        @Internal
+        public static Status of(DesiredStatus desired, ClientStatus client, Health health, CodedReason reason) {
+            return of(desired, client, health, ReleasedSpelling.STOP.spell(reason));
+        }
+
+        /** Why it was stopped. Unlike {@link #cause()}, it is exact for the causes of later releases too. */
+        public CodedReason codedReason() {
+            return ReleasedSpelling.STOP.parse(description);
+        }
+
         /** The cause, for people. */
         public String causeText() {
-            return cause() == StopCause.OTHER ? description : cause().text();
+            return codedReason().text();
         }
 
         /** See {@link Allocation#outcome()}. Allocates nothing. */

@@ -1,16 +1,26 @@
 package dev.steppe.model.placement;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import dev.steppe.base.Internal;
 import dev.steppe.model.job.OrderedCopy;
-import java.util.ArrayList;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCounts;
+import dev.steppe.model.reason.ReleasedSpelling;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Why allocations of a group were not placed ({@code engine/docs/reference/feasibility.md#reasons}). Counts cover all
  * ready nodes; each node is counted once, under its first reason.
+ *
+ * <p>The keys of the maps never change their spelling. Programs read {@link #filteredReasons()} and
+ * {@link #exhaustedReasons()}, and people {@link #reasons()}.
  *
  * @param group name of the group
  * @param unplacedCount how many allocations were not placed
@@ -34,7 +44,7 @@ public record GroupFailure(
         SortedMap<String, Integer> exhaustedBy,
         Detail detail,
         @JsonIgnore List<Restriction> restrictions) {
-    /** Takes ordered copies. Derives the restrictions from {@code exhaustedBy}, which is what rows and JSON hold. */
+    /** Takes ordered copies, and derives the restrictions from {@code exhaustedBy}. */
     public GroupFailure(
             String group,
             int unplacedCount,
@@ -50,17 +60,38 @@ public record GroupFailure(
         this.nodesEvaluated = nodesEvaluated;
         this.nodesFiltered = nodesFiltered;
         this.nodesExhausted = nodesExhausted;
-        this.filteredBy = OrderedCopy.of(filteredBy);
-        this.exhaustedBy = OrderedCopy.of(exhaustedBy);
+        this.filteredBy = ReasonCounts.parse(ReleasedSpelling.FILTERED, filteredBy);
+        ReasonCounts exhausted = ReasonCounts.parse(ReleasedSpelling.EXHAUSTED, exhaustedBy);
+        this.exhaustedBy = exhausted;
         this.detail = detail;
-        List<Restriction> spelled = new ArrayList<>();
-        for (String reason : this.exhaustedBy.keySet()) {
-            Restriction restriction = Restriction.ofReason(reason);
-            if (restriction != null) {
-                spelled.add(restriction);
-            }
-        }
-        this.restrictions = List.copyOf(spelled);
+        this.restrictions = inOrderOfKeys(exhausted)
+                .map(Restriction::of)
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    private static Stream<CodedReason> inOrderOfKeys(ReasonCounts exhausted) {
+        return exhausted.byReason().keySet().stream().sorted(Comparator.comparing(ReleasedSpelling.EXHAUSTED::spell));
+    }
+
+    /** A failure with these numbers of nodes by reason. */
+    @Internal
+    public static GroupFailure of(
+            String group,
+            int unplacedCount,
+            int nodesEvaluated,
+            Map<CodedReason, Integer> filtered,
+            Map<CodedReason, Integer> exhausted,
+            Detail detail) {
+        return new GroupFailure(
+                group,
+                unplacedCount,
+                nodesEvaluated,
+                filtered.values().stream().mapToInt(count -> count).sum(),
+                exhausted.values().stream().mapToInt(count -> count).sum(),
+                ReasonCounts.of(ReleasedSpelling.FILTERED, filtered),
+                ReasonCounts.of(ReleasedSpelling.EXHAUSTED, exhausted),
+                detail);
     }
 
     /** A failure with the restrictions that {@code exhaustedBy} spells. */
@@ -107,11 +138,22 @@ public record GroupFailure(
         return null;
     }
 
+    /** A copy of {@link #filteredBy} with the reasons as codes. */
+    public SortedMap<CodedReason, Integer> filteredReasons() {
+        return ((ReasonCounts) filteredBy).byReason();
+    }
+
+    /** A copy of {@link #exhaustedBy} with the reasons as codes. */
+    public SortedMap<CodedReason, Integer> exhaustedReasons() {
+        return ((ReasonCounts) exhaustedBy).byReason();
+    }
+
     /** The resources that nodes lack, such as {@code memory}: the exhausted {@link #reasons} without restrictions. */
     public List<String> lackedResources() {
-        List<String> resources = new ArrayList<>(exhaustedBy.keySet());
-        restrictions.forEach(restriction -> resources.remove(restriction.reason()));
-        return resources.stream().map(DeviceShortage::reword).toList();
+        return inOrderOfKeys((ReasonCounts) exhaustedBy)
+                .filter(reason -> Restriction.of(reason) == null)
+                .map(CodedReason::text)
+                .toList();
     }
 
     /**
@@ -119,8 +161,9 @@ public record GroupFailure(
      * request}, the reason is {@code matching devices are in use}.
      */
     public SortedMap<String, Integer> reasons() {
-        TreeMap<String, Integer> all = new TreeMap<>(filteredBy);
-        exhaustedBy.forEach((reason, count) -> all.merge(DeviceShortage.reword(reason), count, Integer::sum));
+        TreeMap<String, Integer> all = new TreeMap<>();
+        filteredReasons().forEach((reason, count) -> all.merge(reason.text(), count, Integer::sum));
+        exhaustedReasons().forEach((reason, count) -> all.merge(reason.text(), count, Integer::sum));
         return OrderedCopy.of(all);
     }
 

@@ -2,9 +2,16 @@ package dev.steppe.model.placement;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
+import dev.steppe.base.Internal;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,48 +41,57 @@ public final class JobState {
         }
     }
 
-    /** What a job waits for. Later releases may add constants. */
+    /** What a job waits for. It gets no further constants; see {@link Wait#codedReason()}. */
     public enum Reason {
         /** In the queue, for a suitable node with enough free capacity. */
-        CAPACITY("capacity"),
+        CAPACITY(ReasonCode.AWAITS_CAPACITY),
         /** In the queue, for room in the quota of its namespace. */
-        QUOTA("its quota"),
-        RESCHEDULE_DELAY("the reschedule delay"),
+        QUOTA(ReasonCode.AWAITS_QUOTA),
+        RESCHEDULE_DELAY(ReasonCode.AWAITS_RESCHEDULE_DELAY),
         /** At the latest until {@code lost_after} expires. */
-        RECONNECTION("a disconnected node"),
+        RECONNECTION(ReasonCode.AWAITS_RECONNECTION),
         /** For the end of stopped allocations, or of {@code stop_on_client_after}. */
-        CLIENT_STOP("a client to stop allocations"),
+        CLIENT_STOP(ReasonCode.AWAITS_CLIENT_STOP),
         /** At the latest until the progress deadline; or for as long as a region has to stay healthy. */
-        HEALTH("the health of its deployment"),
+        HEALTH(ReasonCode.AWAITS_HEALTH),
         /** Of canaries, or the approval of a region. */
-        PROMOTION("the promotion of its deployment"),
-        RESUMPTION("an operator to resume its deployment"),
-        OTHER_REGIONS("other regions"),
+        PROMOTION(ReasonCode.AWAITS_PROMOTION),
+        RESUMPTION(ReasonCode.AWAITS_RESUMPTION),
+        OTHER_REGIONS(ReasonCode.AWAITS_OTHER_REGIONS),
         /** An evaluation has failed, and is repeated. */
-        PLANNING_RETRY("another attempt at planning"),
-        PLANNING_PAUSED("an operator to resume planning"),
-        ATTEMPTS_USED_UP("an operator: failed allocations are not rescheduled"),
-        DRAINED("an operator: a drain has ended unfinished work"),
+        PLANNING_RETRY(ReasonCode.AWAITS_PLANNING_RETRY),
+        PLANNING_PAUSED(ReasonCode.PLANNING_PAUSED),
+        ATTEMPTS_USED_UP(ReasonCode.ATTEMPTS_USED_UP),
+        DRAINED(ReasonCode.WORK_DRAINED),
         /** Of a system job, which does not replace an allocation that an operator has stopped. */
-        STOPPED("an operator: stopped allocations are not replaced"),
-        DEPLOYMENT_FAILED("an operator: its deployment has failed"),
+        STOPPED(ReasonCode.WORK_STOPPED),
+        DEPLOYMENT_FAILED(ReasonCode.DEPLOYMENT_FAILED),
         /** An evaluation would change the job, but an upgrade starts and stops nothing. */
-        EVALUATION("an operator to evaluate it"),
+        EVALUATION(ReasonCode.AWAITS_EVALUATION),
         /** In the queue, until other allocations give back enough of it. */
-        LIMIT("a limit of the region"),
+        LIMIT(ReasonCode.AWAITS_LIMIT),
         /** The queue names them. */
-        DEPENDENCIES("other jobs"),
-        RELEASE("an operator to release it"),
-        LOST_TOO_OFTEN("an operator: allocations were lost as often as max_losses allows"),
+        DEPENDENCIES(ReasonCode.AWAITS_DEPENDENCIES),
+        RELEASE(ReasonCode.AWAITS_RELEASE),
+        LOST_TOO_OFTEN(ReasonCode.LOST_TOO_OFTEN),
         /** Running allocations keep their earlier time limit until no reservation is in the way. */
-        TIME_LIMIT("a job ahead in the queue, which its higher time limit would delay"),
+        TIME_LIMIT(ReasonCode.AWAITS_TIME_LIMIT),
         /** Placed allocations start when allocations of other jobs, such as their victims, have shut down. */
-        START_ORDER("allocations of other jobs to shut down");
+        START_ORDER(ReasonCode.AWAITS_START_ORDER);
 
-        private final String description;
+        private static final Map<ReasonCode, Reason> BY_CODE = // look-up only
+                Arrays.stream(values()).collect(Collectors.toUnmodifiableMap(Reason::code, reason -> reason));
 
-        Reason(String description) {
-            this.description = description;
+        @SuppressWarnings("ImmutableEnumChecker") // A code never changes.
+        private final ReasonCode code;
+
+        Reason(ReasonCode code) {
+            this.code = code;
+        }
+
+        /** The same reason as a constant of the open type. */
+        public ReasonCode code() {
+            return code;
         }
 
         /** As in the HTTP API: {@code reschedule-delay}. */
@@ -85,19 +101,27 @@ public final class JobState {
 
         /** For people; completes "the job waits for". */
         public String description() {
-            return description;
+            return code.reason().text();
         }
     }
 
     /** One reason for which a job, or one of its groups, waits. Immutable. */
     public static final class Wait {
-        private final Reason reason;
+        /** By the nearest constant, then by group, and then by code. */
+        @Internal
+        public static final Comparator<Wait> ORDER =
+                Comparator.comparing(Wait::reason).thenComparing(Wait::group).thenComparing(Wait::codedReason);
+
+        private final CodedReason reason;
+        private final Reason nearest;
         private final String group;
         private final int allocationCount;
         private final long untilMs;
 
-        private Wait(Reason reason, String group, int allocationCount, long untilMs) {
-            this.reason = Objects.requireNonNull(reason);
+        private Wait(CodedReason reason, String group, int allocationCount, long untilMs) {
+            this.reason = reason;
+            nearest =
+                    Objects.requireNonNull(reason.code().nearestIn(Reason.BY_CODE), "a wait needs a nearest constant");
             this.group = Objects.requireNonNull(group);
             this.allocationCount = allocationCount;
             this.untilMs = untilMs;
@@ -105,6 +129,12 @@ public final class JobState {
 
         /** A wait of the whole job that no time ends. */
         public static Wait of(Reason reason) {
+            return ofCoded(reason.code().reason());
+        }
+
+        /** The same for a reason that is, or names as nearest, the code of a {@link Reason}. */
+        @Internal
+        public static Wait ofCoded(CodedReason reason) {
             return new Wait(reason, "", 0, 0);
         }
 
@@ -118,7 +148,13 @@ public final class JobState {
             return new Wait(reason, group, allocationCount, newUntilMs);
         }
 
+        /** The constant that is nearest to {@link #codedReason()}. */
         public Reason reason() {
+            return nearest;
+        }
+
+        /** The exact reason. Its text completes "the job waits for". JSON has only the nearest constant. */
+        public CodedReason codedReason() {
             return reason;
         }
 
@@ -140,7 +176,7 @@ public final class JobState {
         @Override
         public boolean equals(@Nullable Object other) {
             return other instanceof Wait that
-                    && reason == that.reason
+                    && reason.equals(that.reason)
                     && group.equals(that.group)
                     && allocationCount == that.allocationCount
                     && untilMs == that.untilMs;
@@ -148,12 +184,12 @@ public final class JobState {
 
         @Override
         public int hashCode() {
-            return Objects.hash(reason.name(), group, allocationCount, untilMs);
+            return Objects.hash(reason, group, allocationCount, untilMs);
         }
 
         @Override
         public String toString() {
-            return reason.text()
+            return nearest.text()
                     + (group.isEmpty() ? "" : " (" + allocationCount + " of " + group + ")")
                     + (untilMs == 0 ? "" : " until " + untilMs);
         }
@@ -162,12 +198,12 @@ public final class JobState {
 
         @JsonValue
         WaitJson toJson() {
-            return new WaitJson(reason, group, allocationCount, untilMs);
+            return new WaitJson(nearest, group, allocationCount, untilMs);
         }
 
         @JsonCreator
         static Wait fromJson(WaitJson json) {
-            return new Wait(json.reason(), json.group(), json.allocationCount(), json.untilMs());
+            return new Wait(json.reason().code().reason(), json.group(), json.allocationCount(), json.untilMs());
         }
     }
 

@@ -3,13 +3,16 @@ package dev.steppe.model.placement;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import dev.steppe.base.Internal;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
+import dev.steppe.model.reason.ReleasedSpelling;
 import java.util.Locale;
 
 /** How far an engine has carried out a move ({@code engine/docs/operate/rebalancing.md}). Immutable. */
 public final class MoveStatus {
     private final Move move;
     private final State state;
-    private final String reason;
+    private final CodedReason reason;
 
     /** Later releases may add constants. */
     public enum State {
@@ -26,7 +29,7 @@ public final class MoveStatus {
     }
 
     @Internal
-    public MoveStatus(Move move, State state, String reason) {
+    public MoveStatus(Move move, State state, CodedReason reason) {
         this.move = move;
         this.state = state;
         this.reason = reason;
@@ -47,23 +50,28 @@ public final class MoveStatus {
 
     /** Why it waits, was skipped or has failed; below apply level 4, also that its successor went to another node. */
     public String reason() {
+        return reason.text();
+    }
+
+    /** The same as a code; {@link ReasonCode#NONE} if there is no reason. JSON has only the text. */
+    public CodedReason codedReason() {
         return reason;
     }
 
     @Override
     public String toString() {
-        return move + " (" + state.name().toLowerCase(Locale.ROOT) + (reason.isEmpty() ? "" : ": " + reason) + ")";
+        return move + " (" + state.name().toLowerCase(Locale.ROOT) + (reason.isNone() ? "" : ": " + reason) + ")";
     }
 
     record Json(Move move, State state, String reason, boolean over) {}
 
     @JsonValue
     Json toJson() {
-        return new Json(move, state, reason, isOver());
+        return new Json(move, state, reason(), isOver());
     }
 
     @JsonCreator
     static MoveStatus fromJson(Json json) {
-        return new MoveStatus(json.move(), json.state(), json.reason());
+        return new MoveStatus(json.move(), json.state(), ReleasedSpelling.MOVE.parse(json.reason()));
     }
 }

@@ -1,5 +1,7 @@
 package dev.steppe.model.placement;
 
+import dev.steppe.model.reason.ReasonCode;
+import dev.steppe.model.reason.ReleasedSpelling;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,20 +10,13 @@ import org.jspecify.annotations.Nullable;
  * @param detail such as {@code memory exhausted (1200 needed > 1000 limit)}
  */
 public record QuotaShortage(String quota, String detail) implements Restriction {
-    private static final String PREFIX = "quota ";
-    private static final String SEPARATOR = ": ";
-
-    /** How a {@link GroupFailure} stores the shortage. */
     @Override
     public String reason() {
-        return PREFIX + quota + SEPARATOR + detail;
+        return ReleasedSpelling.EXHAUSTED.spell(ReasonCode.QUOTA.with(quota, ReasonCode.TEXT.with(detail)));
     }
 
     /** The inverse of {@link #reason}; null for any other reason. */
     public static @Nullable QuotaShortage ofReason(String reason) {
-        int end = reason.startsWith(PREFIX) ? reason.indexOf(SEPARATOR) : -1;
-        return end < 0
-                ? null
-                : new QuotaShortage(reason.substring(PREFIX.length(), end), reason.substring(end + SEPARATOR.length()));
+        return Restriction.ofReason(reason) instanceof QuotaShortage shortage ? shortage : null;
     }
 }

@@ -1,58 +1,76 @@
 package dev.steppe.model.placement;
 
+import dev.steppe.base.Internal;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
+import dev.steppe.model.reason.ReleasedSpelling;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What keeps an allocation from being placed although nodes may have room for it. Later releases may add kinds.
- *
- * <p>A {@link GroupFailure} stores a restriction as its {@link #reason()}, whose spelling therefore never changes.
+ * What keeps an allocation from being placed although nodes may have room for it. It gets no further kinds: a later
+ * restriction is among the {@link GroupFailure#exhaustedReasons()}, and appears here as the nearest {@link Claim}.
  */
 public sealed interface Restriction permits QuotaShortage, Restriction.Limit, Restriction.Claim {
-    /** Its key in {@link GroupFailure#exhaustedBy}. */
+    /** Its key in {@link GroupFailure#exhaustedBy}, which never changes. */
     String reason();
 
-    /** The inverse of {@link #reason}, for decoding; null for a resource that a node lacks. */
+    /** The inverse of {@link #reason}; null for a resource that a node lacks. */
     static @Nullable Restriction ofReason(String reason) {
-        for (Claim claim : Claim.values()) {
-            if (claim.spelling.equals(reason)) {
-                return claim;
-            }
+        return of(ReleasedSpelling.EXHAUSTED.parse(reason));
+    }
+
+    /** The restriction that is nearest to the reason; null for a resource that a node lacks. */
+    @Internal
+    static @Nullable Restriction of(CodedReason reason) {
+        if (reason.code() == ReasonCode.LIMIT) {
+            return new Limit(reason.argument("name"));
+        } else if (reason.code() == ReasonCode.QUOTA) {
+            return new QuotaShortage(
+                    reason.argument("quota"),
+                    ReleasedSpelling.QUOTA.spell(reason.cause().orElseThrow()));
         }
-        // The name of an amount has no space.
-        return reason.startsWith(Limit.PREFIX)
-                ? new Limit(reason.substring(Limit.PREFIX.length()))
-                : QuotaShortage.ofReason(reason);
+        return reason.code().nearestIn(Claim.BY_CODE);
     }
 
     /** A limit of the region that one more allocation would exceed. */
     record Limit(String name) implements Restriction {
-        private static final String PREFIX = "limit ";
-
         @Override
         public String reason() {
-            return PREFIX + name;
+            return ReleasedSpelling.EXHAUSTED.spell(ReasonCode.LIMIT.with(name));
         }
     }
 
     /** A job ahead in the queue has claimed the room ({@code engine/docs/jobs/queue.md#claims}). */
     enum Claim implements Restriction {
-        GRANTED("granted to a job ahead in the queue"),
-        RESERVED("reserved for a job ahead in the queue"),
-        MOVES("held for queued moves"),
+        GRANTED(ReasonCode.ROOM_GRANTED),
+        RESERVED(ReasonCode.ROOM_RESERVED),
+        MOVES(ReasonCode.ROOM_HELD_FOR_MOVES),
         /** Not the room of a node, but that of the quota or a limit which the same failure names. */
-        ACCOUNT("the rest is kept for a job ahead in the queue"),
+        ACCOUNT(ReasonCode.ACCOUNT_CLAIMED),
         /** Running allocations keep their earlier time limit. No allocation lacks a node for this reason. */
-        TIME_LIMIT("a higher time limit would delay a job ahead in the queue");
+        TIME_LIMIT(ReasonCode.TIME_LIMIT_KEPT);
 
-        private final String spelling;
+        private static final Map<ReasonCode, Claim> BY_CODE = // look-up only
+                Arrays.stream(values()).collect(Collectors.toUnmodifiableMap(Claim::code, claim -> claim));
 
-        Claim(String spelling) {
-            this.spelling = spelling;
+        @SuppressWarnings("ImmutableEnumChecker") // A code never changes.
+        private final ReasonCode code;
+
+        Claim(ReasonCode code) {
+            this.code = code;
+        }
+
+        /** The same claim as a constant of the open type. */
+        public ReasonCode code() {
+            return code;
         }
 
         @Override
         public String reason() {
-            return spelling;
+            return ReleasedSpelling.EXHAUSTED.spell(code.reason());
         }
     }
 }

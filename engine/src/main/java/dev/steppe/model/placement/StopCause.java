@@ -1,76 +1,77 @@
 package dev.steppe.model.placement;
 
+import dev.steppe.model.reason.ReasonCode;
+import dev.steppe.model.reason.ReleasedSpelling;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 
 /**
- * Why an allocation was stopped ({@code engine/docs/reference/allocations.md#why-it-was-stopped}). Later releases may
- * add constants.
- *
- * <p>Rows, hashes and {@link Allocation.Status#description()} hold a cause as its {@linkplain #spelling() spelling},
- * which never changes. A status reads it once, when it is built. People are shown {@link #text()}, which may change.
+ * Why an allocation was stopped ({@code engine/docs/reference/allocations.md#why-it-was-stopped}). It gets no further
+ * constants: a later cause is a {@link ReasonCode}, for which {@link Allocation.Status#cause()} has the nearest
+ * constant.
  */
 public enum StopCause {
     /** Nobody has stopped it. */
-    NONE(""),
-    NOT_NEEDED("not needed"),
-    NODE_LOST("its node is down"),
-    UPDATED("replaced by another version"),
+    NONE(ReasonCode.NONE),
+    NOT_NEEDED(ReasonCode.NOT_NEEDED),
+    NODE_LOST(ReasonCode.NODE_LOST),
+    UPDATED(ReasonCode.UPDATED),
     /** Below apply level 4, also instead of {@link #MOVED} and {@link #REQUESTED}. */
-    DRAINED("its node is drained"),
-    MOVED("it is moved to another node"),
-    REQUESTED("its stop was requested"),
-    RESCHEDULED("replaced because it failed"),
-    CANARY("a canary of a version that is given up"),
-    RECONNECTED("another one of its name goes on"),
-    PURGED("the job is gone"),
-    MEMBER_LOST("its job has lost an allocation, and restarts all at once"),
-    PREEMPTED("makes room for a more important one"),
-    NODE_SHRUNK("its node no longer has room for it"),
+    DRAINED(ReasonCode.DRAINED),
+    MOVED(ReasonCode.MOVED),
+    REQUESTED(ReasonCode.STOP_REQUESTED),
+    RESCHEDULED(ReasonCode.RESCHEDULED),
+    CANARY(ReasonCode.CANARY_GIVEN_UP),
+    RECONNECTED(ReasonCode.RECONNECTED),
+    PURGED(ReasonCode.PURGED),
+    MEMBER_LOST(ReasonCode.MEMBER_LOST),
+    PREEMPTED(ReasonCode.PREEMPTED),
+    NODE_SHRUNK(ReasonCode.NODE_SHRUNK),
     /** Its worker or the servers have ended it at its time limit. */
-    TIME_LIMIT("time-limit", "it ran as long as max_run_duration allows"),
+    TIME_LIMIT(ReasonCode.TIME_LIMIT),
     /** Its worker has ended it before its work was done, although the region wanted it. */
-    INTERRUPTED("interrupted", "its client has ended it early"),
+    INTERRUPTED(ReasonCode.INTERRUPTED),
     /** Its worker has given it up, or no longer knows it. */
-    ABANDONED("abandoned", "its worker no longer has it"),
+    ABANDONED(ReasonCode.ABANDONED),
     /** A plan has stopped it after it had succeeded. */
-    AFTER_SUCCESS("after-success", "stopped after it had succeeded"),
+    AFTER_SUCCESS(ReasonCode.AFTER_SUCCESS),
     /** It had not ended long after the servers stopped it at its time limit. No further attempt follows. */
-    HUNG("hung", "it did not end when it was stopped at its time limit"),
+    HUNG(ReasonCode.HUNG),
     /** It was the successor in a move, and its predecessor goes on instead. */
-    MOVE_GIVEN_UP("move-given-up", "its move was given up"),
+    MOVE_GIVEN_UP(ReasonCode.MOVE_GIVEN_UP),
     /** The description is none that Steppe stores. */
-    OTHER("other", "");
+    OTHER(ReasonCode.TEXT);
 
-    private static final Map<String, StopCause> BY_SPELLING = // look-up only
-            Arrays.stream(values()).collect(Collectors.toUnmodifiableMap(StopCause::spelling, cause -> cause));
+    private static final Map<ReasonCode, StopCause> BY_CODE = // look-up only
+            Arrays.stream(values()).collect(Collectors.toUnmodifiableMap(StopCause::code, cause -> cause));
 
-    private final String spelling;
-    private final String text;
+    @SuppressWarnings("ImmutableEnumChecker") // A code never changes.
+    private final ReasonCode code;
 
-    /** To reword the text, pass it as a second argument. */
-    StopCause(String spelling) {
-        this(spelling, spelling);
+    StopCause(ReasonCode code) {
+        this.code = code;
     }
 
-    StopCause(String spelling, String text) {
-        this.spelling = spelling;
-        this.text = text;
+    /** The constant that is nearest to the code. */
+    static StopCause of(ReasonCode code) {
+        return Objects.requireNonNullElse(code.nearestIn(BY_CODE), OTHER);
     }
 
-    static StopCause ofSpelling(String spelling) {
-        return spelling.isEmpty() ? NONE : BY_SPELLING.getOrDefault(spelling, OTHER);
+    /** The same cause as a constant of the open type. */
+    public ReasonCode code() {
+        return code;
     }
 
-    /** What is stored. */
+    /** What {@link Allocation.Status#description()} holds. It never changes. */
     public String spelling() {
-        return spelling;
+        return this == OTHER ? "other" : ReleasedSpelling.STOP.spell(code.reason());
     }
 
     /** The cause in words, for people. */
     public String text() {
-        return text;
+        return this == OTHER ? "" : code.reason().text();
     }
 
     /** Whether the allocation had to leave its node, so that its replacement is no reschedule. */

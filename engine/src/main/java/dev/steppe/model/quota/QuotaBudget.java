@@ -2,8 +2,9 @@ package dev.steppe.model.quota;
 
 import dev.steppe.base.Internal;
 import dev.steppe.model.job.NamedAmounts;
-import dev.steppe.model.placement.QuotaShortage;
 import dev.steppe.model.placement.Usage;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
 import java.math.BigDecimal;
 import java.util.Map;
 import java.util.Objects;
@@ -155,7 +156,7 @@ public final class QuotaBudget {
     }
 
     /** The first limit that {@code need} would exceed; null if it fits. */
-    public @Nullable QuotaShortage shortage(Usage need) {
+    public @Nullable CodedReason shortage(Usage need) {
         Dimension dimension = firstShortFor(need);
         return dimension == null
                 ? null
@@ -163,7 +164,7 @@ public final class QuotaBudget {
                     case CORES -> exhausted("cores", used.coreCount() + need.coreCount(), limit.coreCount());
                     case CPU -> exhausted("cpu", used.cpuMhz() + need.cpuMhz(), limit.cpuMhz());
                     case MEMORY -> exhausted("memory", used.memoryMb() + need.memoryMb(), limit.memoryMb());
-                    case UNBOUNDED -> new QuotaShortage(quota, "memory_max exhausted (a task has no memory limit)");
+                    case UNBOUNDED -> ReasonCode.QUOTA.with(quota, ReasonCode.QUOTA_NEEDS_MEMORY_LIMIT.reason());
                     case MEMORY_MAX ->
                         exhausted("memory_max", used.memoryMaxMb() + need.memoryMaxMb(), limit.memoryMaxMb());
                     case AMOUNT -> {
@@ -283,8 +284,7 @@ public final class QuotaBudget {
         return limit == QuotaLimit.UNLIMITED ? Long.MAX_VALUE : Math.max(0, Math.max(limit * unit, before) - used);
     }
 
-    private QuotaShortage exhausted(String dimension, Object needed, long limit) {
-        return new QuotaShortage(
-                quota, dimension + " exhausted (" + needed + " needed > " + Math.max(0, limit) + " limit)");
+    private CodedReason exhausted(String dimension, Object needed, long limit) {
+        return ReasonCode.QUOTA.with(quota, ReasonCode.QUOTA_EXHAUSTED.with(dimension, needed, Math.max(0, limit)));
     }
 }

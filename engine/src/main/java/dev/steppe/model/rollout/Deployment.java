@@ -4,6 +4,8 @@ import dev.steppe.base.Internal;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReleasedSpelling;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param version job version that is deployed
  * @param status current state
  * @param reason why it is FAILED or CANCELLED; else NONE
- * @param description a message for operators; names the peer region where there is one
+ * @param description the spelling of its {@link #codedReason()}, which never changes; names the peer region where there
+ *     is one
  * @param groups one for each group that it deploys, in the job's order
  * @param membership its part in a multi-region rollout; null for a deployment of this region alone, as every revert is
  * @param createIndex entry that created it
@@ -34,6 +37,11 @@ public record Deployment(
     /** Takes an ordered copy. */
     public Deployment {
         groups = List.copyOf(groups);
+    }
+
+    /** Why it has failed or was cancelled, and what followed, such as a rollback. Its text is for people. */
+    public CodedReason codedReason() {
+        return ReleasedSpelling.DEPLOYMENT.parse(description);
     }
 
     /**

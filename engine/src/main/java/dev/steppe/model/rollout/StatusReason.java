@@ -1,28 +1,36 @@
 package dev.steppe.model.rollout;
 
+import dev.steppe.model.reason.ReasonCode;
+
 /**
  * Why a deployment is in its state ({@code engine/docs/jobs/deployments.md#failure-and-rollback},
- * {@code engine/docs/jobs/rollouts.md#status}).
+ * {@code engine/docs/jobs/rollouts.md#status}). It gets no further constants; see {@link Deployment#codedReason()}.
  */
 public enum StatusReason {
-    NONE(""),
-    UNHEALTHY("an allocation is unhealthy"),
-    PROGRESS_DEADLINE("no progress within the progress deadline"),
-    STALL("no progress anywhere in the rollout within the stall time"),
-    PEER("another region failed"),
-    OPERATOR("an operator said so"),
-    SUPERSEDED("a newer version was submitted"),
-    STOPPED("the job was stopped"),
-    ABORTED("its registration was aborted");
+    NONE(ReasonCode.NONE),
+    UNHEALTHY(ReasonCode.UNHEALTHY),
+    PROGRESS_DEADLINE(ReasonCode.PROGRESS_DEADLINE),
+    STALL(ReasonCode.ROLLOUT_STALLED),
+    PEER(ReasonCode.PEER_FAILED),
+    OPERATOR(ReasonCode.BY_OPERATOR),
+    SUPERSEDED(ReasonCode.SUPERSEDED),
+    STOPPED(ReasonCode.JOB_STOPPED),
+    ABORTED(ReasonCode.REGISTRATION_ABORTED);
 
-    private final String text;
+    @SuppressWarnings("ImmutableEnumChecker") // A code never changes.
+    private final ReasonCode code;
 
-    StatusReason(String text) {
-        this.text = text;
+    StatusReason(ReasonCode code) {
+        this.code = code;
+    }
+
+    /** The same reason as a constant of the open type. */
+    public ReasonCode code() {
+        return code;
     }
 
     /** Description for display. */
     public String text() {
-        return text;
+        return code.reason().text();
     }
 }

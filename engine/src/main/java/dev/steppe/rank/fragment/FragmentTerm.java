@@ -2,6 +2,8 @@ package dev.steppe.rank.fragment;
 
 import dev.steppe.capacity.Dimension;
 import dev.steppe.model.job.Resources;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.rank.score.DeviceCapacity;
 import dev.steppe.rank.score.GroupRequest;
 import dev.steppe.rank.score.Millionths;
@@ -22,9 +24,12 @@ public final class FragmentTerm {
     /** The request does not fit on the node. */
     public static final int NO_CAPACITY = Integer.MIN_VALUE;
 
-    /** The texts of {@link #shortage}; the first one means that nothing is lacking. */
-    public static final List<String> SHORTAGES =
-            List.of("", GroupRequest.NO_DEVICES, Dimension.CPU.text(), Dimension.MEMORY.text());
+    /** The reasons of {@link #shortage}; the first one means that nothing is lacking. */
+    public static final List<CodedReason> SHORTAGES = List.of(
+            ReasonCode.NONE.reason(),
+            ReasonCode.DEVICES_IN_USE.reason(),
+            Dimension.CPU.shortage(),
+            Dimension.MEMORY.shortage());
 
     private static final int NO_DEVICES = NO_CAPACITY;
     private static final int NO_CPU = NO_CAPACITY + 1;

@@ -10,8 +10,9 @@ import dev.steppe.model.job.need.NetworkAsk;
 import dev.steppe.model.node.DeviceGroup;
 import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.Node;
-import dev.steppe.model.placement.DeviceShortage;
 import dev.steppe.model.placement.Held;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,16 +24,14 @@ import java.util.function.Supplier;
  * first, then devices, then cores; see {@code engine/docs/reference/feasibility.md}. Owned by one planner.
  */
 public final class GroupRequest {
-    /** The stored reason if a node has too few free devices. */
-    public static final String NO_DEVICES = DeviceShortage.STORED;
 
     /** The node has too few devices. */
     public static final long TOO_FEW = Long.MAX_VALUE;
 
-    /** The reason that operators see if a node has too few cores. */
-    public static final String CORES = "cores";
+    /** The reason of a node that has too few cores. */
+    public static final CodedReason CORES = ReasonCode.RESOURCE.with("cores");
 
-    private static final NodeOffer MISSING_DEVICES = new NodeOffer.Missing(NO_DEVICES);
+    private static final NodeOffer MISSING_DEVICES = new NodeOffer.Missing(ReasonCode.DEVICES_IN_USE.reason());
 
     /** A range with so many dynamic ports for each allocation is not about to run out. */
     private static final int WIDE_PORTS = 16;
@@ -136,9 +135,9 @@ public final class GroupRequest {
      */
     public NodeOffer on(Node node, IntPredicate mayBeHeld, Supplier<Occupancy> occupancy, int seed) {
         List<Held.Port> ports = new ArrayList<>();
-        String missing = new PortAssigner(node, mayBeHeld, occupancy, reader).pick(network.ports(), seed, ports);
+        CodedReason missing = new PortAssigner(node, mayBeHeld, occupancy, reader).pick(network.ports(), seed, ports);
         if (missing != null) {
-            return new NodeOffer.Missing("network: " + missing);
+            return new NodeOffer.Missing(missing);
         }
         if (!requestsParts()) {
             return new NodeOffer.Given(everywhere.held().withParts(ports, List.of(), List.of()), 0);

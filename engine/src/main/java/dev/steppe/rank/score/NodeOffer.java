@@ -1,6 +1,7 @@
 package dev.steppe.rank.score;
 
 import dev.steppe.model.placement.Held;
+import dev.steppe.model.reason.CodedReason;
 
 /** What a node offers for the needs of a group. */
 public sealed interface NodeOffer {
@@ -12,14 +13,13 @@ public sealed interface NodeOffer {
     record Given(Held held, int deviceWeight) implements NodeOffer {}
 
     /**
-     * The node lacks something. {@code what} is the reason shown to operators: {@code cores}, {@code network: …},
-     * {@code devices: …}.
+     * The node lacks something. {@code what} names it, such as cores, a port or devices.
      *
      * @param isAmount whether it is a named amount, and the node meets all other needs
      */
-    record Missing(String what, boolean isAmount) implements NodeOffer {
+    record Missing(CodedReason what, boolean isAmount) implements NodeOffer {
         /** Something other than a named amount. */
-        public Missing(String what) {
+        public Missing(CodedReason what) {
             this(what, false);
         }
     }

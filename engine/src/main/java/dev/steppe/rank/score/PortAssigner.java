@@ -5,6 +5,8 @@ import dev.steppe.model.job.need.NetworkAsk;
 import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Held;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
 import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
@@ -34,22 +36,22 @@ final class PortAssigner {
 
     /** Assigns a port for each request and adds it to {@code into}; returns what is missing, or null. */
     @Nullable
-    String pick(List<NetworkAsk.Port> requests, int seed, List<Held.Port> into) {
+    CodedReason pick(List<NetworkAsk.Port> requests, int seed, List<Held.Port> into) {
         for (NetworkAsk.Port request : requests) {
             if (request.staticPort() < 0 || request.staticPort() > Occupancy.PORT_MAX) {
-                return "invalid port " + request.label() + "=" + request.staticPort();
+                return ReasonCode.PORT_INVALID.with(request.label(), request.staticPort());
             }
             List<String> addresses = HostAddresses.of(request, node, reader);
             if (addresses.isEmpty()) {
-                return "no address called " + HostAddresses.alias(request, node, reader);
+                return ReasonCode.ADDRESS_MISSING.with(HostAddresses.alias(request, node, reader));
             }
             Held.Port port = request.isStatic()
                     ? staticPort(request, addresses, into)
                     : dynamicPort(request, addresses, seed, into);
             if (port == null) {
                 return request.isStatic()
-                        ? "reserved port collision " + request.label() + "=" + request.staticPort()
-                        : "no free dynamic port";
+                        ? ReasonCode.PORT_TAKEN.with(request.label(), request.staticPort())
+                        : ReasonCode.DYNAMIC_PORTS_USED_UP.reason();
             }
             into.add(port);
         }

@@ -3,6 +3,7 @@ package dev.steppe.search.fleet;
 import dev.steppe.feasible.NodeTarget;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.GoalTerms;
+import dev.steppe.model.reason.CodedReason;
 import dev.steppe.planner.PlacementTrial;
 import dev.steppe.search.Problem;
 import dev.steppe.search.fleet.FleetSearch.Mode;
@@ -228,9 +229,10 @@ final class FleetProblem {
     @Nullable
     String violationOf(Entry entry) {
         trial.stop(entry.live());
-        String violation = isLeaving(entry.home) ? "its node is leaving" : trial.violation(entry.work(), entry.home);
+        boolean isLeaving = isLeaving(entry.home);
+        CodedReason violation = isLeaving ? null : trial.violation(entry.work(), entry.home);
         trial.keep(entry.live());
-        return violation;
+        return isLeaving ? "its node is leaving" : violation == null ? null : violation.text();
     }
 
     /** The allocations that are misplaced, and those of the rest that exceed a distinct constraint. */

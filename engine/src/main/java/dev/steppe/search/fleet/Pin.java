@@ -8,6 +8,7 @@ import dev.steppe.model.job.need.GroupNeeds;
 import dev.steppe.model.job.need.VolumeAsk;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.MoveObstacle.Kind;
+import dev.steppe.model.reason.CodedReason;
 import dev.steppe.move.MoveRules;
 import dev.steppe.state.StateView;
 import org.jspecify.annotations.Nullable;
@@ -28,8 +29,8 @@ record Pin(Kind kind, String reason, boolean isObstacle) {
 
     /** By the state of the allocation and of its job; null if that allows a move. */
     static @Nullable Pin of(Allocation row, StateView view) {
-        String obstacle = MoveRules.obstacle(view, row, true);
-        return obstacle == null ? null : because(obstacle);
+        CodedReason obstacle = MoveRules.obstacle(view, row, true);
+        return obstacle == null ? null : because(obstacle.text());
     }
 
     /** If a move would lose the group's data, or restart or scatter its gang; else null. */

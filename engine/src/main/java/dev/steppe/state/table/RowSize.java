@@ -65,8 +65,8 @@ public final class RowSize {
 
     private static long ofFailure(GroupFailure failure) {
         return RECORD_BYTES
-                + HeapSize.of(failure.filteredBy())
-                + HeapSize.of(failure.exhaustedBy())
+                // Each reason is kept as a code with its arguments, and as a text.
+                + 2 * (HeapSize.of(failure.filteredBy()) + HeapSize.of(failure.exhaustedBy()))
                 + HeapSize.of(failure.detail().availableIn())
                 + HeapSize.of(failure.detail().classFiltered())
                 + HeapSize.of(failure.detail().classExhausted());

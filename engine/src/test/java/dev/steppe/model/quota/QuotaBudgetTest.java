@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.QuotaShortage;
+import dev.steppe.model.placement.Restriction;
 import dev.steppe.model.placement.Usage;
 import java.util.List;
 import java.util.Map;
@@ -44,14 +45,18 @@ class QuotaBudgetTest {
 
     @Test
     void limitsReservedCores() {
-        assertEquals(new QuotaShortage("q", "cores exhausted (2 needed > 1 limit)"), full.shortage(cores(1)));
+        assertEquals(
+                new QuotaShortage("q", "cores exhausted (2 needed > 1 limit)"),
+                Restriction.of(full.shortage(cores(1))));
         assertNull(full.shortage(cores(0)));
     }
 
     @Test
     void allowsNothingOfALimitOfMinusOne() {
         QuotaBudget budget = new QuotaBudget("q", QuotaLimit.of(0, -1), Usage.NONE);
-        assertEquals(new QuotaShortage("q", "memory exhausted (100 needed > 0 limit)"), budget.shortage(cores(0)));
+        assertEquals(
+                new QuotaShortage("q", "memory exhausted (100 needed > 0 limit)"),
+                Restriction.of(budget.shortage(cores(0))));
     }
 
     @Test

@@ -11,6 +11,7 @@ import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeNetwork;
 import dev.steppe.model.placement.Held;
+import dev.steppe.model.reason.CodedReason;
 import dev.steppe.rank.PlainReading;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,7 +53,7 @@ final class PortAssignerTest {
             List<Held.Port> expected = new ArrayList<>();
             List<Held.Port> ports = new ArrayList<>();
 
-            String missing =
+            CodedReason missing =
                     new PortAssigner(NODE, isHeld, () -> taken, new PlainReading()).pick(requests, start, ports);
 
             assertEquals(

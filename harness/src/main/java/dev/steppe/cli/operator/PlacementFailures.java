@@ -1,9 +1,11 @@
 package dev.steppe.cli.operator;
 
 import dev.steppe.agent.object.PlacementFailure;
-import dev.steppe.model.placement.DeviceShortage;
 import dev.steppe.model.placement.Restriction;
 import dev.steppe.model.placement.Restriction.Claim;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
+import dev.steppe.model.reason.ReleasedSpelling;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,7 +27,8 @@ final class PlacementFailures {
         if (dimensions.remove(Claim.TIME_LIMIT.reason()) == null) {
             return List.of(unplaced(failure, dimensions));
         }
-        String kept = "running allocations keep their time limit for now: " + Claim.TIME_LIMIT.reason();
+        String kept = "running allocations keep their time limit for now: "
+                + ReasonCode.TIME_LIMIT_KEPT.reason().text();
         return failure.lacksOnlyTime() ? List.of(kept) : List.of(unplaced(failure, dimensions), kept);
     }
 
@@ -43,24 +46,25 @@ final class PlacementFailures {
         if (!accounts.isEmpty()) {
             boolean isClaimed = dimensions.containsKey(Claim.ACCOUNT.reason());
             return allocations + " would exceed " + String.join(", and ", accounts)
-                    + (isClaimed ? "; " + Claim.ACCOUNT.reason() : "");
+                    + (isClaimed ? "; " + ReasonCode.ACCOUNT_CLAIMED.reason().text() : "");
         }
         if (evaluatedCount == 0 && !dimensions.isEmpty()) { // No node was tried, as for a job that awaits others.
             return allocations + " not started: " + String.join(", ", dimensions.keySet());
         }
         List<String> reasons = new ArrayList<>();
-        add(reasons, failure.constraintFiltered(), "");
-        add(reasons, dimensions, "too little ");
+        failure.constraintFiltered()
+                .forEach((key, count) -> reasons.add(
+                        count + " " + ReleasedSpelling.FILTERED.parse(key).text()));
+        dimensions.forEach((key, count) -> reasons.add(count + " " + lack(ReleasedSpelling.EXHAUSTED.parse(key))));
         String nodes = evaluatedCount == 0
                 ? "no node is ready in its datacenters and pool"
                 : "of " + evaluatedCount + " nodes: " + String.join(", ", reasons);
         return allocations + " found no node (" + nodes + ")";
     }
 
-    private static void add(List<String> reasons, Map<String, Integer> counts, String prefix) {
-        counts.forEach((reason, count) -> {
-            boolean isPhrase = Restriction.ofReason(reason) instanceof Claim || reason.contains(": ");
-            reasons.add(count + " " + (isPhrase ? "" : prefix) + DeviceShortage.reword(reason));
-        });
+    private static String lack(CodedReason lacked) {
+        boolean isPhrase =
+                Restriction.of(lacked) instanceof Claim || lacked.text().contains(": ");
+        return (isPhrase ? "" : "too little ") + lacked.text();
     }
 }

@@ -88,7 +88,7 @@ public final class DeploymentWriter {
     /** The reason that the row has; without one, what the deployment does or waits for. */
     private static String description(Deployment row) {
         if (!row.description().isEmpty()) {
-            return row.description();
+            return row.codedReason().text();
         }
         if (row.isHeld()) {
             return row.status().text() + ", paused by an operator";

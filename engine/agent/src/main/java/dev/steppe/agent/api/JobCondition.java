@@ -5,6 +5,7 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Lineage;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.reason.CodedReason;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.pipeline.JobGate;
@@ -12,6 +13,7 @@ import dev.steppe.state.StateView;
 import java.util.Collection;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,10 +96,12 @@ public record JobCondition(
     private JobCondition behind(JobGate gate, StateView view, JobKey job) {
         if (!gate.isClosed()) {
             return this;
-        } else if (kind == Kind.WAITING || (gate.awaitsJobs() && (kind == Kind.FAILED || kind == Kind.COMPLETE))) {
-            return of(Kind.WAITING, "It waits for " + String.join(", ", gate.reasons(view, job)) + ".");
         }
-        String wait = "Further allocations wait for " + String.join(", ", gate.reasons(view, job)) + ".";
+        String awaited = gate.reasons(view, job).stream().map(CodedReason::text).collect(Collectors.joining(", "));
+        if (kind == Kind.WAITING || (gate.awaitsJobs() && (kind == Kind.FAILED || kind == Kind.COMPLETE))) {
+            return of(Kind.WAITING, "It waits for " + awaited + ".");
+        }
+        String wait = "Further allocations wait for " + awaited + ".";
         return new JobCondition(kind, (reason + " " + wait).strip(), allocation, failedDeployment, faultIndex);
     }
 

@@ -12,6 +12,8 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.QuotaShortage;
 import dev.steppe.model.placement.Restriction;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -57,10 +59,12 @@ public final class PlacementWriter {
 
     /** Those that no node is counted for, apart from the quota. */
     private static List<String> restrictions(GroupFailure failure) {
-        return failure.restrictions().stream()
-                .filter(restriction -> !(restriction instanceof QuotaShortage))
-                .map(Restriction::reason)
-                .filter(reason -> failure.exhaustedBy().getOrDefault(reason, 0) == 0)
+        return failure.exhaustedReasons().entrySet().stream()
+                .filter(counted -> counted.getValue() == 0)
+                .map(Map.Entry::getKey)
+                .filter(reason -> reason.code() != ReasonCode.QUOTA && Restriction.of(reason) != null)
+                .map(CodedReason::text)
+                .sorted()
                 .toList();
     }
 

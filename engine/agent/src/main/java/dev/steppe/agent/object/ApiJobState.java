@@ -32,7 +32,7 @@ public record ApiJobState(
         static Wait of(JobState.Wait wait) {
             return new Wait(
                     wait.reason().text(),
-                    wait.reason().description(),
+                    wait.codedReason().text(),
                     wait.group(),
                     wait.allocationCount(),
                     wait.untilMs() == 0

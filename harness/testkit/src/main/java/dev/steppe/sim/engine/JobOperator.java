@@ -18,6 +18,7 @@ import dev.steppe.model.placement.Move;
 import dev.steppe.model.placement.MovePlan;
 import dev.steppe.model.placement.RebalanceGoal;
 import dev.steppe.model.quota.QuotaLimit;
+import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.refusal.RefusedArgument;
 import dev.steppe.model.rollout.Deployment;
@@ -132,7 +133,7 @@ final class JobOperator {
         for (AllocationId id : StoredMove.TABLE.keys(world.view())) {
             StoredMove move = Objects.requireNonNull(StoredMove.of(world.view(), id));
             if (move.phase().isOver() && move.holdsRoom()) {
-                keeping.add(new Command.ChangeMoves.Change(id, "it was canceled"));
+                keeping.add(new Command.ChangeMoves.Change(id, ReasonCode.MOVE_CANCELED.reason()));
             }
         }
         if (!keeping.isEmpty()) {

@@ -14,6 +14,7 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Move;
 import dev.steppe.model.placement.MoveStatus;
 import dev.steppe.model.placement.StopCause;
+import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.move.MoveReport;
 import dev.steppe.move.StoredMove;
 import dev.steppe.move.StoredMove.Phase;
@@ -245,8 +246,8 @@ final class MoveChecker {
             findings.met(row.isTerminal() ? EngineMark.MOVE_FAILED_AFTER_STOP : EngineMark.MOVE_FAILED);
             findings.metIf(entry.command() instanceof Command.ChangeMoves, EngineMark.MOVE_TIMED_OUT);
         } else if (move.phase() == Phase.SKIPPED) {
-            findings.metIf(move.reason().contains("canceled"), EngineMark.MOVE_CANCELED);
-            findings.metIf(move.reason().contains("halted"), EngineMark.MOVES_HALTED);
+            findings.metIf(move.reason().code() == ReasonCode.MOVE_CANCELED, EngineMark.MOVE_CANCELED);
+            findings.metIf(move.reason().code() == ReasonCode.TARGET_HALTED, EngineMark.MOVES_HALTED);
         }
     }
 

@@ -142,7 +142,7 @@ final class ObservedMachine implements SpeculativeStateMachine<CommandOutcome> {
 
     private final class History implements HistorySink {
         @Override
-        public void collected(List<CollectedAllocation> rows, long logTimeMs) {
+        public void collected(List<CollectedAllocation> rows, long logTimeMs, int level) {
             rows.forEach(row -> collected.add(row.row()));
         }
 
