@@ -69,7 +69,7 @@ public final class Authorizer {
     /** Why {@code principal} may not propose {@code command}; null if it may. */
     public @Nullable Refusal authorize(Principal principal, Command command, StateView view) {
         CommandType<?> row = CommandTable.of(command);
-        if (isUnrestricted(principal, row.role(), view)) {
+        if (isUnrestricted(principal, row.roleOf(command), view)) {
             return null;
         }
         if (principal.kind() == Principal.Kind.TOKEN) {

@@ -3,9 +3,14 @@ package dev.steppe.codec;
 import dev.steppe.command.Command;
 import dev.steppe.command.sbe.CommitPlansDecoder;
 import dev.steppe.command.sbe.CompactPlansDecoder;
+import dev.steppe.command.sbe.MessageHeaderDecoder;
+import dev.steppe.command.sbe.RareCommandDecoder;
 import dev.steppe.command.sbe.SubmitJobsDecoder;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.field.FieldSet;
+import dev.steppe.model.field.Fields;
 import dev.steppe.model.job.Job;
+import java.util.Objects;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -16,6 +21,9 @@ import org.agrona.MutableDirectBuffer;
  * written are refused before memory is allocated for them. Owned by one thread.
  */
 public final class CommandCodec {
+    /** The code of the {@code RareCommand} that has the message of any command, and then its options. */
+    private static final int WITH_OPTIONS = 101;
+
     private final PlanCodec plans = new PlanCodec();
     private final JobEncoder encoder = new JobEncoder();
     private final SubmissionsCodec submissions = new SubmissionsCodec(encoder);
@@ -25,6 +33,7 @@ public final class CommandCodec {
     private final JobCodec jobs = new JobCodec();
     private final ExpandableArrayBuffer scratch = new ExpandableArrayBuffer();
     private final WireWriter scratchWriter = new WireWriter(scratch);
+    private final WireReader rare = new WireReader(scratch);
 
     /** The binary form of a job without its key and name; equal for jobs that are {@linkplain Job#isLike alike}. */
     public byte[] bodyOf(Job job, int level) {
@@ -53,7 +62,25 @@ public final class CommandCodec {
      */
     public int encode(Command command, int level, MutableDirectBuffer buffer, int offset) {
         writer.forLevel(level);
-        return CommandFormats.of(command).encode(writer, command, buffer, offset) - offset;
+        return write(command, buffer, offset) - offset;
+    }
+
+    /** Returns the end of the message. The format of a command writes only the options that have an old form. */
+    private int write(Command command, MutableDirectBuffer buffer, int offset) {
+        CommandFormat<?> format = CommandFormats.of(command);
+        if (command.options().isEmpty() || writer.isUntagged(command)) {
+            return format.encode(writer, command, buffer, offset);
+        }
+        int endOffset = format.encode(writer, command.withOptions(Fields.NONE), buffer, offset);
+        byte[] message = new byte[endOffset - offset];
+        buffer.getBytes(offset, message);
+        FieldsCodec options = FieldsCodec.of(Objects.requireNonNull(command.optionSet()));
+        return writer.rare(
+                WITH_OPTIONS,
+                (fields, out) -> options.put(fields, out.bytes(message)),
+                command.options(),
+                buffer,
+                offset);
     }
 
     /** {@link JobCodec#specHash}, faster for the jobs of the command that was read last. */
@@ -64,6 +91,41 @@ public final class CommandCodec {
     /** Reads the command that fills exactly {@code length} bytes; keeps no reference to {@code buffer}. */
     public Command decode(DirectBuffer buffer, int offset, int length) throws MalformedBytes {
         int templateId = cursor.open(buffer, offset, length);
+        return templateId == RareCommandDecoder.TEMPLATE_ID && openRare(buffer, offset, length) == WITH_OPTIONS
+                ? readWithOptions(buffer)
+                : read(templateId, buffer, offset, length);
+    }
+
+    /** Returns the code of the {@code RareCommand}, behind which {@link #rare} then stands. */
+    private int openRare(DirectBuffer buffer, int offset, int length) throws MalformedBytes {
+        cursor.block(RareCommandDecoder.BLOCK_LENGTH);
+        int headerBytes = MessageHeaderDecoder.ENCODED_LENGTH;
+        int contentBytes =
+                rare.begin(buffer, offset + headerBytes, length - headerBytes).nestedBytes();
+        if (rare.offset() + contentBytes != offset + length) {
+            throw new MalformedBytes((offset + length - rare.offset() - contentBytes) + " bytes follow the message");
+        }
+        return rare.number();
+    }
+
+    private Command readWithOptions(DirectBuffer buffer) throws MalformedBytes {
+        int length = rare.count(1);
+        int offset = rare.offset();
+        rare.skip(length);
+        Command command = read(cursor.open(buffer, offset, length), buffer, offset, length);
+        FieldSet declared = command.optionSet();
+        if (declared == null) {
+            throw MalformedBytes.unsupported(command.getClass().getSimpleName() + " has no options");
+        }
+        Fields options = FieldsCodec.of(declared).take(rare);
+        rare.end();
+        if (options.isEmpty() || !command.options().isEmpty()) {
+            throw new MalformedBytes("a command that announces options has none, or has them twice");
+        }
+        return command.withOptions(options);
+    }
+
+    private Command read(int templateId, DirectBuffer buffer, int offset, int length) throws MalformedBytes {
         if (templateId == CommitPlansDecoder.TEMPLATE_ID) {
             return plans.decode(cursor, buffer, offset);
         }

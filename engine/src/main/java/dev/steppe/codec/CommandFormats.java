@@ -9,9 +9,6 @@ import dev.steppe.command.Command.CommitPlans;
 import dev.steppe.command.Command.ConcludeEvaluations;
 import dev.steppe.command.Command.CreateEvaluations;
 import dev.steppe.command.Command.DeregisterJob;
-import dev.steppe.command.Command.DispatchJob;
-import dev.steppe.command.Command.DispatchNamed;
-import dev.steppe.command.Command.DispatchWithPriority;
 import dev.steppe.command.Command.DrainNodes;
 import dev.steppe.command.Command.DropNodePool;
 import dev.steppe.command.Command.DropVolume;
@@ -39,11 +36,8 @@ import dev.steppe.command.Command.SetSchedulerConfig;
 import dev.steppe.command.Command.StageJob;
 import dev.steppe.command.Command.StageSnapshot;
 import dev.steppe.command.Command.StopJob;
-import dev.steppe.command.Command.SubmitJob;
-import dev.steppe.command.Command.SubmitJobs;
 import dev.steppe.command.Command.TagVersion;
 import dev.steppe.command.Command.WriteKeyValues;
-import dev.steppe.model.job.Preservation;
 import dev.steppe.model.placement.AllocationId;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -67,14 +61,13 @@ public final class CommandFormats {
     static final ValueCodec<Command> RARE = ValueCodec.of(CommandFormats::putRare, CommandFormats::takeRare);
 
     public static final CommandFormat<CommitPlans> COMMIT_PLANS = format(CommitPlans.class, CommandWriter::commitPlans);
-    public static final CommandFormat<SubmitJobs> SUBMIT_JOBS = format(SubmitJobs.class, CommandWriter::submitJobs);
-    public static final CommandFormat<Command.SubmitJobsWithSources> SUBMIT_JOBS_WITH_SOURCES =
-            format(Command.SubmitJobsWithSources.class, CommandWriter::submitJobsWithSources);
+    public static final CommandFormat<Command.Submit> SUBMIT = format(Command.Submit.class, CommandWriter::submit);
+    public static final CommandFormat<Command.Dispatch> DISPATCH =
+            format(Command.Dispatch.class, CommandWriter::dispatch);
     public static final CommandFormat<RegisterNodes> REGISTER_NODES =
             format(RegisterNodes.class, CommandWriter::registerNodes);
     public static final CommandFormat<SetNodeStatus> SET_NODE_STATUS =
             format(SetNodeStatus.class, CommandWriter::setNodeStatus);
-    public static final CommandFormat<SubmitJob> SUBMIT_JOB = format(SubmitJob.class, CommandWriter::submitJob);
     public static final CommandFormat<StopJob> STOP_JOB = format(StopJob.class, CommandWriter::stopJob);
     public static final CommandFormat<CreateEvaluations> CREATE_EVALUATIONS =
             format(CreateEvaluations.class, CommandWriter::createEvaluations);
@@ -84,7 +77,11 @@ public final class CommandFormats {
             format(FailDeployment.class, CommandWriter::failDeployment);
     public static final CommandFormat<RefreshStall> REFRESH_STALL =
             format(RefreshStall.class, CommandWriter::refreshStall);
-    public static final CommandFormat<StageJob> STAGE_JOB = format(StageJob.class, CommandWriter::stageJob);
+    public static final CommandFormat<StageJob> STAGE_JOB = writtenBy(
+            rare(OldJobForms.STAGE_WITH_SOURCE, StageJob.class, OldJobForms::putStage, OldJobForms::takeStage),
+            (writer, command, buffer, offset) -> command.options().isEmpty()
+                    ? writer.stageJob(command, buffer, offset)
+                    : writer.rare(command, buffer, offset));
     public static final CommandFormat<MoveRollout> MOVE_ROLLOUT = format(MoveRollout.class, CommandWriter::moveRollout);
     public static final CommandFormat<Collect> COLLECT = format(Collect.class, CommandWriter::collect);
 
@@ -109,7 +106,7 @@ public final class CommandFormats {
             },
             in -> new PurgeJob(BasicCodecs.JOB_KEY.take(in), in.number()));
 
-    private static final ValueCodec<ScaleGroup> SCALING = ValueCodec.of(
+    static final ValueCodec<ScaleGroup> SCALING = ValueCodec.of(
             (command, out) -> {
                 BasicCodecs.JOB_KEY.put(command.job(), out);
                 out.text(command.group())
@@ -119,7 +116,8 @@ public final class CommandFormats {
             },
             in -> new ScaleGroup(BasicCodecs.JOB_KEY.take(in), in.text(), in.number(), in.var(), in.var()));
 
-    public static final CommandFormat<ScaleGroup> SCALE_GROUP = rare(2, ScaleGroup.class, SCALING::put, SCALING::take);
+    public static final CommandFormat<ScaleGroup> SCALE_GROUP =
+            writtenBy(rare(2, ScaleGroup.class, SCALING::put, SCALING::take), OldJobForms::scale);
 
     public static final CommandFormat<RevertJob> REVERT_JOB = rare(
             3,
@@ -148,23 +146,7 @@ public final class CommandFormats {
             },
             in -> new EvaluateJob(BasicCodecs.JOB_KEY.take(in), in.flag()));
 
-    private static final ValueCodec<DispatchJob> DISPATCH = ValueCodec.of(
-            (command, out) -> {
-                BasicCodecs.JOB_KEY.put(command.parent(), out);
-                BasicCodecs.TEXT_MAP.put(command.meta(), out);
-                BasicCodecs.OPAQUE.put(command.payload(), out);
-                out.var(command.submitTimeMs());
-            },
-            in -> new DispatchJob(
-                    BasicCodecs.JOB_KEY.take(in),
-                    BasicCodecs.TEXT_MAP.take(in),
-                    BasicCodecs.OPAQUE.take(in),
-                    in.var()));
-
-    public static final CommandFormat<DispatchJob> DISPATCH_JOB =
-            rare(6, DispatchJob.class, DISPATCH::put, DISPATCH::take);
-
-    private static final ValueCodec<LaunchPeriodic> LAUNCH = ValueCodec.of(
+    static final ValueCodec<LaunchPeriodic> LAUNCH = ValueCodec.of(
             (command, out) -> {
                 BasicCodecs.JOB_KEY.put(command.parent(), out);
                 out.var(command.launchTimeMs());
@@ -172,13 +154,7 @@ public final class CommandFormats {
             in -> new LaunchPeriodic(BasicCodecs.JOB_KEY.take(in), in.var()));
 
     public static final CommandFormat<LaunchPeriodic> LAUNCH_PERIODIC =
-            rare(7, LaunchPeriodic.class, LAUNCH::put, LAUNCH::take);
-
-    public static final CommandFormat<Command.ForceLaunch> FORCE_LAUNCH = rare(
-            59,
-            Command.ForceLaunch.class,
-            (command, out) -> LAUNCH.put(command.launch(), out),
-            in -> new Command.ForceLaunch(LAUNCH.take(in)));
+            writtenBy(rare(7, LaunchPeriodic.class, LAUNCH::put, LAUNCH::take), OldJobForms::launch);
 
     public static final CommandFormat<MarkAllocations> MARK_ALLOCATIONS = rare(
             8,
@@ -282,15 +258,6 @@ public final class CommandFormats {
             },
             in -> new MarkVersion(BasicCodecs.JOB_KEY.take(in), in.var(), in.flag()));
 
-    public static final CommandFormat<DispatchNamed> DISPATCH_NAMED = rare(
-            22,
-            DispatchNamed.class,
-            (command, out) -> {
-                DISPATCH.put(command.dispatch(), out);
-                out.text(command.name());
-            },
-            in -> new DispatchNamed(DISPATCH.take(in), in.text()));
-
     public static final CommandFormat<BeginEpoch> BEGIN_EPOCH = rare(
             23,
             BeginEpoch.class,
@@ -321,75 +288,6 @@ public final class CommandFormats {
                 WRITES.put(command.rows().writes(), out);
             },
             in -> new Command.WithKeyValues(takeCombinable(in), new WriteKeyValues(WRITES.take(in))));
-
-    private static final ValueCodec<Command.SubmitWithSource> SUBMISSION = ValueCodec.of(
-            (command, out) -> {
-                SubmitJob submission = command.submission();
-                JobCodecs.JOB.put(submission.job(), out);
-                out.var(submission.checkIndex()).var(submission.submitTimeMs());
-                BasicCodecs.OPAQUE.put(command.source(), out);
-            },
-            in -> new Command.SubmitWithSource(
-                    new SubmitJob(JobCodecs.JOB.take(in), in.var(), in.var()), BasicCodecs.OPAQUE.take(in)));
-
-    public static final CommandFormat<Command.SubmitWithSource> SUBMIT_WITH_SOURCE =
-            rare(26, Command.SubmitWithSource.class, SUBMISSION::put, SUBMISSION::take);
-
-    public static final CommandFormat<Command.SubmitWithPriority> SUBMIT_WITH_PRIORITY = rare(
-            35,
-            Command.SubmitWithPriority.class,
-            (command, out) -> {
-                SUBMISSION.put(command.submission(), out);
-                out.var(command.evalPriority());
-            },
-            in -> new Command.SubmitWithPriority(SUBMISSION.take(in), in.number()));
-
-    public static final CommandFormat<Command.StageWithSource> STAGE_WITH_SOURCE = rare(
-            27,
-            Command.StageWithSource.class,
-            (command, out) -> {
-                StageJob stage = command.stage();
-                JobCodecs.JOB.put(stage.spec(), out);
-                out.var(stage.version()).var(stage.checkIndex());
-                RolloutCodecs.MEMBERSHIP.put(stage.membership(), out);
-                out.var(stage.submitTimeMs());
-                BasicCodecs.OPAQUE.put(command.source(), out);
-            },
-            in -> new Command.StageWithSource(
-                    new StageJob(
-                            JobCodecs.JOB.take(in), in.var(), in.var(), RolloutCodecs.MEMBERSHIP.take(in), in.var()),
-                    BasicCodecs.OPAQUE.take(in)));
-
-    public static final CommandFormat<Command.ScaleWithEvent> SCALE_WITH_EVENT = rare(
-            28,
-            Command.ScaleWithEvent.class,
-            (command, out) -> {
-                SCALING.put(command.scaling(), out);
-                BasicCodecs.OPAQUE.put(command.event(), out);
-            },
-            in -> new Command.ScaleWithEvent(SCALING.take(in), BasicCodecs.OPAQUE.take(in)));
-
-    private static final ValueCodec<Command.SubmitPreserving> PRESERVING = ValueCodec.of(
-            (command, out) -> {
-                SUBMISSION.put(command.submission(), out);
-                out.flag(command.preservation().counts())
-                        .flag(command.preservation().resources());
-                out.var(command.evalPriority());
-            },
-            in -> new Command.SubmitPreserving(
-                    SUBMISSION.take(in), new Preservation(in.flag(), in.flag()), in.number()));
-
-    public static final CommandFormat<Command.SubmitPreserving> SUBMIT_PRESERVING =
-            rare(56, Command.SubmitPreserving.class, PRESERVING::put, PRESERVING::take);
-
-    public static final CommandFormat<Command.SubmitStep> SUBMIT_STEP = rare(
-            70,
-            Command.SubmitStep.class,
-            (command, out) -> {
-                PRESERVING.put(command.submission(), out);
-                BasicCodecs.TEXTS.put(command.togetherIds(), out);
-            },
-            in -> new Command.SubmitStep(PRESERVING.take(in), BasicCodecs.TEXTS.take(in)));
 
     public static final CommandFormat<Command.ResumePipeline> RESUME_PIPELINE =
             rare(71, Command.ResumePipeline.class, WorkCodecs.RESUME::put, WorkCodecs.RESUME::take);
@@ -450,24 +348,6 @@ public final class CommandFormats {
             },
             in -> new Command.StopGlobally(DEREGISTRATION.take(in), in.var(), in.var(), in.text()));
 
-    private static final ValueCodec<DispatchWithPriority> PRIORITIZED_DISPATCH = ValueCodec.of(
-            (command, out) -> {
-                DISPATCH.put(command.dispatch(), out);
-                out.text(command.name()).var(command.priority());
-            },
-            in -> new DispatchWithPriority(DISPATCH.take(in), in.text(), in.number()));
-
-    public static final CommandFormat<DispatchWithPriority> DISPATCH_WITH_PRIORITY =
-            rare(33, DispatchWithPriority.class, PRIORITIZED_DISPATCH::put, PRIORITIZED_DISPATCH::take);
-
-    private static final ValueCodec<List<DispatchWithPriority>> DISPATCHES = PRIORITIZED_DISPATCH.rows();
-
-    public static final CommandFormat<Command.DispatchJobs> DISPATCH_JOBS = rare(
-            45,
-            Command.DispatchJobs.class,
-            (command, out) -> DISPATCHES.put(command.dispatches(), out),
-            in -> new Command.DispatchJobs(DISPATCHES.take(in)));
-
     public static final CommandFormat<CancelDrain> CANCEL_DRAIN = rare(
             34,
             CancelDrain.class,
@@ -526,6 +406,11 @@ public final class CommandFormats {
         read(OldReportForms.SYNC_CODE, OldReportForms::takeSync);
     }
 
+    static {
+        read(DispatchCodec.CODE, DispatchCodec::take);
+        OldJobForms.readers().forEach(CommandFormats::read);
+    }
+
     private CommandFormats() {}
 
     /** The format of {@code command}. */
@@ -541,6 +426,12 @@ public final class CommandFormats {
         CommandFormat<C> format = new CommandFormat<>(type, encoder);
         BY_TYPE.put(type, format);
         return format;
+    }
+
+    /** The format of a rare command that has further forms, among which {@code encoder} chooses. */
+    private static <C extends Command> CommandFormat<C> writtenBy(
+            CommandFormat<C> rare, CommandFormat.Encoder<C> encoder) {
+        return format(rare.type(), encoder);
     }
 
     private static <C extends Command> CommandFormat<C> rare(

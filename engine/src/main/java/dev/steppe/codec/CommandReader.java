@@ -12,7 +12,6 @@ import dev.steppe.command.Command.RegisterNodes;
 import dev.steppe.command.Command.SetNodeStatus;
 import dev.steppe.command.Command.StageJob;
 import dev.steppe.command.Command.StopJob;
-import dev.steppe.command.Command.SubmitJob;
 import dev.steppe.command.sbe.CollectDecoder;
 import dev.steppe.command.sbe.ConcludeEvaluationsDecoder;
 import dev.steppe.command.sbe.ConcludeEvaluationsDecoder.ConclusionsDecoder;
@@ -86,7 +85,7 @@ final class CommandReader {
                 new SubmitJobDecoder().wrapAndApplyHeader(buffer, offset, cursor.block(SubmitJobDecoder.BLOCK_LENGTH));
         Job job = cursor.job(message);
         cursor.end(message);
-        return new SubmitJob(job, message.checkIndex(), message.submitTimeMs());
+        return new Command.Submit(job, message.checkIndex(), message.submitTimeMs());
     }
 
     private static Command stopJob(WireCursor cursor, DirectBuffer buffer, int offset) throws MalformedBytes {

@@ -14,10 +14,9 @@ import dev.steppe.command.Command.RegisterNodes;
 import dev.steppe.command.Command.SetNodeStatus;
 import dev.steppe.command.Command.StageJob;
 import dev.steppe.command.Command.StopJob;
-import dev.steppe.command.Command.SubmitJob;
-import dev.steppe.command.Command.SubmitJobs;
 import dev.steppe.command.NodeReport;
 import dev.steppe.command.ReportItem;
+import dev.steppe.command.Submission;
 import dev.steppe.command.sbe.ConcludeEvaluationsEncoder;
 import dev.steppe.command.sbe.ConcludeEvaluationsEncoder.ConclusionsEncoder;
 import dev.steppe.command.sbe.CreateEvaluationsEncoder;
@@ -34,6 +33,7 @@ import dev.steppe.command.sbe.SetNodeStatusEncoder;
 import dev.steppe.command.sbe.StageJobEncoder;
 import dev.steppe.command.sbe.StopJobEncoder;
 import dev.steppe.command.sbe.SubmitJobEncoder;
+import dev.steppe.model.field.Field;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.rollout.RolloutMembership;
 import java.util.ArrayList;
@@ -72,6 +72,11 @@ final class CommandWriter {
         return values.level();
     }
 
+    /** Whether the readers know no tagged fields, and the command has none that is newer than they are. */
+    boolean isUntagged(Command command) {
+        return level() < Field.TAGGED_LEVEL && command.firstFieldAbove(ValueWriter.UNTAGGED_LEVEL) == null;
+    }
+
     int commitPlans(CommitPlans command, MutableDirectBuffer buffer, int offset) {
         return offset
                 + (CompactPlanCodec.isFor(command)
@@ -79,12 +84,24 @@ final class CommandWriter {
                         : plans.encode(command, buffer, offset));
     }
 
-    int submitJobs(SubmitJobs command, MutableDirectBuffer buffer, int offset) {
-        return offset + submissions.encode(command, buffer, offset);
+    int submit(Command.Submit command, MutableDirectBuffer buffer, int offset) {
+        if (command.isBatch()) {
+            boolean hasOldForm = isUntagged(command) && OldJobForms.canState(command);
+            return offset + submissions.encode(command, hasOldForm, buffer, offset);
+        }
+        Submission only = command.items().get(0);
+        if (only.fields().isEmpty()) {
+            return submitJob(only, buffer, offset);
+        }
+        return isUntagged(command)
+                ? OldJobForms.submit(this, only, buffer, offset)
+                : offset + submissions.encode(command, false, buffer, offset);
     }
 
-    int submitJobsWithSources(Command.SubmitJobsWithSources command, MutableDirectBuffer buffer, int offset) {
-        return offset + submissions.encode(command, buffer, offset);
+    int dispatch(Command.Dispatch command, MutableDirectBuffer buffer, int offset) {
+        return isUntagged(command) && OldJobForms.canState(command)
+                ? OldJobForms.dispatch(this, command, buffer, offset)
+                : rare(DispatchCodec.CODE, DispatchCodec::put, command, buffer, offset);
     }
 
     int collect(Collect command, MutableDirectBuffer buffer, int offset) {
@@ -120,7 +137,7 @@ final class CommandWriter {
         return message.limit();
     }
 
-    int submitJob(SubmitJob command, MutableDirectBuffer buffer, int offset) {
+    private int submitJob(Submission command, MutableDirectBuffer buffer, int offset) {
         SubmitJobEncoder message = new SubmitJobEncoder()
                 .wrapAndApplyHeader(buffer, offset, header)
                 .checkIndex(command.checkIndex())

@@ -103,7 +103,7 @@ public final class OldReportForms {
     }
 
     static boolean canState(Report command) {
-        return command.firstAbove(ValueWriter.UNTAGGED_LEVEL) == null;
+        return command.firstFieldAbove(ValueWriter.UNTAGGED_LEVEL) == null;
     }
 
     static boolean canState(SyncSession command) {

@@ -1,13 +1,11 @@
 package dev.steppe.codec;
 
 import dev.steppe.command.Command;
-import dev.steppe.command.Command.SubmitJob;
-import dev.steppe.command.Command.SubmitJobs;
-import dev.steppe.command.Command.SubmitJobsWithSources;
-import dev.steppe.command.Command.SubmitWithSource;
+import dev.steppe.command.Submission;
 import dev.steppe.command.sbe.MessageHeaderEncoder;
 import dev.steppe.command.sbe.SubmitJobsDecoder;
 import dev.steppe.command.sbe.SubmitJobsEncoder;
+import dev.steppe.model.field.Fields;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import java.util.ArrayList;
@@ -23,8 +21,14 @@ import org.agrona.concurrent.UnsafeBuffer;
  * bytes have in common with those of the job before: jobs that are submitted together are mostly alike.
  */
 final class SubmissionsCodec {
-    /** Stands before the number of jobs if each job is followed by its source. */
+    /** Stands before the number of jobs if each job is followed by its source: the form before level 5. */
     private static final int HAS_SOURCES = -1;
+    /** Stands there if each job is followed by its fields. Without any field, an entry has neither. */
+    private static final int HAS_FIELDS = -2;
+    /** Stands in place of the number of jobs if the command is no batch, but the request of a job with fields. */
+    private static final int REQUEST = -3;
+
+    private static final FieldsCodec FIELDS = FieldsCodec.of(Submission.FIELDS);
 
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final JobEncoder encoder;
@@ -70,22 +74,32 @@ final class SubmissionsCodec {
         lengthBefore = lengthBytes;
     }
 
-    /** Writes {@code command}; returns the number of bytes. */
-    int encode(SubmitJobs command, MutableDirectBuffer buffer, int offset) {
-        beginWriting(buffer, offset).var(command.jobs().size());
-        for (SubmitJob job : command.jobs()) {
-            put(job);
+    /** Writes {@code command}, in the form with sources if {@code hasOnlySources}; returns the number of bytes. */
+    int encode(Command.Submit command, boolean hasOnlySources, MutableDirectBuffer buffer, int offset) {
+        boolean hasFields = hasFields(command.items());
+        beginWriting(buffer, offset);
+        if (hasFields && command.isBatch()) {
+            writer.var(hasOnlySources ? HAS_SOURCES : HAS_FIELDS);
+        }
+        writer.var(command.isBatch() ? command.items().size() : REQUEST);
+        for (Submission item : command.items()) {
+            put(item);
+            if (hasFields && hasOnlySources) {
+                BasicCodecs.OPAQUE.put(item.source(), writer);
+            } else if (hasFields) {
+                FIELDS.put(item.fields(), writer);
+            }
         }
         return writer.offset() - offset;
     }
 
-    int encode(SubmitJobsWithSources command, MutableDirectBuffer buffer, int offset) {
-        beginWriting(buffer, offset).var(HAS_SOURCES).var(command.jobs().size());
-        for (SubmitWithSource job : command.jobs()) {
-            put(job.submission());
-            BasicCodecs.OPAQUE.put(job.source(), writer);
+    private static boolean hasFields(List<Submission> items) {
+        for (int i = 0; i < items.size(); i++) {
+            if (!items.get(i).fields().isEmpty()) {
+                return true;
+            }
         }
-        return writer.offset() - offset;
+        return false;
     }
 
     private WireWriter beginWriting(MutableDirectBuffer buffer, int offset) {
@@ -97,7 +111,7 @@ final class SubmissionsCodec {
                         .limit());
     }
 
-    private void put(SubmitJob submission) {
+    private void put(Submission submission) {
         Job job = submission.job();
         names.put(job.key().namespace(), writer);
         names.put(job.key().id(), writer);
@@ -122,24 +136,22 @@ final class SubmissionsCodec {
         latestJobs.clear();
         nextHash = 0;
         int startOffset = reader.offset();
-        Command command = reader.var() == HAS_SOURCES
-                ? new SubmitJobsWithSources(
-                        takeAll(reader, in -> new SubmitWithSource(take(), BasicCodecs.OPAQUE.take(in))))
-                : new SubmitJobs(takeAll(reader.moveTo(startOffset), in -> take()));
-        reader.end();
-        return command;
-    }
-
-    private static <T> List<T> takeAll(WireReader in, ValueCodec.Taker<T> taker) throws MalformedBytes {
-        int jobCount = in.count(8);
-        List<T> jobs = new ArrayList<>(jobCount);
+        long form = reader.var();
+        int jobCount = form == REQUEST
+                ? 1
+                : (form == HAS_SOURCES || form == HAS_FIELDS ? reader : reader.moveTo(startOffset)).count(8);
+        List<Submission> items = new ArrayList<>(jobCount);
         for (int i = 0; i < jobCount; i++) {
-            jobs.add(taker.take(in));
+            items.add(take(form));
         }
-        return jobs;
+        reader.end();
+        if ((form == HAS_FIELDS || form == REQUEST) && !hasFields(items)) {
+            throw new MalformedBytes("an entry announces the fields of its jobs and has none");
+        }
+        return new Command.Submit(items, form != REQUEST);
     }
 
-    private SubmitJob take() throws MalformedBytes {
+    private Submission take(long form) throws MalformedBytes {
         JobKey key = WireCursor.jobKey(names.take(reader), names.take(reader));
         String name = names.take(reader);
         long checkIndex = reader.var();
@@ -161,7 +173,14 @@ final class SubmissionsCodec {
         Job job = templates.take(key, name, bytes, lengthBytes, jobReader);
         noteHash(job, lengthBytes);
         next(lengthBytes);
-        return new SubmitJob(job, checkIndex, submitTimeMs);
+        return new Submission(job, checkIndex, submitTimeMs, takeFields(form));
+    }
+
+    private Fields takeFields(long form) throws MalformedBytes {
+        if (form == HAS_SOURCES) {
+            return Fields.NONE.with(Submission.SOURCE, BasicCodecs.OPAQUE.take(reader));
+        }
+        return form == HAS_FIELDS || form == REQUEST ? FIELDS.take(reader) : Fields.NONE;
     }
 
     private void noteHash(Job job, int lengthBytes) {

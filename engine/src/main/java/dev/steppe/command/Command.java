@@ -1,16 +1,17 @@
 package dev.steppe.command;
 
 import dev.steppe.base.Internal;
+import dev.steppe.base.Invariant;
 import dev.steppe.base.Required;
 import dev.steppe.model.config.NodePool;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.field.Field;
 import dev.steppe.model.field.FieldSet;
+import dev.steppe.model.field.FieldType;
 import dev.steppe.model.field.Fields;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Opaque;
-import dev.steppe.model.job.Preservation;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.node.DrainSpec;
 import dev.steppe.model.node.Node;
@@ -32,7 +33,6 @@ import dev.steppe.model.rollout.StatusReason;
 import dev.steppe.model.volume.Volume;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +44,29 @@ public sealed interface Command {
 
     /** The condition of a key-value write that holds if the key exists. Below level 3 it never holds. */
     long IF_EXISTS = -2;
+
+    /**
+     * The tagged fields at the end of the command. A command gets options with a component {@code Fields options}, and
+     * by overriding {@link #optionSet} and {@link #withOptions}; its bytes and its level then follow from these.
+     */
+    default Fields options() {
+        return Fields.NONE;
+    }
+
+    /** The declarations of the {@link #options}; null if the command has none. */
+    default @Nullable FieldSet optionSet() {
+        return null;
+    }
+
+    /** The same command with other {@link #options}. */
+    default Command withOptions(Fields options) {
+        throw Invariant.broken("a command without options", getClass().getSimpleName());
+    }
+
+    /** The first field of the command or its items that a region at {@code level} does not accept; null if none. */
+    default @Nullable Field<?> firstFieldAbove(int level) {
+        return options().firstAbove(level);
+    }
 
     /** A command that any client may propose: those of job owners and of the clients of nodes. */
     sealed interface OfClient extends Command {}
@@ -80,26 +103,44 @@ public sealed interface Command {
     }
 
     /**
-     * Submits a job of one region. An unchanged spec creates no new version, but still an evaluation.
+     * Submits jobs of one region, each as if alone, in this order. An unchanged spec creates no new version, but still
+     * an evaluation.
      *
-     * @param checkIndex {@link #ANY_INDEX}, 0 = the job must not exist, else its JobModifyIndex must be this
-     * @param submitTimeMs wall clock, for people only
+     * @param isBatch whether the leader has collected requests, so that they cost one entry; the outcome is then
+     *     {@link CommandOutcome.JobsRegistered}. A batch has no job twice, because both would have the same indexes. A
+     *     request has one job.
      */
-    record SubmitJob(Job job, long checkIndex, long submitTimeMs) implements Command {
-        /** Refuses null. */
-        public SubmitJob {
-            Required.value("SubmitJob.job", job);
-        }
-    }
-
-    /**
-     * Submits several jobs, each as if alone, in this order. The leader collects them, so that they cost one entry;
-     * none of them twice, because both would have the same indexes.
-     */
-    record SubmitJobs(List<SubmitJob> jobs) implements Command {
+    record Submit(List<Submission> items, boolean isBatch) implements OfOperator {
         /** Takes an ordered copy. */
-        public SubmitJobs {
-            jobs = Required.list("SubmitJobs.jobs", jobs);
+        public Submit {
+            items = Required.list("Submit.items", items);
+            if (!isBatch && items.size() != 1) {
+                throw new IllegalArgumentException("a request submits one job, not " + items.size());
+            }
+        }
+
+        /** A batch of these jobs. */
+        public Submit(List<Submission> items) {
+            this(items, true);
+        }
+
+        /** Submits one job. */
+        public Submit(Submission item) {
+            this(List.of(item), false);
+        }
+
+        /** Submits one job without optional fields; see {@link Submission}. */
+        public Submit(Job job, long checkIndex, long submitTimeMs) {
+            this(new Submission(job, checkIndex, submitTimeMs));
+        }
+
+        @Override
+        public @Nullable Field<?> firstFieldAbove(int level) {
+            Field<?> field = null;
+            for (int i = 0; field == null && i < items.size(); i++) {
+                field = items.get(i).fields().firstAbove(level);
+            }
+            return field;
         }
     }
 
@@ -248,8 +289,8 @@ public sealed interface Command {
             return false;
         }
 
-        /** The first field of the command or an item that a region at {@code level} does not accept, or null. */
-        public @Nullable Field<?> firstAbove(int level) {
+        @Override
+        public @Nullable Field<?> firstFieldAbove(int level) {
             Field<?> field = fields.firstAbove(level);
             for (int i = 0; field == null && i < nodes.size(); i++) {
                 field = nodes.get(i).firstAbove(level);
@@ -279,11 +320,41 @@ public sealed interface Command {
      * @param version must be above every version in this region
      * @param checkIndex the index that Probe returned for this region; refused if it has changed since
      */
-    record StageJob(Job spec, long version, long checkIndex, RolloutMembership membership, long submitTimeMs)
-            implements Command {
+    record StageJob(
+            Job spec, long version, long checkIndex, RolloutMembership membership, long submitTimeMs, Fields options)
+            implements Combinable {
+        /** The declarations of the options. */
+        public static final FieldSet FIELDS = new FieldSet("a staged job");
+
+        /** As {@link Submission#SOURCE}. */
+        public static final Field<Opaque> SOURCE = FIELDS.declare(1, FieldTypes.OPAQUE, Opaque.NONE, 2, "do that");
+
         /** Keeps of the membership what {@code spec} does not say. */
         public StageJob {
             membership = membership.toBasic();
+        }
+
+        /** Without options. */
+        public StageJob(Job spec, long version, long checkIndex, RolloutMembership membership, long submitTimeMs) {
+            this(spec, version, checkIndex, membership, submitTimeMs, Fields.NONE);
+        }
+
+        public Opaque source() {
+            return options.get(SOURCE);
+        }
+
+        public StageJob withSource(Opaque source) {
+            return withOptions(options.with(SOURCE, source));
+        }
+
+        @Override
+        public FieldSet optionSet() {
+            return FIELDS;
+        }
+
+        @Override
+        public StageJob withOptions(Fields changed) {
+            return new StageJob(spec, version, checkIndex, membership, submitTimeMs, changed);
         }
     }
 
@@ -354,13 +425,44 @@ public sealed interface Command {
     /**
      * Changes the count of one group of the current version, which creates a new version.
      *
-     * @param checkIndex as for {@link SubmitJob}
+     * @param checkIndex as for a {@link Submission}
      */
-    record ScaleGroup(JobKey job, String group, int count, long checkIndex, long submitTimeMs) implements OfClient {
+    record ScaleGroup(JobKey job, String group, int count, long checkIndex, long submitTimeMs, Fields options)
+            implements OfClient {
+        /** The declarations of the options. */
+        public static final FieldSet FIELDS = new FieldSet("a scaling");
+
+        /** An encoded event, which is added to the job's scaling history if the scaling is accepted. */
+        public static final Field<Opaque> EVENT = FIELDS.declare(1, FieldTypes.OPAQUE, Opaque.NONE, 2, "do that");
+
         /** Refuses null. */
         public ScaleGroup {
             Required.value("ScaleGroup.job", job);
             Required.value("ScaleGroup.group", group);
+            Required.value("ScaleGroup.options", options);
+        }
+
+        /** Without options. */
+        public ScaleGroup(JobKey job, String group, int count, long checkIndex, long submitTimeMs) {
+            this(job, group, count, checkIndex, submitTimeMs, Fields.NONE);
+        }
+
+        public Opaque event() {
+            return options.get(EVENT);
+        }
+
+        public ScaleGroup withEvent(Opaque event) {
+            return withOptions(options.with(EVENT, event));
+        }
+
+        @Override
+        public FieldSet optionSet() {
+            return FIELDS;
+        }
+
+        @Override
+        public ScaleGroup withOptions(Fields changed) {
+            return new ScaleGroup(job, group, count, checkIndex, submitTimeMs, changed);
         }
     }
 
@@ -398,83 +500,80 @@ public sealed interface Command {
     }
 
     /**
-     * Starts a child of a parameterized job.
+     * Starts children of parameterized jobs, each as if alone, in this order.
      *
-     * @param parent must be parameterized, and not stopped
-     * @param meta must have every required key, and only allowed ones
+     * @param isBatch as for {@link Submit}; each child of a batch has a name
      */
-    record DispatchJob(JobKey parent, SortedMap<String, String> meta, Opaque payload, long submitTimeMs)
-            implements OfClient {
-        /** 2^64 / golden ratio: gives neighbouring indexes different digits. */
-        private static final long GOLDEN = 0x9E3779B97F4A7C15L;
-
+    record Dispatch(List<ChildRequest> items, boolean isBatch) implements OfClient {
         /** Takes an ordered copy. */
-        public DispatchJob {
-            Required.value("DispatchJob.parent", parent);
-            Required.value("DispatchJob.payload", payload);
-            meta = Required.map("DispatchJob.meta", meta);
+        public Dispatch {
+            items = Required.list("Dispatch.items", items);
+            if (!isBatch && items.size() != 1) {
+                throw new IllegalArgumentException("a request dispatches one job, not " + items.size());
+            }
         }
 
-        /** The key of the child that entry {@code index} creates: {@code PARENT/dispatch-SECONDS-DIGITS}. */
-        public JobKey childAt(long index) {
-            String digits = String.format(Locale.ROOT, "%08x", (index * GOLDEN) >>> 32);
-            return new JobKey(parent.namespace(), parent.id() + "/dispatch-" + submitTimeMs / 1_000 + "-" + digits);
-        }
-    }
-
-    /**
-     * The same with a child that is called {@code PARENT/dispatch-NAME}. Does nothing if that exists, so that a request
-     * can be repeated.
-     */
-    record DispatchNamed(DispatchJob dispatch, String name) implements OfClient {
-        /** Refuses null. */
-        public DispatchNamed {
-            Required.value("DispatchNamed.dispatch", dispatch);
-            Required.value("DispatchNamed.name", name);
+        /** A batch of these children. */
+        public Dispatch(List<ChildRequest> items) {
+            this(items, true);
         }
 
-        /** The key of the child. */
-        public JobKey child() {
-            JobKey parent = dispatch.parent();
-            return new JobKey(parent.namespace(), parent.id() + "/dispatch-" + name);
+        /** Starts one child. */
+        public Dispatch(ChildRequest item) {
+            this(List.of(item), false);
         }
-    }
 
-    /**
-     * Starts a child that has another priority than its parent.
-     *
-     * @param name as for {@link DispatchNamed}; empty = {@link DispatchJob#childAt}
-     */
-    record DispatchWithPriority(DispatchJob dispatch, String name, int priority) implements OfClient {
-        /** Refuses null. */
-        public DispatchWithPriority {
-            Required.value("DispatchWithPriority.dispatch", dispatch);
-            Required.value("DispatchWithPriority.name", name);
+        /** Starts one child without optional fields; see {@link ChildRequest}. */
+        public Dispatch(JobKey parent, SortedMap<String, String> meta, Opaque payload, long submitTimeMs) {
+            this(new ChildRequest(parent, meta, payload, submitTimeMs));
         }
-    }
 
-    /**
-     * Starts several children, each as if alone, in this order. The leader collects them, so that they cost one entry.
-     * Each has a name; a priority of 0 is that of its parent.
-     */
-    record DispatchJobs(List<DispatchWithPriority> dispatches) implements Command {
-        /** Takes an ordered copy. */
-        public DispatchJobs {
-            dispatches = Required.list("DispatchJobs.dispatches", dispatches);
+        @Override
+        public @Nullable Field<?> firstFieldAbove(int level) {
+            Field<?> field = null;
+            for (int i = 0; field == null && i < items.size(); i++) {
+                field = items.get(i).fields().firstAbove(level);
+            }
+            return field;
         }
     }
 
     /** Starts the child of a periodic job for one launch time, Unix milliseconds; skipped if that child exists. */
-    record LaunchPeriodic(JobKey parent, long launchTimeMs) implements OfOperator {
+    record LaunchPeriodic(JobKey parent, long launchTimeMs, Fields options) implements OfOperator {
+        /** The declarations of the options. */
+        public static final FieldSet FIELDS = new FieldSet("a launch");
+
+        /** Starts the child even if the job prohibits overlap; a child of the same second is submitted again. */
+        public static final Field<Boolean> FORCED = FIELDS.declare(1, FieldType.FLAG, false, 3, "do that");
+
+        /** Without options. */
+        public LaunchPeriodic(JobKey parent, long launchTimeMs) {
+            this(parent, launchTimeMs, Fields.NONE);
+        }
+
         /** The key of the child: {@code PARENT/periodic-SECONDS}. */
         public JobKey child() {
             return new JobKey(parent.namespace(), parent.id() + "/periodic-" + launchTimeMs / 1_000);
         }
-    }
 
-    /** Starts the child even if the job prohibits overlap; a child of the same second is submitted again. */
-    @Internal
-    record ForceLaunch(LaunchPeriodic launch) implements OfOperator {}
+        public boolean isForced() {
+            return options.get(FORCED);
+        }
+
+        public LaunchPeriodic forced() {
+            return withOptions(options.with(FORCED, true));
+        }
+
+        @Override
+        public FieldSet optionSet() {
+            return FIELDS;
+        }
+
+        @Override
+        public LaunchPeriodic withOptions(Fields changed) {
+            return new LaunchPeriodic(parent, launchTimeMs, changed);
+        }
+    }
 
     /** Marks allocations for a transition, and creates one evaluation for each of their jobs. */
     record MarkAllocations(List<AllocationId> ids, History.Transition transition, Evaluation.Trigger trigger)
@@ -619,48 +718,23 @@ public sealed interface Command {
             Required.value("WithKeyValues.command", command);
             Required.value("WithKeyValues.rows", rows);
         }
-    }
 
-    /**
-     * Submits a job, and stores the file that it was made of if it is accepted.
-     *
-     * @param source a value of the table of job sources
-     */
-    record SubmitWithSource(SubmitJob submission, Opaque source) implements Command {
-        /** Refuses null. */
-        public SubmitWithSource {
-            Required.value("SubmitWithSource.submission", submission);
-            Required.value("SubmitWithSource.source", source);
+        /** The options of its command. */
+        @Override
+        public Fields options() {
+            return command.options();
+        }
+
+        @Override
+        public @Nullable FieldSet optionSet() {
+            return command.optionSet();
+        }
+
+        @Override
+        public WithKeyValues withOptions(Fields changed) {
+            return new WithKeyValues((Combinable) command.withOptions(changed), rows);
         }
     }
-
-    /** {@link SubmitJobs}, each with its source, which may be empty. */
-    record SubmitJobsWithSources(List<SubmitWithSource> jobs) implements Command {
-        /** Takes an ordered copy. */
-        public SubmitJobsWithSources {
-            jobs = Required.list("SubmitJobsWithSources.jobs", jobs);
-        }
-    }
-
-    /**
-     * {@link SubmitWithSource}, whose evaluation has {@code evalPriority} instead of the job's priority. The source may
-     * be empty.
-     */
-    record SubmitWithPriority(SubmitWithSource submission, int evalPriority) implements OfOperator {
-        /** Refuses null. */
-        public SubmitWithPriority {
-            Required.value("SubmitWithPriority.submission", submission);
-        }
-    }
-
-    /**
-     * {@link SubmitWithSource} of a job that keeps parts of the version that it replaces.
-     *
-     * @param evalPriority of the evaluation; 0 = the job's
-     */
-    @Internal
-    record SubmitPreserving(SubmitWithSource submission, Preservation preservation, int evalPriority)
-            implements OfOperator {}
 
     /** Adds an encoded event to the scaling history of a group, and scales nothing. */
     @Internal
@@ -694,28 +768,6 @@ public sealed interface Command {
             RENEW,
             /** Removes the sender's lock. */
             RELEASE
-        }
-    }
-
-    /** Like {@link SubmitWithSource}, for the version of a job of several regions. */
-    record StageWithSource(StageJob stage, Opaque source) implements Combinable {
-        /** Refuses null. */
-        public StageWithSource {
-            Required.value("StageWithSource.stage", stage);
-            Required.value("StageWithSource.source", source);
-        }
-    }
-
-    /**
-     * Scales a group, and adds an event to the job's scaling history if it is accepted.
-     *
-     * @param event an encoded scaling event
-     */
-    record ScaleWithEvent(ScaleGroup scaling, Opaque event) implements OfOperator {
-        /** Refuses null. */
-        public ScaleWithEvent {
-            Required.value("ScaleWithEvent.scaling", scaling);
-            Required.value("ScaleWithEvent.event", event);
         }
     }
 
@@ -809,23 +861,17 @@ public sealed interface Command {
         public SyncSession(String session, long seenIndex, NodeReport reported, List<AllocationId> claimed) {
             this(session, seenIndex, reported, claimed, Fields.NONE);
         }
+
+        @Override
+        public @Nullable Field<?> firstFieldAbove(int level) {
+            Field<?> field = fields.firstAbove(level);
+            return field != null ? field : reported.firstAbove(level);
+        }
     }
 
     /** Keeps a job from starting allocations, or lets it again. */
     @Internal
     record HoldJob(JobKey job, boolean isHeld) implements OfClient {}
-
-    /**
-     * Submits a job after the jobs {@code togetherIds}, which it awaits and which were submitted with it. It begins a
-     * new run, even if it is unchanged, if one of them has begun one since it met the dependency.
-     */
-    @Internal
-    record SubmitStep(SubmitPreserving submission, List<String> togetherIds) implements OfOperator {
-        /** The job that it submits. */
-        public Job job() {
-            return submission.submission().submission().job();
-        }
-    }
 
     /** Runs again what has not succeeded among the jobs that dependencies connect with this one. */
     @Internal

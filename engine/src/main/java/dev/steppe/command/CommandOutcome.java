@@ -38,7 +38,9 @@ public sealed interface CommandOutcome {
      */
     record JobRegistered(long index, long version, long evalId, long jobModifyIndex) implements CommandOutcome {}
 
-    /** The outcome of each job of a command such as {@link Command.SubmitJobs}, in their order in the command. */
+    /**
+     * The outcome of each job of a command with several, such as {@link Command.Submit}, in their order in the command.
+     */
     record JobsRegistered(long index, List<CommandOutcome> jobs) implements CommandOutcome {
         /** Takes an ordered copy. */
         public JobsRegistered {

@@ -1,5 +1,6 @@
 package dev.steppe.fsm;
 
+import dev.steppe.command.ChildRequest;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.feasible.SubmissionRules;
@@ -41,59 +42,32 @@ final class ChildCommands {
         this.jobs = jobs;
     }
 
-    /** Creates a child with a chosen name, unless it exists. */
-    CommandOutcome dispatch(EntryTx entry, Command.DispatchNamed command) {
-        return dispatch(entry, command, 0);
+    /** Creates children of parameterized jobs. */
+    CommandOutcome dispatch(EntryTx entry, Command.Dispatch command) {
+        if (!command.isBatch()) {
+            return dispatch(entry, command.items().get(0));
+        }
+        return entry.state().follows(ApplyRule.DISPATCHES_SHARE_ENTRIES)
+                ? JobCommands.each(entry, command.items(), item -> dispatch(entry, item))
+                : entry.refused(RefusalCode.LEVEL_TOO_LOW, "dispatch several jobs at once");
     }
 
-    /** Creates a child with a priority of its own. */
-    CommandOutcome dispatch(EntryTx entry, Command.DispatchWithPriority command) {
-        Refusal refusal = CommandRules.priority(command.priority());
+    /** Creates the child, unless it has a name and exists. */
+    private CommandOutcome dispatch(EntryTx entry, ChildRequest item) {
+        Refusal refusal = item.priority() == 0 ? null : CommandRules.priority(item.priority());
         if (refusal != null) {
             return entry.refused(refusal);
         }
-        Command.DispatchJob dispatch = command.dispatch();
-        return command.name().isEmpty()
-                ? dispatch(entry, dispatch, dispatch.childAt(entry.index()), command.priority())
-                : dispatch(entry, new Command.DispatchNamed(dispatch, command.name()), command.priority());
-    }
-
-    /** Creates several children with chosen names. */
-    CommandOutcome dispatch(EntryTx entry, Command.DispatchJobs command) {
-        if (!entry.state().follows(ApplyRule.DISPATCHES_SHARE_ENTRIES)) {
-            return entry.refused(RefusalCode.LEVEL_TOO_LOW, "dispatch several jobs at once");
+        String name = item.name();
+        if (name != null && (name.isEmpty() || name.length() > JobRules.NAME_MAX_CHARS)) {
+            return entry.refused(RefusalCode.CHILD_NAME_INVALID, JobRules.NAME_MAX_CHARS, name.length());
         }
-        return JobCommands.each(entry, command.dispatches(), next -> {
-            Refusal refusal = next.priority() == 0 ? null : CommandRules.priority(next.priority());
-            return refusal != null
-                    ? entry.refused(refusal)
-                    : dispatch(entry, new Command.DispatchNamed(next.dispatch(), next.name()), next.priority());
-        });
+        JobKey key = item.childAt(entry.index());
+        return name == null || entry.state().job(key) == null ? dispatch(entry, item, key) : entry.doneForJob(key);
     }
 
-    private CommandOutcome dispatch(EntryTx entry, Command.DispatchNamed command, int priority) {
-        if (!entry.state().follows(ApplyRule.DISPATCHES_HAVE_NAMES)) {
-            return entry.refused(RefusalCode.LEVEL_TOO_LOW, "do that");
-        }
-        JobKey child = command.child();
-        if (command.name().isEmpty() || command.name().length() > JobRules.NAME_MAX_CHARS) {
-            return entry.refused(
-                    RefusalCode.CHILD_NAME_INVALID,
-                    JobRules.NAME_MAX_CHARS,
-                    command.name().length());
-        }
-        return entry.state().job(child) == null
-                ? dispatch(entry, command.dispatch(), child, priority)
-                : entry.doneForJob(child);
-    }
-
-    /** Creates the child {@code key} of a parameterized job. */
-    CommandOutcome dispatch(EntryTx entry, Command.DispatchJob command, JobKey key) {
-        return dispatch(entry, command, key, 0);
-    }
-
-    /** {@code priority}: 0 = that of the parent. */
-    private CommandOutcome dispatch(EntryTx entry, Command.DispatchJob command, JobKey key, int priority) {
+    private CommandOutcome dispatch(EntryTx entry, ChildRequest command, JobKey key) {
+        int priority = command.priority();
         JobVersion parent = entry.state().job(command.parent());
         if (parent == null) {
             return JobCommands.missing(entry, command.parent());
@@ -144,17 +118,12 @@ final class ChildCommands {
                 : Refusal.of(RefusalCode.JOB_INVALID, problems.get(0).sentence());
     }
 
-    CommandOutcome force(EntryTx entry, Command.ForceLaunch command) {
-        return entry.state().follows(ApplyRule.JOB_COMMANDS_REFUSE_LESS)
-                ? launch(entry, command.launch(), true)
-                : entry.refused(RefusalCode.LEVEL_TOO_LOW, "do that");
-    }
-
     /**
-     * Creates the child for one launch time. Unless it {@code isForced}, does nothing if that launch was already done,
-     * and skips it if overlap is prohibited and another child is running.
+     * Creates the child for one launch time. Unless it is forced, does nothing if that launch was already done, and
+     * skips it if overlap is prohibited and another child is running.
      */
-    CommandOutcome launch(EntryTx entry, Command.LaunchPeriodic command, boolean isForced) {
+    CommandOutcome launch(EntryTx entry, Command.LaunchPeriodic command) {
+        boolean isForced = command.isForced();
         JobVersion parent = entry.state().job(command.parent());
         Lineage.Periodic periodic =
                 parent == null ? null : parent.spec().lineage().periodic();
@@ -190,7 +159,7 @@ final class ChildCommands {
         return jobs.register(entry, child, -1, command.launchTimeMs(), Trigger.PERIODIC_JOB);
     }
 
-    private static @Nullable Refusal violation(Parameterized rule, Command.DispatchJob command) {
+    private static @Nullable Refusal violation(Parameterized rule, ChildRequest command) {
         int payloadBytes = command.payload().lengthBytes();
         if (payloadBytes > PAYLOAD_MAX_BYTES) {
             return Refusal.of(RefusalCode.PAYLOAD_TOO_LARGE, payloadBytes, PAYLOAD_MAX_BYTES);

@@ -1,5 +1,6 @@
 package dev.steppe.fsm;
 
+import dev.steppe.command.ChildRequest;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues;
 import dev.steppe.feasible.SubmissionRules;
@@ -51,11 +52,32 @@ public final class CommandRules {
                 : firstOf(nodeIds, RefusalCode.NODE_NOT_REGISTERED, RefusalCode.NODES_NOT_REGISTERED);
     }
 
-    static @Nullable Refusal submission(Command.SubmitJob command, ValidationContext context) {
-        JobVersion current = context.view().job(command.job().key());
+    static @Nullable Refusal submissions(Command.Submit command, ValidationContext context) {
+        Refusal refusal = null;
+        for (int i = 0; refusal == null && i < command.items().size(); i++) {
+            refusal = submission(command.items().get(i).job(), context);
+        }
+        return refusal;
+    }
+
+    static @Nullable Refusal dispatches(Command.Dispatch command, ValidationContext context) {
+        Refusal refusal = null;
+        for (int i = 0; refusal == null && i < command.items().size(); i++) {
+            int priority = command.items().get(i).priority();
+            refusal = priority == 0 ? null : priority(priority);
+        }
+        return refusal;
+    }
+
+    static boolean hasPriority(Command.Dispatch command) {
+        return command.items().stream().anyMatch(item -> item.priority() != 0);
+    }
+
+    private static @Nullable Refusal submission(Job job, ValidationContext context) {
+        JobVersion current = context.view().job(job.key());
         return violated(
                 RefusalCode.JOB_INVALID,
-                SubmissionRules.refusal(command.job(), current == null ? null : current.spec(), context.validJobs()));
+                SubmissionRules.refusal(job, current == null ? null : current.spec(), context.validJobs()));
     }
 
     /**
@@ -104,13 +126,8 @@ public final class CommandRules {
 
     /** The parent that the command launches or dispatches, with the meta of the child; null if there is none. */
     private static @Nullable Job childOf(Command command, StateReads state) {
-        if (command instanceof Command.DispatchNamed named) {
-            return childOf(named.dispatch(), state);
-        } else if (command instanceof Command.DispatchWithPriority prioritized) {
-            return childOf(prioritized.dispatch(), state);
-        } else if (command instanceof Command.ForceLaunch forced) {
-            return childOf(forced.launch(), state);
-        } else if (command instanceof Command.DispatchJob dispatch) {
+        if (command instanceof Command.Dispatch request && !request.isBatch()) {
+            ChildRequest dispatch = request.items().get(0);
             JobVersion parent = state.job(dispatch.parent());
             return parent == null
                     ? null
@@ -123,7 +140,7 @@ public final class CommandRules {
     static @Nullable Refusal adoption(Command.AdoptWork command, ValidationContext context) {
         Refusal refusal = rows("jobs", command.jobs().size());
         for (int i = 0; refusal == null && i < command.jobs().size(); i++) {
-            refusal = submission(new Command.SubmitJob(command.jobs().get(i).job(), 0, 0), context);
+            refusal = submission(command.jobs().get(i).job(), context);
         }
         return refusal;
     }
@@ -150,10 +167,6 @@ public final class CommandRules {
 
     static @Nullable Refusal deregistration(Command.DeregisterJob command, ValidationContext context) {
         return stop(new Command.StopJob(command.job()), context);
-    }
-
-    static @Nullable Refusal prioritized(Command.SubmitWithPriority command, ValidationContext context) {
-        return submission(command.submission().submission(), context);
     }
 
     static @Nullable Refusal priority(int priority) {

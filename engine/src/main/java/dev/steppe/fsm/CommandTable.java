@@ -4,6 +4,7 @@ import static dev.steppe.fsm.CommandType.row;
 
 import dev.steppe.base.Invariant;
 import dev.steppe.codec.CommandFormats;
+import dev.steppe.command.ChildRequest;
 import dev.steppe.command.Command;
 import dev.steppe.command.Role;
 import dev.steppe.model.acl.Capability;
@@ -24,19 +25,16 @@ import java.util.Map;
 public final class CommandTable {
     private static final Map<Class<?>, CommandType<?>> ROWS = byType(
             // Jobs
-            row(CommandFormats.SUBMIT_JOB, Role.LEADER)
-                    .validatedBy(CommandRules::submission)
+            row(CommandFormats.SUBMIT, Role.OPERATOR)
+                    .refusingOldFields()
+                    .needs(
+                            Role.LEADER,
+                            command ->
+                                    command.isBatch() || !command.items().get(0).hasOptions())
+                    .grantedBy((command, rights, view) ->
+                            TokenRules.maySubmit(rights, command.items().get(0).job()))
+                    .validatedBy(CommandRules::submissions)
                     .appliedWith((handlers, entry, command) -> handlers.jobs.submit(entry, command)),
-            row(CommandFormats.SUBMIT_JOBS, Role.LEADER)
-                    .since(ApplyRule.SUBMISSIONS_SHARE_ENTRIES, "take several jobs at once")
-                    .appliedWith((handlers, entry, command) -> handlers.jobs.submit(entry, command)),
-            row(CommandFormats.SUBMIT_WITH_SOURCE, Role.LEADER)
-                    .since(ApplyRule.COMMANDS_COMMIT_TOGETHER, "do that")
-                    .validatedBy((command, context) -> CommandRules.submission(command.submission(), context))
-                    .appliedWith(JobRecords::submit),
-            row(CommandFormats.SUBMIT_JOBS_WITH_SOURCES, Role.LEADER)
-                    .since(ApplyRule.COMMANDS_COMMIT_TOGETHER, "do that")
-                    .appliedWith(JobRecords::submitAll),
             row(CommandFormats.STOP_JOB, Role.JOB_OWNER)
                     .grantedBy(
                             Capability.DEREGISTER_JOB, command -> command.job().namespace())
@@ -53,21 +51,10 @@ public final class CommandTable {
                     .validatedBy(CommandRules::deregistration)
                     .appliedBy(JobCommands::deregister),
             row(CommandFormats.SCALE_GROUP, Role.JOB_OWNER)
+                    .refusingOldFields()
+                    .needs(Role.OPERATOR, command -> command.options().has(Command.ScaleGroup.EVENT))
                     .grantedBy(TokenRules::scale)
-                    .appliedWith((handlers, entry, command) -> handlers.versions.scale(entry, command)),
-            row(CommandFormats.SUBMIT_WITH_PRIORITY, Role.OPERATOR)
-                    .since(ApplyRule.REQUESTS_HAVE_OPTIONS, "set the priority of an evaluation")
-                    .validatedBy(CommandRules::prioritized)
-                    .appliedWith(JobRecords::submitWithPriority),
-            row(CommandFormats.SCALE_WITH_EVENT, Role.OPERATOR)
-                    .since(ApplyRule.COMMANDS_COMMIT_TOGETHER, "do that")
                     .appliedWith(JobRecords::scale),
-            row(CommandFormats.SUBMIT_PRESERVING, Role.OPERATOR)
-                    .since(ApplyRule.DECIDES_DEPENDENT_WRITES, "do that")
-                    .validatedBy((command, context) ->
-                            CommandRules.submission(command.submission().submission(), context))
-                    .appliedWith((handlers, entry, command) ->
-                            JobRecords.submitPreserving(handlers, entry, command, List.of())),
             row(CommandFormats.RECORD_SCALING_EVENT, Role.OPERATOR)
                     .since(ApplyRule.DECIDES_DEPENDENT_WRITES, "do that")
                     .appliedBy(JobRecords::recordEvent),
@@ -81,37 +68,22 @@ public final class CommandTable {
             row(CommandFormats.EVALUATE_JOB, Role.JOB_OWNER)
                     .grantedBy(Capability.EVALUATE_JOB, command -> command.job().namespace())
                     .appliedBy(VersionCommands::evaluate),
-            row(CommandFormats.DISPATCH_JOB, Role.JOB_OWNER)
+            row(CommandFormats.DISPATCH, Role.JOB_OWNER)
+                    .refusingOldFields()
+                    .needs(Role.LEADER, Command.Dispatch::isBatch)
                     .grantedBy(
-                            Capability.DISPATCH_JOB, command -> command.parent().namespace())
-                    .appliedWith((handlers, entry, command) ->
-                            handlers.children.dispatch(entry, command, command.childAt(entry.index()))),
-            row(CommandFormats.DISPATCH_NAMED, Role.JOB_OWNER)
-                    .since(ApplyRule.DISPATCHES_HAVE_NAMES, "do that")
-                    .appliedWith((handlers, entry, command) -> handlers.children.dispatch(entry, command)),
-            row(CommandFormats.DISPATCH_WITH_PRIORITY, Role.JOB_OWNER)
-                    .since(ApplyRule.REQUESTS_HAVE_OPTIONS, "dispatch a job with a priority")
-                    .validatedBy((command, context) -> CommandRules.priority(command.priority()))
-                    .appliedWith((handlers, entry, command) -> handlers.children.dispatch(entry, command)),
-            row(CommandFormats.DISPATCH_JOBS, Role.LEADER)
-                    .since(ApplyRule.DISPATCHES_SHARE_ENTRIES, "dispatch several jobs at once")
+                            Capability.DISPATCH_JOB,
+                            command -> command.items().get(0).parent().namespace())
+                    .since(ApplyRule.REQUESTS_HAVE_OPTIONS, ChildRequest.PRIORITY.action(), CommandRules::hasPriority)
+                    .validatedBy(CommandRules::dispatches)
                     .appliedWith((handlers, entry, command) -> handlers.children.dispatch(entry, command)),
             row(CommandFormats.LAUNCH_PERIODIC, Role.OPERATOR)
-                    .appliedWith((handlers, entry, command) -> handlers.children.launch(entry, command, false)),
-            row(CommandFormats.FORCE_LAUNCH, Role.OPERATOR)
-                    .since(ApplyRule.JOB_COMMANDS_REFUSE_LESS, "do that")
-                    .appliedWith((handlers, entry, command) -> handlers.children.force(entry, command)),
+                    .refusingOldFields()
+                    .appliedWith((handlers, entry, command) -> handlers.children.launch(entry, command)),
             row(CommandFormats.HOLD_JOB, Role.JOB_OWNER)
                     .grantedBy(Capability.SUBMIT_JOB, command -> command.job().namespace())
                     .since(ApplyRule.JOBS_HAVE_GATES, "hold jobs")
                     .appliedBy(GateCommands::hold),
-            row(CommandFormats.SUBMIT_STEP, Role.OPERATOR)
-                    .grantedBy((command, rights, view) -> TokenRules.maySubmit(rights, command.job()))
-                    .since(ApplyRule.RUNS_HAVE_OUTCOMES, "submit the steps of a pipeline")
-                    .validatedBy((command, context) -> CommandRules.submission(
-                            command.submission().submission().submission(), context))
-                    .appliedWith((handlers, entry, command) ->
-                            JobRecords.submitPreserving(handlers, entry, command.submission(), command.togetherIds())),
             row(CommandFormats.RESUME_PIPELINE, Role.JOB_OWNER)
                     .grantedBy((command, rights, view) -> TokenRules.mayResume(rights, command.job(), view))
                     .since(ApplyRule.RUNS_HAVE_OUTCOMES, "resume a pipeline")
@@ -139,7 +111,6 @@ public final class CommandTable {
             row(CommandFormats.COMMIT_PLANS, Role.LEADER)
                     .appliedWith((handlers, entry, command) -> handlers.plans.commit(entry, command)),
             row(CommandFormats.REPORT, Role.NODE)
-                    .withFields(Command.Report::firstAbove)
                     .validatedBy(ReportRules::report)
                     .scopedBy(ReportRules::ownNode)
                     .appliedBy(ReportCommands::report),
@@ -156,7 +127,6 @@ public final class CommandTable {
                             SessionCommands.open(entry, command, reports -> ReportCommands.report(entry, reports))),
             row(CommandFormats.SYNC_SESSION, Role.OPERATOR)
                     .since(ApplyRule.WORKERS_HAVE_SESSIONS, "serve workers")
-                    .withFields((command, level) -> command.reported().firstAbove(level))
                     .validatedBy(ReportRules::sync)
                     .appliedBy((entry, command) ->
                             SessionCommands.sync(entry, command, reports -> ReportCommands.report(entry, reports))),
@@ -175,11 +145,9 @@ public final class CommandTable {
                     .appliedBy(DeploymentCommands::pause),
             row(CommandFormats.FAIL_DEPLOYMENT, Role.LEADER).appliedBy(DeploymentCommands::fail),
             row(CommandFormats.STAGE_JOB, Role.REGION)
+                    .refusingOldFields()
                     .since(ApplyRule.ROLLOUTS_HAVE_STRATEGIES, "do that in a rollout", CommandRules::hasStrategy)
                     .appliedWith((handlers, entry, command) -> handlers.rollouts.stage(entry, command)),
-            row(CommandFormats.STAGE_WITH_SOURCE, Role.REGION)
-                    .since(ApplyRule.COMMANDS_COMMIT_TOGETHER, "do that")
-                    .appliedWith(JobRecords::stage),
             row(CommandFormats.MOVE_ROLLOUT, Role.REGION)
                     .since(ApplyRule.ROLLOUTS_HAVE_STRATEGIES, "do that in a rollout", CommandRules::hasStrategyVerb)
                     .appliedBy(RolloutCommands::move),

@@ -35,19 +35,17 @@ public final class CommandType<C extends Command> {
         CommandOutcome apply(CommandHandlers handlers, EntryTx entry, C command);
     }
 
-    /** Returns the first field of a command that a region at {@code level} does not accept, or null. */
-    interface FieldLevels<C> {
-        @Nullable
-        Field<?> firstAbove(C command, int level);
-    }
-
     /** The commands for which {@code needsRule} holds cannot be decoded by the builds before {@code rule}. */
     private record Level<C>(ApplyRule rule, String action, Predicate<C> needsRule) {}
 
+    /** The commands for which {@code isMet} holds need {@code role}, and no client token may propose them. */
+    private record StricterRole<C>(Role role, Predicate<C> isMet) {}
+
     private final Class<C> type;
+    private final @Nullable StricterRole<C> stricterRole;
     private final Role role;
     private final @Nullable Level<C> level;
-    private final FieldLevels<C> fields;
+    private final int lowestCheckedLevel;
     private final Check<C, ValidationContext> validation;
     private final Check<C, NodeScope> nodeScope;
     private final Grant<C> grant;
@@ -56,8 +54,9 @@ public final class CommandType<C extends Command> {
     private CommandType(Builder<C> builder, Handler<C> handler) {
         type = builder.format.type();
         role = builder.role;
+        stricterRole = builder.stricterRole;
         level = builder.level;
-        fields = builder.fields;
+        lowestCheckedLevel = builder.lowestCheckedLevel;
         validation = builder.validation;
         nodeScope = builder.nodeScope;
         grant = builder.grant;
@@ -73,19 +72,27 @@ public final class CommandType<C extends Command> {
         return type;
     }
 
-    /** Who may propose the command. */
+    /** Who may propose the plain commands of this type. */
     public Role role() {
         return role;
     }
 
+    /** Who may propose the command. */
+    public Role roleOf(Command command) {
+        return stricterRole != null && stricterRole.isMet().test(type.cast(command)) ? stricterRole.role() : role;
+    }
+
     /** Why the log of a region at {@code regionLevel} may not have the command; null if it may. */
     public @Nullable Refusal checkLevel(Command command, int regionLevel) {
-        if (level != null
-                && !level.rule().holdsAt(regionLevel)
-                && level.needsRule().test(type.cast(command))) {
-            return Refusal.of(RefusalCode.LEVEL_TOO_LOW, level.action());
-        }
-        Field<?> field = fields.firstAbove(type.cast(command), regionLevel);
+        return level == null
+                        || level.rule().holdsAt(regionLevel)
+                        || !level.needsRule().test(type.cast(command))
+                ? checkFields(command, regionLevel)
+                : Refusal.of(RefusalCode.LEVEL_TOO_LOW, level.action());
+    }
+
+    private static @Nullable Refusal checkFields(Command command, int regionLevel) {
+        Field<?> field = command.firstFieldAbove(regionLevel);
         return field == null ? null : Refusal.of(RefusalCode.LEVEL_TOO_LOW, field.action());
     }
 
@@ -101,11 +108,18 @@ public final class CommandType<C extends Command> {
 
     /** Whether a client token with {@code rights} may propose the command. */
     public boolean isGranted(Command command, Rights rights, StateView view) {
-        return grant.isGranted(type.cast(command), rights, view);
+        return roleOf(command) == role && grant.isGranted(type.cast(command), rights, view);
     }
 
+    /**
+     * An entry can overtake the one that raises the level, if the log has declined that; so fields are checked again.
+     */
     CommandOutcome apply(CommandHandlers handlers, EntryTx entry, Command command) {
-        return handler.apply(handlers, entry, type.cast(command));
+        int regionLevel = entry.state().level();
+        Refusal refusal = regionLevel < ApplyRule.NEWEST_LEVEL
+                ? checkFields(command, Math.max(regionLevel, lowestCheckedLevel))
+                : null;
+        return refusal != null ? entry.refused(refusal) : handler.apply(handlers, entry, type.cast(command));
     }
 
     /**
@@ -115,8 +129,9 @@ public final class CommandType<C extends Command> {
     static final class Builder<C extends Command> {
         private final CommandFormat<C> format;
         private final Role role;
+        private @Nullable StricterRole<C> stricterRole;
         private @Nullable Level<C> level;
-        private FieldLevels<C> fields = (command, regionLevel) -> null;
+        private int lowestCheckedLevel = Field.TAGGED_LEVEL - 1;
         private Check<C, ValidationContext> validation = (command, context) -> null;
         private Check<C, NodeScope> nodeScope = (command, scope) -> scope.forbidden();
         private Grant<C> grant = (command, rights, view) -> false;
@@ -136,9 +151,15 @@ public final class CommandType<C extends Command> {
             return this;
         }
 
-        /** Refuses a command below the level of any of its optional fields. */
-        Builder<C> withFields(FieldLevels<C> levels) {
-            fields = levels;
+        /** The commands for which {@code condition} holds need another role, and no client token suffices for them. */
+        Builder<C> needs(Role otherRole, Predicate<C> condition) {
+            stricterRole = new StricterRole<>(otherRole, condition);
+            return this;
+        }
+
+        /** Apply also refuses the fields that are older than tagged fields below their levels, as the releases did. */
+        Builder<C> refusingOldFields() {
+            lowestCheckedLevel = 0;
             return this;
         }
 

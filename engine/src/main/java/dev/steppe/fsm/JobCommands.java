@@ -3,6 +3,7 @@ package dev.steppe.fsm;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.command.EntryEffect;
+import dev.steppe.command.Submission;
 import dev.steppe.fsm.EntryTx.EvaluationRequest;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Dependency;
@@ -15,6 +16,7 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.ValidJobs;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.placement.History.Transition;
 import dev.steppe.model.placement.Plan;
@@ -52,14 +54,48 @@ final class JobCommands {
         this.specHash = specHash;
     }
 
-    /** Registers a job, or a new version of it. */
-    CommandOutcome submit(EntryTx entry, Command.SubmitJob command) {
-        return submit(entry, command, List.of());
+    /** Registers jobs, or new versions of them. */
+    CommandOutcome submit(EntryTx entry, Command.Submit command) {
+        List<Submission> items = command.items();
+        if (!command.isBatch()) {
+            return submit(entry, items.get(0));
+        }
+        NewJobs newJobs = entry.state().newJobs();
+        for (int i = 0; i < items.size(); i++) {
+            newJobs.prefetch(items.get(i).job().key());
+        }
+        return each(entry, items, item -> submit(entry, item));
     }
 
-    /** The same for a step; for {@code togetherIds} see {@link Command.SubmitStep}. */
-    CommandOutcome submit(EntryTx entry, Command.SubmitJob command, List<String> togetherIds) {
-        Job job = command.job();
+    /**
+     * The source then belongs to the current version, also if that is unchanged. The evaluation gets its priority
+     * before any view shows it.
+     */
+    private CommandOutcome submit(EntryTx entry, Submission item) {
+        if (item.fields().isEmpty()) {
+            return submit(entry, item, item.job());
+        }
+        Refusal refusal = item.evalPriority() == 0 ? null : CommandRules.priority(item.evalPriority());
+        if (refusal != null) {
+            return entry.refused(refusal);
+        }
+        CommandOutcome outcome = submit(entry, item, RequestedJob.specOf(item, entry.state()));
+        if (outcome instanceof CommandOutcome.JobRegistered registered) {
+            JobRecords.putSource(entry, item.job().key(), registered.version(), item.source());
+            Evaluation created = item.evalPriority() == 0 ? null : entry.state().evaluation(registered.evalId());
+            if (created != null) {
+                entry.state()
+                        .putEvaluation(created.toBuilder()
+                                .priority(item.evalPriority())
+                                .build());
+            }
+        }
+        return outcome;
+    }
+
+    /** {@code job} is that of {@code command}, with what it preserves. */
+    private CommandOutcome submit(EntryTx entry, Submission command, Job job) {
+        List<String> togetherIds = command.togetherIds();
         CommandOutcome refusal = invalid(entry, job, valid);
         if (refusal == null) {
             refusal = otherKind(entry, job);
@@ -99,15 +135,6 @@ final class JobCommands {
         JobVersion row = nextVersion(entry, job, -1, specHash.applyAsLong(job), submitTimeMs);
         JobRecords.putCurrent(entry, row, new BatchRun(row.version()), Set.of());
         return registered(entry, row, entry.createEvaluation(row, Trigger.JOB_REGISTER, 0, 0));
-    }
-
-    /** Registers several jobs. */
-    CommandOutcome submit(EntryTx entry, Command.SubmitJobs command) {
-        NewJobs newJobs = entry.state().newJobs();
-        for (int i = 0; i < command.jobs().size(); i++) {
-            newJobs.prefetch(command.jobs().get(i).job().key());
-        }
-        return each(entry, command.jobs(), job -> submit(entry, job));
     }
 
     /** Applies the commands of an entry in order; each creates at most one evaluation. */

@@ -7,14 +7,11 @@ import dev.steppe.keyvalue.ScalingEvent;
 import dev.steppe.keyvalue.ScalingHistory;
 import dev.steppe.keyvalue.ScalingIndexes;
 import dev.steppe.model.config.ApplyRule;
-import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.keyvalue.KeyValue;
-import dev.steppe.model.placement.Evaluation;
-import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.pipeline.BatchRun;
 import dev.steppe.pipeline.Dependencies;
@@ -22,7 +19,6 @@ import dev.steppe.pipeline.GateCommands;
 import dev.steppe.pipeline.JobGate;
 import dev.steppe.pipeline.RunEnds;
 import dev.steppe.state.StateTx;
-import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -32,95 +28,15 @@ import org.jspecify.annotations.Nullable;
 final class JobRecords {
     private JobRecords() {}
 
-    /** Submits the job; its source then belongs to the current version, also if that is unchanged. */
-    static CommandOutcome submit(CommandHandlers handlers, EntryTx entry, Command.SubmitWithSource command) {
-        return submit(handlers, entry, command, List.of());
-    }
-
-    private static CommandOutcome submit(
-            CommandHandlers handlers, EntryTx entry, Command.SubmitWithSource command, List<String> togetherIds) {
-        if (!commitsTogether(entry)) {
-            return entry.refused(RefusalCode.LEVEL_TOO_LOW, "do that");
+    /** Scales the group, and completes its event, if any, with the count before, the entry and the evaluation. */
+    static CommandOutcome scale(CommandHandlers handlers, EntryTx entry, Command.ScaleGroup scaling) {
+        if (!scaling.options().has(Command.ScaleGroup.EVENT)) {
+            return handlers.versions.scale(entry, scaling);
         }
-        CommandOutcome outcome = handlers.jobs.submit(entry, command.submission(), togetherIds);
-        if (outcome instanceof CommandOutcome.JobRegistered registered) {
-            putSource(entry, command.submission().job().key(), registered.version(), command.source());
-        }
-        return outcome;
-    }
-
-    static CommandOutcome submitAll(CommandHandlers handlers, EntryTx entry, Command.SubmitJobsWithSources command) {
-        return commitsTogether(entry)
-                ? JobCommands.each(entry, command.jobs(), job -> submit(handlers, entry, job))
-                : entry.refused(RefusalCode.LEVEL_TOO_LOW, "do that");
-    }
-
-    /** Submits the job with its source; the evaluation gets its priority before any view shows it. */
-    static CommandOutcome submitWithPriority(
-            CommandHandlers handlers, EntryTx entry, Command.SubmitWithPriority command) {
-        return submitWithPriority(handlers, entry, command, List.of());
-    }
-
-    private static CommandOutcome submitWithPriority(
-            CommandHandlers handlers, EntryTx entry, Command.SubmitWithPriority command, List<String> togetherIds) {
-        Refusal refusal = CommandRules.priority(command.evalPriority());
-        if (refusal != null) {
-            return entry.refused(refusal);
-        }
-        CommandOutcome outcome = submit(handlers, entry, command.submission(), togetherIds);
-        Evaluation created = outcome instanceof CommandOutcome.JobRegistered registered
-                ? entry.state().evaluation(registered.evalId())
-                : null;
-        if (created != null) {
-            entry.state()
-                    .putEvaluation(
-                            created.toBuilder().priority(command.evalPriority()).build());
-        }
-        return outcome;
-    }
-
-    /** For {@code togetherIds} see {@link Command.SubmitStep}. */
-    static CommandOutcome submitPreserving(
-            CommandHandlers handlers, EntryTx entry, Command.SubmitPreserving command, List<String> togetherIds) {
-        if (!entry.state().follows(ApplyRule.DECIDES_DEPENDENT_WRITES)) {
-            return entry.refused(RefusalCode.LEVEL_TOO_LOW, "do that");
-        }
-        Command.SubmitJob given = command.submission().submission();
-        JobVersion current = entry.state().job(given.job().key());
-        Job job = current == null ? given.job() : command.preservation().apply(current.spec(), given.job());
-        Command.SubmitWithSource submission = new Command.SubmitWithSource(
-                new Command.SubmitJob(job, given.checkIndex(), given.submitTimeMs()),
-                command.submission().source());
-        return command.evalPriority() == 0
-                ? submit(handlers, entry, submission, togetherIds)
-                : submitWithPriority(
-                        handlers,
-                        entry,
-                        new Command.SubmitWithPriority(submission, command.evalPriority()),
-                        togetherIds);
-    }
-
-    static CommandOutcome stage(CommandHandlers handlers, EntryTx entry, Command.StageWithSource command) {
-        if (!commitsTogether(entry)) {
-            return entry.refused(RefusalCode.LEVEL_TOO_LOW, "do that");
-        }
-        CommandOutcome outcome = handlers.rollouts.stage(entry, command.stage());
-        if (outcome instanceof CommandOutcome.JobStaged staged) {
-            putSource(entry, command.stage().spec().key(), staged.version(), command.source());
-        }
-        return outcome;
-    }
-
-    /** Scales the group, and completes the event with the count before, the entry and the evaluation. */
-    static CommandOutcome scale(CommandHandlers handlers, EntryTx entry, Command.ScaleWithEvent command) {
-        if (!commitsTogether(entry)) {
-            return entry.refused(RefusalCode.LEVEL_TOO_LOW, "do that");
-        }
-        ScalingEvent event = readable(command.event());
+        ScalingEvent event = readable(scaling.event());
         if (event == null) {
             return entry.refused(RefusalCode.SCALING_EVENT_UNREADABLE);
         }
-        Command.ScaleGroup scaling = command.scaling();
         JobVersion before = entry.state().job(scaling.job());
         CommandOutcome outcome = handlers.versions.scale(entry, scaling);
         if (before != null && outcome instanceof CommandOutcome.JobRegistered registered) {

@@ -1,6 +1,7 @@
 package dev.steppe.fsm;
 
 import dev.steppe.command.Command;
+import dev.steppe.command.Submission;
 import dev.steppe.model.job.Interpolation;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobRules;
@@ -9,6 +10,7 @@ import dev.steppe.model.job.Multiregion;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.state.StateReads;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -23,31 +25,19 @@ import org.jspecify.annotations.Nullable;
 public record RequestedJob(Job spec, Opaque source) {
     /** The versions that {@code command} would store; none if it names a job, version or group that is missing. */
     public static List<RequestedJob> allOf(Command command, StateReads state) {
-        if (command instanceof Command.SubmitJob submit) {
-            return only(submit.job(), Opaque.NONE);
-        } else if (command instanceof Command.SubmitWithSource submit) {
-            return only(submit.submission().job(), submit.source());
-        } else if (command instanceof Command.SubmitWithPriority submit) {
-            return allOf(submit.submission(), state);
-        } else if (command instanceof Command.SubmitPreserving submit) {
-            Job given = submit.submission().submission().job();
-            JobVersion current = state.job(given.key());
-            return only(
-                    current == null ? given : submit.preservation().apply(current.spec(), given),
-                    submit.submission().source());
-        } else if (command instanceof Command.SubmitStep step) {
-            return allOf(step.submission(), state);
+        if (command instanceof Command.Submit submit) {
+            List<RequestedJob> jobs = new ArrayList<>(submit.items().size());
+            for (Submission item : submit.items()) {
+                jobs.add(new RequestedJob(specOf(item, state), item.source()));
+            }
+            return jobs;
         } else if (command instanceof Command.StageJob stage) {
-            return only(stage.spec(), Opaque.NONE);
-        } else if (command instanceof Command.StageWithSource stage) {
-            return only(stage.stage().spec(), stage.source());
+            return only(stage.spec(), stage.source());
         } else if (command instanceof Command.RevertJob revert) {
             JobVersion target = state.jobVersion(revert.job(), revert.version());
             return target == null ? List.of() : only(target.spec(), Opaque.NONE);
         } else if (command instanceof Command.ScaleGroup scaling) {
             return ofScaling(scaling, state.job(scaling.job()));
-        } else if (command instanceof Command.ScaleWithEvent scale) {
-            return allOf(scale.scaling(), state);
         } else if (command instanceof Command.AdoptJobs adopt) {
             return allOf(Command.AdoptWork.of(adopt), state);
         } else if (command instanceof Command.AdoptWork adopt) {
@@ -56,6 +46,13 @@ public record RequestedJob(Job spec, Opaque source) {
                     .toList();
         }
         return command instanceof Command.WithKeyValues combined ? allOf(combined.command(), state) : List.of();
+    }
+
+    /** The job of {@code item}, with what it preserves of the stored one. */
+    static Job specOf(Submission item, StateReads state) {
+        JobVersion current =
+                item.preservation().isEmpty() ? null : state.job(item.job().key());
+        return current == null ? item.job() : item.preservation().apply(current.spec(), item.job());
     }
 
     private static List<RequestedJob> only(Job spec, Opaque source) {

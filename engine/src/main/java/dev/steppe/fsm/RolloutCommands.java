@@ -76,6 +76,7 @@ final class RolloutCommands {
                         command.submitTimeMs(),
                         entry.index(),
                         covered));
+        JobRecords.putSource(entry, spec.key(), command.version(), command.source());
         return new CommandOutcome.JobStaged(entry.index(), command.version(), pending.id());
     }
 

@@ -18,7 +18,7 @@ public final class SubmissionPreview {
     public static @Nullable Refusal check(StateView state, Job job) {
         Refusal refusal = JobCommands.violation(state, job, new ValidJobs());
         refusal = refusal != null ? refusal : JobCommands.kindChange(state.job(job.key()), job);
-        Command submission = new Command.SubmitJob(job, Command.ANY_INDEX, 0);
+        Command submission = new Command.Submit(job, Command.ANY_INDEX, 0);
         refusal = refusal != null ? refusal : CommandRules.levelOf(submission, state, state.level());
         Admission.Request request = job.multiregion() == null ? Admission.Request.SUBMIT : Admission.Request.STAGE;
         return refusal != null ? refusal : Admission.check(state, job, request);

@@ -72,7 +72,7 @@ public sealed interface GatewayMessage {
     /**
      * Submits a job; a job with a region block goes to the rollout watcher of this region.
      *
-     * @param checkIndex see {@code Command.SubmitJob}; ignored for a job with a region block
+     * @param checkIndex see {@code Submission}; ignored for a job with a region block
      * @param source the encoded file of the job, stored in the job's entry if that has room for it; empty = none. Only
      *     for a region whose commands commit together: older servers cannot decode it
      */

@@ -4,6 +4,7 @@ import dev.steppe.access.Authorizer;
 import dev.steppe.access.Principal;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.command.Submission;
 import dev.steppe.fsm.CommandRules;
 import dev.steppe.fsm.SparingRegistration;
 import dev.steppe.fsm.TokenRules;
@@ -242,7 +243,8 @@ final class RequestHandler {
     }
 
     private void submit(GatewayMessage.Submit submit, StateView view, int level, Consumer<Answer> onResponse) {
-        Command.SubmitJob command = new Command.SubmitJob(submit.job(), submit.checkIndex(), submit.submitTimeMs());
+        Submission item = new Submission(submit.job(), submit.checkIndex(), submit.submitTimeMs());
+        Command command = new Command.Submit(item);
         Refusal refusal = validator.refusal(submit, command, view, pendingRegistrations);
         refusal = refusal == null ? CommandRules.levelOf(command, view, level) : refusal;
         if (refusal == null && submit.job().isGang()) {
@@ -261,7 +263,8 @@ final class RequestHandler {
         if (ApplyRule.SUBMISSIONS_SHARE_ENTRIES.holdsAt(level)) {
             boolean isCarried = ApplyRule.COMMANDS_COMMIT_TOGETHER.holdsAt(level) && fits(submit.source(), 1);
             Opaque source = isCarried ? submit.source() : Opaque.NONE;
-            submissions.submit(submit.requestId(), command, source, validator.checkedBytes(), admitted);
+            submissions.submit(
+                    submit.requestId(), item.with(Submission.SOURCE, source), validator.checkedBytes(), admitted);
         } else {
             propose(submit.requestId(), command, admitted);
         }
@@ -269,7 +272,7 @@ final class RequestHandler {
 
     private void rollOut(
             GatewayMessage.SubmitRollout submit, String tokenHash, StateView view, Consumer<Answer> onResponse) {
-        Command command = new Command.SubmitJob(submit.job(), Command.ANY_INDEX, submit.submitTimeMs());
+        Command command = new Command.Submit(submit.job(), Command.ANY_INDEX, submit.submitTimeMs());
         Refusal refusal = validator.refusal(command, view, pendingRegistrations);
         refusal = refusal == null ? CommandRules.levelOf(command, view, view.level()) : refusal;
         refusal = refusal == null ? LargeGangs.refusal(command, view, validator.maxEntryBytes()) : refusal;
@@ -369,12 +372,9 @@ final class RequestHandler {
         } else if (command instanceof Command.WriteKeyValues write && TaskStateQueue.accepts(write)) {
             taskStates.add(requestId, write, onResponse);
         } else if (ApplyRule.DISPATCHES_SHARE_ENTRIES.holdsAt(level)
-                && command instanceof Command.DispatchNamed named) {
-            var dispatch = new Command.DispatchWithPriority(named.dispatch(), named.name(), 0);
-            submissions.dispatch(requestId, dispatch, validator.checkedBytes(), onResponse);
-        } else if (command instanceof Command.DispatchWithPriority dispatch
-                && !dispatch.name().isEmpty()) {
-            submissions.dispatch(requestId, dispatch, validator.checkedBytes(), onResponse);
+                && command instanceof Command.Dispatch dispatch
+                && dispatch.items().get(0).name() != null) {
+            submissions.dispatch(requestId, dispatch.items().get(0), validator.checkedBytes(), onResponse);
         } else {
             propose(requestId, command, onResponse);
         }

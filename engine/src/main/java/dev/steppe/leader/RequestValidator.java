@@ -120,10 +120,11 @@ final class RequestValidator {
      * The encoded job if no state can make {@link #refusal} refuse the command; otherwise null. A stored job only ever
      * excuses a violation.
      */
-    byte @Nullable [] bodyIfValid(Command.SubmitJob command) {
+    byte @Nullable [] bodyIfValid(Command.Submit command) {
         try {
-            boolean isValid =
-                    SubmissionRules.refusal(command.job(), null, valid).isEmpty() && encodingRefusal(command) == null;
+            boolean isValid = SubmissionRules.refusal(command.items().get(0).job(), null, valid)
+                            .isEmpty()
+                    && encodingRefusal(command) == null;
             return isValid ? checkedBody : null;
         } catch (RuntimeException | StackOverflowError e) {
             return null; // The leader agent meets the same exception, and words the refusal.
@@ -137,7 +138,7 @@ final class RequestValidator {
     }
 
     private @Nullable Refusal encodingRefusal(Command command) {
-        Job job = command instanceof Command.SubmitJob submit ? submit.job() : null;
+        Job job = plainJobOf(command);
         Decoded sibling = job == null ? null : decoded.get(job, job.groups().get(0));
         if (job != null && sibling != null && job.isLike(sibling.job)) {
             checkedBody = sibling.body;
@@ -164,6 +165,15 @@ final class RequestValidator {
         } catch (MalformedBytes e) {
             return Refusal.of(RefusalCode.COMMAND_MALFORMED, String.valueOf(e.getMessage()));
         }
+    }
+
+    /** The job of a command that submits only that, without optional fields; otherwise null. */
+    private static @Nullable Job plainJobOf(Command command) {
+        return command instanceof Command.Submit submit
+                        && !submit.isBatch()
+                        && submit.items().get(0).fields().isEmpty()
+                ? submit.items().get(0).job()
+                : null;
     }
 
     private int namesBytes(Job job) {

@@ -33,7 +33,7 @@ final class SubmissionChecks {
             RequestValidator validator = idle.getAndSet(i, null);
             if (validator != null) {
                 try {
-                    var command = new Command.SubmitJob(submit.job(), submit.checkIndex(), submit.submitTimeMs());
+                    var command = new Command.Submit(submit.job(), submit.checkIndex(), submit.submitTimeMs());
                     validator.useLevel(level);
                     byte[] body = validator.bodyIfValid(command);
                     return body == null

@@ -1,19 +1,17 @@
 package dev.steppe.leader;
 
+import dev.steppe.command.ChildRequest;
 import dev.steppe.command.Command;
-import dev.steppe.command.Command.DispatchWithPriority;
-import dev.steppe.command.Command.SubmitJob;
-import dev.steppe.command.Command.SubmitJobs;
-import dev.steppe.command.Command.SubmitWithSource;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.command.CommandOutcome.JobsRegistered;
+import dev.steppe.command.Submission;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.JobKey;
-import dev.steppe.model.job.Opaque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -49,15 +47,10 @@ final class SubmissionQueue {
     private long stopsBytes;
     private int openStopsCount;
 
-    private record Waiting(long requestId, Command command, Consumer<Answer> onResponse) {
+    /** {@code item} is a {@link Submission}, a {@link ChildRequest} or a stop. */
+    private record Waiting(long requestId, Record item, Consumer<Answer> onResponse) {
         boolean isDispatch() {
-            return command instanceof DispatchWithPriority;
-        }
-
-        SubmitWithSource withSource() {
-            return command instanceof SubmitJob job
-                    ? new SubmitWithSource(job, Opaque.NONE)
-                    : (SubmitWithSource) command;
+            return item instanceof ChildRequest;
         }
     }
 
@@ -68,8 +61,7 @@ final class SubmissionQueue {
     }
 
     /** Queues a job that was validated, and whose command takes {@code lengthBytes} without the source. */
-    void submit(long requestId, SubmitJob job, Opaque source, int lengthBytes, Consumer<Answer> onResponse) {
-        Command command = source.lengthBytes() == 0 ? job : new SubmitWithSource(job, source);
+    void submit(long requestId, Submission job, int lengthBytes, Consumer<Answer> onResponse) {
         if (!stops.isEmpty()) {
             if (stopKeys.contains(job.job().key())
                     || !Dependency.allOf(job.job()).isEmpty()) {
@@ -78,12 +70,15 @@ final class SubmissionQueue {
                 proposeDueStops();
             }
         }
-        add(new Waiting(requestId, command, onResponse), job.job().key(), lengthBytes + source.lengthBytes());
+        add(
+                new Waiting(requestId, job, onResponse),
+                job.job().key(),
+                lengthBytes + job.source().lengthBytes());
     }
 
     /** Queues a dispatch that was validated, and that names its child. */
-    void dispatch(long requestId, DispatchWithPriority dispatch, int lengthBytes, Consumer<Answer> onResponse) {
-        JobKey child = new Command.DispatchNamed(dispatch.dispatch(), dispatch.name()).child();
+    void dispatch(long requestId, ChildRequest dispatch, int lengthBytes, Consumer<Answer> onResponse) {
+        JobKey child = Objects.requireNonNull(dispatch.namedChild());
         if (!stops.isEmpty()) {
             flush();
         }
@@ -145,10 +140,10 @@ final class SubmissionQueue {
         openStopsCount++;
         List<JobKey> jobs = new ArrayList<>(batch.size());
         for (Waiting next : batch) {
-            jobs.add(((Command.StopJob) next.command()).job());
+            jobs.add(((Command.StopJob) next.item()).job());
         }
         proposals.propose(
-                jobs.size() == 1 ? batch.get(0).command() : new Command.StopJobs(jobs), new BatchHandler(batch));
+                jobs.size() == 1 ? (Command) batch.get(0).item() : new Command.StopJobs(jobs), new BatchHandler(batch));
     }
 
     private void flushJobs() {
@@ -164,21 +159,19 @@ final class SubmissionQueue {
     }
 
     private static Command commandOf(List<Waiting> batch) {
-        List<SubmitJob> jobs = new ArrayList<>(batch.size());
+        if (batch.get(0).isDispatch()) {
+            return new Command.Dispatch(itemsOf(batch, ChildRequest.class));
+        }
+        List<Submission> jobs = itemsOf(batch, Submission.class);
+        return new Command.Submit(jobs, jobs.size() > 1 || !jobs.get(0).fields().isEmpty());
+    }
+
+    private static <T> List<T> itemsOf(List<Waiting> batch, Class<T> type) {
+        List<T> items = new ArrayList<>(batch.size());
         for (Waiting next : batch) {
-            if (next.command() instanceof SubmitJob job) {
-                jobs.add(job);
-            }
+            items.add(type.cast(next.item()));
         }
-        if (jobs.size() == batch.size()) {
-            return jobs.size() == 1 ? jobs.get(0) : new SubmitJobs(jobs);
-        }
-        return batch.get(0).isDispatch()
-                ? new Command.DispatchJobs(batch.stream()
-                        .map(next -> (DispatchWithPriority) next.command())
-                        .toList())
-                : new Command.SubmitJobsWithSources(
-                        batch.stream().map(Waiting::withSource).toList());
+        return items;
     }
 
     /** Answers those whose jobs were in one entry. */
@@ -190,7 +183,7 @@ final class SubmissionQueue {
         }
 
         private void onClosed() {
-            if (batch.get(0).command() instanceof Command.StopJob) {
+            if (batch.get(0).item() instanceof Command.StopJob) {
                 openStopsCount--;
             } else {
                 openCount--;

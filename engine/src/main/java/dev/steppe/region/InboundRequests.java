@@ -4,7 +4,6 @@ import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.keyvalue.JobSource;
 import dev.steppe.keyvalue.RolloutGrant;
-import dev.steppe.model.job.Opaque;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.VerbOutcome;
 import dev.steppe.region.FederationOutput.Effect;
@@ -98,11 +97,7 @@ final class InboundRequests {
                 new JobSource.Key(stage.spec().key(), stage.version()),
                 new RolloutGrant(coordinator, request.tokenHash()),
                 Command.ANY_INDEX);
-        return new Command.WithKeyValues(
-                request.command() instanceof Command.StageWithSource withSource
-                        ? withSource
-                        : new Command.StageWithSource(stage, Opaque.NONE),
-                new Command.WriteKeyValues(List.of(grant)));
+        return new Command.WithKeyValues(stage, new Command.WriteKeyValues(List.of(grant)));
     }
 
     /** The own state contains everything that was committed when the request arrived. */

@@ -32,9 +32,6 @@ final class IntentRules {
 
     /** What the command stages; null if it stages nothing. */
     static Command.@Nullable StageJob stageOf(Command command) {
-        if (command instanceof Command.StageWithSource withSource) {
-            return withSource.stage();
-        }
         return command instanceof Command.StageJob stage ? stage : null;
     }
 

@@ -84,7 +84,7 @@ final class PendingSubmissions {
         Open pending = submissionOf(stage.spec().key());
         Opaque source = pending == null ? Opaque.NONE : pending.submission.source();
         return source.lengthBytes() > 0 && ApplyRule.COMMANDS_COMMIT_TOGETHER.holdsAt(levels.getOrDefault(region, 0))
-                ? new Command.StageWithSource(stage, source)
+                ? stage.withSource(source)
                 : stage;
     }
 

@@ -22,10 +22,12 @@ import dev.steppe.api.WorkerRequest;
 import dev.steppe.api.WorkerResponse;
 import dev.steppe.base.Required;
 import dev.steppe.claim.QueueSettings;
+import dev.steppe.command.ChildRequest;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.AdoptWork.Work;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.command.ReportItem;
+import dev.steppe.command.Submission;
 import dev.steppe.fsm.TokenRules;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.MemberChange;
@@ -47,7 +49,6 @@ import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Opaque;
-import dev.steppe.model.job.Preservation;
 import dev.steppe.model.node.DrainSpec;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
@@ -268,10 +269,8 @@ final class EmbeddedEngine implements Engine, Metered {
             }
             amounts.check(job);
             misspellings.check(job);
-            var submission = new Command.SubmitWithSource(
-                    new Command.SubmitJob(job, Command.ANY_INDEX, wallClock.time()), Opaque.NONE);
-            return propose(new Command.SubmitStep(
-                    new Command.SubmitPreserving(submission, new Preservation(false, false), 0), togetherIds));
+            Submission step = new Submission(job, Command.ANY_INDEX, wallClock.time());
+            return propose(new Command.Submit(step.with(Submission.TOGETHER_IDS, List.copyOf(togetherIds))));
         }
 
         @Override
@@ -379,21 +378,21 @@ final class EmbeddedEngine implements Engine, Metered {
 
     @Override
     public CompletableFuture<EngineAnswer> dispatch(JobKey job, SortedMap<String, String> meta, byte[] payload) {
-        return propose(dispatchOf(Required.value("job", job), meta, payload));
+        return propose(new Command.Dispatch(dispatchOf(Required.value("job", job), meta, payload)));
     }
 
-    private Command.DispatchJob dispatchOf(JobKey parent, SortedMap<String, String> meta, byte[] payload) {
-        return new Command.DispatchJob(
+    private ChildRequest dispatchOf(JobKey parent, SortedMap<String, String> meta, byte[] payload) {
+        return new ChildRequest(
                 parent, Required.value("meta", meta), Opaque.of(Required.value("payload", payload)), wallClock.time());
     }
 
     @Override
     public CompletableFuture<Launch> launch(JobKey parent, SortedMap<String, String> meta, byte[] payload) {
-        Command.DispatchJob command = dispatchOf(Required.value("parent", parent), meta, payload);
-        return propose(command)
+        ChildRequest child = dispatchOf(Required.value("parent", parent), meta, payload);
+        return propose(new Command.Dispatch(child))
                 .thenApply(response -> new Launch(
                         response,
-                        response instanceof EngineAnswer.Accepted accepted ? command.childAt(accepted.index()) : null));
+                        response instanceof EngineAnswer.Accepted accepted ? child.childAt(accepted.index()) : null));
     }
 
     @Override

@@ -51,8 +51,8 @@ public final class JointSubmission<A> {
     /** Sends single jobs, and reads their responses. */
     public interface Sender<A> {
         /**
-         * Submits the job at {@code position}: with {@code Command.SubmitStep}, unless {@code togetherIds} is empty or
-         * the region's level lacks that command.
+         * Submits the job at {@code position}: with {@code Submission.TOGETHER_IDS}, unless the region's level lacks
+         * that field.
          *
          * @param togetherIds the jobs of this submission that it awaits, all of them accepted
          */

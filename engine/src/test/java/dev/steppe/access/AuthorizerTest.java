@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.steppe.codec.AnyRecords;
+import dev.steppe.command.ChildRequest;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.command.Submission;
 import dev.steppe.fsm.EngineFsm;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Ask;
@@ -15,6 +17,7 @@ import dev.steppe.model.acl.AclPolicy;
 import dev.steppe.model.acl.AclRule;
 import dev.steppe.model.acl.Capability;
 import dev.steppe.model.acl.Rights;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.AllocationId;
@@ -28,6 +31,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -62,7 +66,6 @@ final class AuthorizerTest {
             "StopJob",
             "PurgeJob",
             "DeregisterJob",
-            "DispatchWithPriority",
             "ScaleGroup",
             "RevertJob",
             "TagVersion",
@@ -70,10 +73,11 @@ final class AuthorizerTest {
             "EvaluateJob",
             "HoldJob",
             "ResumePipeline",
-            "DispatchJob",
-            "DispatchNamed",
+            "Dispatch",
             "PromoteDeployment",
             "PauseDeployment");
+
+    private static final ChildRequest CHILD = new ChildRequest(JobKey.of("parent"), new TreeMap<>(), Opaque.NONE, 0);
 
     private final Authorizer authorizer = new Authorizer();
     private final StateStore store = new StateStore();
@@ -92,9 +96,39 @@ final class AuthorizerTest {
                 .filter(type ->
                         type != GatewayMessage.SignIdentity.class && type != GatewayMessage.ReadTaskVariable.class)
                 .filter(type -> type != GatewayMessage.ReadVariables.class && type != Command.WriteKeyValues.class)
-                .filter(type -> authorize(principal, records.next(type)) == null)
+                .filter(type -> authorize(principal, plain(records.next(type))) == null)
                 .map(Class::getSimpleName)
                 .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** The message without what needs a stricter role than its type. */
+    private static Object plain(Object message) {
+        if (message instanceof Command.Dispatch) {
+            return new Command.Dispatch(CHILD);
+        }
+        return message instanceof Command.ScaleGroup scaling ? scaling.withEvent(Opaque.NONE) : message;
+    }
+
+    @Test
+    void onlyTheLeaderCollectsJobs() {
+        Submission job = new AnyRecords(new Random(1)).next(Submission.class).with(Submission.EVAL_PRIORITY, 70);
+        assertEquals(null, authorize(Principal.SERVER, new Command.Submit(job)));
+        for (Command batch : List.of(
+                new Command.Submit(List.of(job)),
+                new Command.Submit(List.of()),
+                new Command.Dispatch(List.of(CHILD)),
+                new Command.Dispatch(List.of()))) {
+            assertEquals(RefusalCode.COMMAND_FORBIDDEN, authorize(Principal.SERVER, batch));
+            assertEquals(RefusalCode.PERMISSION_DENIED, authorize(Principal.token(Rights.UNKNOWN), batch));
+        }
+    }
+
+    @Test
+    void onlyServersWriteScalingEvents() {
+        Command scaling = new Command.ScaleGroup(CHILD.parent(), "g", 1, 0, 0).withEvent(Opaque.of("{}"));
+
+        assertEquals(RefusalCode.COMMAND_FORBIDDEN, authorize(Principal.client(1), scaling));
+        assertEquals(null, authorize(Principal.SERVER, scaling));
     }
 
     private @Nullable RefusalCode authorize(Principal principal, Object message) {
@@ -124,9 +158,7 @@ final class AuthorizerTest {
 
     @Test
     void anotherRegionMayTakePartInRolloutsOnly() {
-        assertEquals(
-                Set.of("MoveRollout", "StageJob", "StageWithSource", "StopGlobally"),
-                allowedTo(Principal.OTHER_REGION));
+        assertEquals(Set.of("MoveRollout", "StageJob", "StopGlobally"), allowedTo(Principal.OTHER_REGION));
     }
 
     @Test

@@ -49,7 +49,7 @@ final class BeatingFleet {
         jobCount = 200;
         for (int i = 0; i < jobCount; i++) {
             CaseLine job = CaseLine.of("job j cpu=500 count=" + nodeCount / jobCount);
-            region.write(new Command.SubmitJob(CaseRows.job(job, "j" + i), Command.ANY_INDEX, 0));
+            region.write(new Command.Submit(CaseRows.job(job, "j" + i), Command.ANY_INDEX, 0));
         }
         settle();
         monitor.start(region.view(), 0);

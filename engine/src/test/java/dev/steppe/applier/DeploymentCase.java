@@ -120,7 +120,7 @@ final class DeploymentCase {
         switch (line.word(0)) {
             case "nodes" -> region.write(new Command.RegisterNodes(CaseRows.nodes(line)));
             case "job" -> {
-                String response = answer(new Command.SubmitJob(DeploymentCaseJob.of(line), Command.ANY_INDEX, 0));
+                String response = answer(new Command.Submit(DeploymentCaseJob.of(line), Command.ANY_INDEX, 0));
                 return response.equals("done") ? "" : response;
             }
             case "stop" -> region.write(new Command.StopJob(key));

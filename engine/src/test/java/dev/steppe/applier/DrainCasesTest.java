@@ -60,8 +60,7 @@ final class DrainCasesTest {
         private void act(CaseLine line) {
             switch (line.word(0)) {
                 case "nodes" -> region.append(new Command.RegisterNodes(CaseRows.nodes(line)));
-                case "job" ->
-                    region.append(new Command.SubmitJob(CaseRows.job(line, line.word(1)), Command.ANY_INDEX, 0));
+                case "job" -> region.append(new Command.Submit(CaseRows.job(line, line.word(1)), Command.ANY_INDEX, 0));
                 case "settle" -> region.settle();
                 case "leader" -> region.changeLeader();
                 case "pass" -> region.pass(1_000 * Long.parseLong(line.word(1)));

@@ -77,7 +77,7 @@ final class DrainStormTest {
 
     private void submit(int number, String release) {
         CaseLine line = CaseLine.of("job j count=6 mp=2 release=" + release + " migrate=" + (1 + number % 3));
-        region.apply(new Command.SubmitJob(CaseRows.job(line, "j" + number), Command.ANY_INDEX, 0));
+        region.apply(new Command.Submit(CaseRows.job(line, "j" + number), Command.ANY_INDEX, 0));
     }
 
     /** Planners work until nothing is open, clients may report, and two seconds pass. */

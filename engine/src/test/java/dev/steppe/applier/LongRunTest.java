@@ -104,7 +104,7 @@ final class LongRunTest {
             JobKey key = JobKey.of("job" + random.nextInt(JOBS));
             int node = random.nextInt(NODES);
             switch (random.nextInt(12)) {
-                case 0, 1, 2 -> region.append(new Command.SubmitJob(job(key), Command.ANY_INDEX, 0));
+                case 0, 1, 2 -> region.append(new Command.Submit(job(key), Command.ANY_INDEX, 0));
                 case 3 -> region.append(new Command.StopJob(key));
                 case 4 -> register(node);
                 case 5 -> region.append(new Command.SetNodeStatus(List.of("n" + node), NodeStatus.DOWN));

@@ -42,8 +42,7 @@ final class NodeCasesTest {
             String response = "";
             switch (line.word(0)) {
                 case "nodes" -> region.write(new Command.RegisterNodes(CaseRows.nodes(line)));
-                case "job" ->
-                    region.write(new Command.SubmitJob(CaseRows.job(line, line.word(1)), Command.ANY_INDEX, 0));
+                case "job" -> region.write(new Command.Submit(CaseRows.job(line, line.word(1)), Command.ANY_INDEX, 0));
                 case "settle" -> planners.settle();
                 case "leader" -> {
                     region.changeTerm(false);

@@ -113,7 +113,7 @@ final class PlacementInterleavingTest {
         }
         region.apply(new Command.RegisterNodes(nodes));
         for (int i = 0; i < JOB_COUNT; i++) {
-            region.append(new Command.SubmitJob(loadJob(i), 0, 0));
+            region.append(new Command.Submit(loadJob(i), 0, 0));
         }
         region.settleWithoutPlanners();
         List<Evaluation> open = new ArrayList<>();
@@ -167,7 +167,7 @@ final class PlacementInterleavingTest {
         int number = random.nextInt(12);
         String node = "n" + number;
         switch (random.nextInt(9)) {
-            case 0, 1 -> region.append(new Command.SubmitJob(randomJob(random, key), Command.ANY_INDEX, 0));
+            case 0, 1 -> region.append(new Command.Submit(randomJob(random, key), Command.ANY_INDEX, 0));
             case 2 -> region.append(new Command.StopJob(key));
             case 3, 4 ->
                 region.append(new Command.RegisterNodes(List.of(EngineWorld.node(node, 1_000 + 500 * (number % 4)))));

@@ -57,7 +57,7 @@ final class RegionCase {
             case "applier", "commits", "loses", "log", "term", "at", "settle", "storm" -> lead(line);
             case "jobs" -> {
                 for (int i = 0; i < Integer.parseInt(line.word(1)); i++) {
-                    region.writeFirst(new Command.SubmitJob(CaseRows.job(line, "j" + i), Command.ANY_INDEX, 0));
+                    region.writeFirst(new Command.Submit(CaseRows.job(line, "j" + i), Command.ANY_INDEX, 0));
                 }
                 yield "";
             }
@@ -116,7 +116,7 @@ final class RegionCase {
         SchedulerConfig.Preemption everybody = new SchedulerConfig.Preemption(true, true, true, true);
         region.writeFirst(
                 switch (line.word(0)) {
-                    case "job" -> new Command.SubmitJob(CaseRows.job(line, line.word(1)), Command.ANY_INDEX, 0);
+                    case "job" -> new Command.Submit(CaseRows.job(line, line.word(1)), Command.ANY_INDEX, 0);
                     case "stop" -> new Command.StopJob(key);
                     case "purge" -> new Command.PurgeJob(key, 0);
                     case "evaluate" -> new Command.EvaluateJob(key, false);

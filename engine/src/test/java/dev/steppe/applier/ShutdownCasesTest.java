@@ -70,8 +70,7 @@ final class ShutdownCasesTest {
         private void act(CaseLine line) {
             switch (line.word(0)) {
                 case "nodes" -> region.append(new Command.RegisterNodes(CaseRows.nodes(line)));
-                case "job" ->
-                    region.append(new Command.SubmitJob(CaseRows.job(line, line.word(1)), Command.ANY_INDEX, 0));
+                case "job" -> region.append(new Command.Submit(CaseRows.job(line, line.word(1)), Command.ANY_INDEX, 0));
                 case "volume" -> region.append(new Command.PutVolume(volume(line.word(1))));
                 case "stop" -> region.append(new Command.StopJob(JobKey.of(line.word(1))));
                 case "preemption" ->

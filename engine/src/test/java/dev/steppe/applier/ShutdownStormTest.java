@@ -102,7 +102,7 @@ final class ShutdownStormTest {
 
     private void submit(String job, int release) {
         CaseLine line = CaseLine.of("job " + job + " release=r" + release);
-        region.append(new Command.SubmitJob(CaseRows.job(line, line.word(1)), Command.ANY_INDEX, 0));
+        region.append(new Command.Submit(CaseRows.job(line, line.word(1)), Command.ANY_INDEX, 0));
     }
 
     private int waiting() {

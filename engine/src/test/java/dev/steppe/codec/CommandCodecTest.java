@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.sun.management.ThreadMXBean;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Blockage;
@@ -47,6 +48,24 @@ final class CommandCodecTest {
     void readsWhatItWrote(@ForAll("commands") Command command) throws MalformedBytes {
         int length = codec.encode(command, buffer, OFFSET);
         assertEquals(command, codec.decode(buffer, OFFSET, length));
+    }
+
+    @Property(tries = 400, edgeCases = EdgeCasesMode.NONE)
+    void dropsNothingOfAJobCommandForOlderReaders(@ForAll("jobCommands") Command command) throws MalformedBytes {
+        for (int level = 0; level < ApplyRule.NEWEST_LEVEL; level++) {
+            assertEquals(command, codec.decode(buffer, OFFSET, codec.encode(command, level, buffer, OFFSET)));
+        }
+    }
+
+    @Provide
+    Arbitrary<Command> jobCommands() {
+        return Arbitraries.oneOf(List.of(
+                AnyRecords.of(Command.Submit.class),
+                AnyRecords.of(Command.Dispatch.class),
+                AnyRecords.of(Command.StageJob.class),
+                AnyRecords.of(Command.ScaleGroup.class),
+                AnyRecords.of(Command.LaunchPeriodic.class),
+                AnyRecords.of(Command.WithKeyValues.class)));
     }
 
     @Provide
@@ -233,7 +252,7 @@ final class CommandCodecTest {
         };
     }
 
-    /** The bytes are refused, or they are the only form of the decoded value. */
+    /** The bytes are refused, or they are the only form of the decoded value for readers of their level. */
     private void staysCanonical(byte[] bytes) {
         Command read;
         try {
@@ -241,6 +260,12 @@ final class CommandCodecTest {
         } catch (MalformedBytes e) {
             assertTrue(e.getMessage().length() > 10);
             return;
+        }
+        for (int level = 0; level < ApplyRule.NEWEST_LEVEL; level++) {
+            int length = codec.encode(read, level, buffer, 0);
+            if (Arrays.equals(bytes, 0, bytes.length, buffer.byteArray(), 0, length)) {
+                return;
+            }
         }
         assertArrayEquals(bytes, bytes(read));
     }

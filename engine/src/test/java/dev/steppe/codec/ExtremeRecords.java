@@ -1,6 +1,8 @@
 package dev.steppe.codec;
 
 import dev.steppe.codec.AnyRecords.Change;
+import dev.steppe.model.field.Field;
+import dev.steppe.model.field.Fields;
 import dev.steppe.model.job.Coordination;
 import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.MemberLoss;
@@ -15,6 +17,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -122,6 +125,13 @@ public final class ExtremeRecords {
         } else if (value instanceof Coordination own) {
             List.of(own.with(Dependency.SUCCESS, List.of("nobody")), own.with(MemberLoss.RESTART))
                     .forEach(other -> changes.add(change(other, other)));
+        } else if (value instanceof Fields fields) {
+            for (int i = 0; i < fields.size(); i++) {
+                changesOfField(fields, fields.fieldAt(i), changes);
+            }
+        } else if (value instanceof Optional<?> optional) {
+            changesOf(Object.class, optional.orElseThrow())
+                    .forEach(change -> changes.add(new Change<>(change.member(), Optional.of(change.value()))));
         } else if (value instanceof Boolean flag) {
             changes.add(change(!flag, !flag));
         } else if (value instanceof String) {
@@ -139,6 +149,13 @@ public final class ExtremeRecords {
             throw new AssertionError("no odd values are known of " + type);
         }
         return changes;
+    }
+
+    @SuppressWarnings("unchecked") // A change has the type of the value.
+    private <T> void changesOfField(Fields fields, Field<T> field, List<Change<Object>> changes) {
+        for (Change<Object> change : changesOf(Object.class, fields.get(field))) {
+            changes.add(new Change<>("#" + field.tag() + change.member(), fields.with(field, (T) change.value())));
+        }
     }
 
     private void changesOfRows(List<?> rows, List<Change<Object>> changes) {

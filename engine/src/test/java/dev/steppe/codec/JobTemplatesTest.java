@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.command.Command;
+import dev.steppe.command.Submission;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.job.ImpossibleConditions;
 import dev.steppe.model.job.Job;
@@ -150,11 +151,11 @@ final class JobTemplatesTest {
 
     @Test
     void hashesTheJobsOfOneEntryLikeAnyOther() throws MalformedBytes {
-        List<Command.SubmitJob> all = Stream.of("a", "b", "c")
-                .map(id -> new Command.SubmitJob(job(id, 100 + id.charAt(0) % 2), Command.ANY_INDEX, 0))
+        List<Submission> all = Stream.of("a", "b", "c")
+                .map(id -> new Submission(job(id, 100 + id.charAt(0) % 2), Command.ANY_INDEX, 0))
                 .toList();
-        int lengthBytes = codec.encode(new Command.SubmitJobs(all), buffer, 5);
-        List<Command.SubmitJob> read = ((Command.SubmitJobs) codec.decode(buffer, 5, lengthBytes)).jobs();
+        int lengthBytes = codec.encode(new Command.Submit(all), buffer, 5);
+        List<Submission> read = ((Command.Submit) codec.decode(buffer, 5, lengthBytes)).items();
         assertEquals(all, read);
         JobCodec plain = new JobCodec();
         for (int i : new int[] {0, 2, 1, 2}) {
@@ -164,8 +165,11 @@ final class JobTemplatesTest {
     }
 
     private Job read(Job job) throws MalformedBytes {
-        int lengthBytes = codec.encode(new Command.SubmitJob(job, Command.ANY_INDEX, 0), buffer, 5);
-        return ((Command.SubmitJob) codec.decode(buffer, 5, lengthBytes)).job();
+        int lengthBytes = codec.encode(new Command.Submit(job, Command.ANY_INDEX, 0), buffer, 5);
+        return ((Command.Submit) codec.decode(buffer, 5, lengthBytes))
+                .items()
+                .get(0)
+                .job();
     }
 
     private static Job job(String id, int cpuMhz) {

@@ -20,7 +20,6 @@ import dev.steppe.command.Command.RegisterNodes;
 import dev.steppe.command.Command.SetNodeStatus;
 import dev.steppe.command.Command.StageJob;
 import dev.steppe.command.Command.StopJob;
-import dev.steppe.command.Command.SubmitJob;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.model.condition.Affinity;
 import dev.steppe.model.condition.Constraint;
@@ -35,7 +34,6 @@ import dev.steppe.model.job.Multiregion.RegionSpec;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.OnFailure;
 import dev.steppe.model.job.Opaque;
-import dev.steppe.model.job.Preservation;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
@@ -89,7 +87,10 @@ final class CommandGoldenTest {
     void hasOneOfEveryKind() {
         assertEquals(
                 CommandTypes.all(),
-                Stream.concat(commands().stream().map(Object::getClass), ReportFormsTest.TYPES.stream())
+                Stream.concat(
+                                Stream.concat(commands().stream(), JobFormsTest.commands())
+                                        .map(Object::getClass),
+                                ReportFormsTest.TYPES.stream())
                         .collect(Collectors.toSet()));
     }
 
@@ -165,7 +166,7 @@ final class CommandGoldenTest {
         return new CommitPlans(2, List.of(new CommitPlans.Numbered(1, plan)));
     }
 
-    private static String lines(byte[] bytes) {
+    static String lines(byte[] bytes) {
         StringBuilder lines = new StringBuilder();
         for (int at = 0; at < bytes.length; at += 32) {
             lines.append(HexFormat.of().formatHex(bytes, at, Math.min(at + 32, bytes.length)))
@@ -175,7 +176,11 @@ final class CommandGoldenTest {
     }
 
     private static String golden(Command command) throws IOException {
-        String name = "/command/" + command.getClass().getSimpleName() + ".hex";
+        return golden(command.getClass().getSimpleName());
+    }
+
+    static String golden(String form) throws IOException {
+        String name = "/command/" + form + ".hex";
         try (InputStream file = CommandGoldenTest.class.getResourceAsStream(name)) {
             assertNotNull(file, name);
             return new String(file.readAllBytes(), StandardCharsets.US_ASCII);
@@ -195,12 +200,6 @@ final class CommandGoldenTest {
         return List.of(
                 new Command.OpenSession("node-1", "first", 7, List.of(id)),
                 new Command.HoldJob(SHOP, true),
-                new Command.SubmitStep(
-                        new Command.SubmitPreserving(
-                                new Command.SubmitWithSource(new SubmitJob(job(), 41, 61_000), Opaque.of("{}")),
-                                new Preservation(true, false),
-                                70),
-                        List.of("render")),
                 new Command.ResumePipeline(SHOP, 7),
                 new Command.ForgetOutcomes(List.of(SHOP), 12),
                 new Command.StopJobs(List.of(SHOP)),
@@ -225,13 +224,6 @@ final class CommandGoldenTest {
         return List.of(
                 new RegisterNodes(List.of(node())),
                 new SetNodeStatus(List.of("node-1", "node-2"), NodeStatus.DOWN),
-                new SubmitJob(job(), Command.ANY_INDEX, 1_764_000_000_000L),
-                new Command.SubmitJobs(List.of(
-                        new SubmitJob(job(), Command.ANY_INDEX, 1_764_000_000_000L),
-                        new SubmitJob(
-                                job().named(JobKey.of("shop-2"), "shop-2").withPriority(51), 7, 1_764_000_000_003L))),
-                new Command.SubmitJobsWithSources(
-                        List.of(new Command.SubmitWithSource(new SubmitJob(job(), 41, 61_000), Opaque.of("{}")))),
                 new StopJob(SHOP),
                 new CreateEvaluations(List.of(new Asked(SHOP, Evaluation.Trigger.FAILED_FOLLOW_UP, 61_000, 9))),
                 new CommitPlans(4, List.of(new CommitPlans.Numbered(12, plan()))),
@@ -264,17 +256,8 @@ final class CommandGoldenTest {
                 new Command.TagVersion(SHOP, 2, "golden"),
                 new Command.MarkVersion(SHOP, 2, true),
                 new Command.EvaluateJob(SHOP, true),
-                new Command.DispatchJob(SHOP, new TreeMap<>(Map.of("order", "7")), Opaque.of("x"), 1_764_000_000_000L),
-                new Command.DispatchNamed(
-                        new Command.DispatchJob(SHOP, new TreeMap<>(Map.of("order", "7")), Opaque.of("x"), 61_000),
-                        "once"),
                 new Command.LaunchPeriodic(SHOP, 61_000),
-                new Command.ForceLaunch(new Command.LaunchPeriodic(SHOP, 61_000)),
                 new Command.RecordScalingEvent(SHOP, "web", Opaque.of("{}")),
-                new Command.SubmitPreserving(
-                        new Command.SubmitWithSource(new Command.SubmitJob(job(), 41, 61_000), Opaque.of("{}")),
-                        new Preservation(true, false),
-                        70),
                 new Command.ChangeVariable(
                         "variable/default/a",
                         Command.ChangeVariable.Operation.ACQUIRE_AND_PUT,
@@ -285,19 +268,6 @@ final class CommandGoldenTest {
                 new Command.WithKeyValues(
                         new Command.DropNodePool("gpu"),
                         new Command.WriteKeyValues(List.of(Write.delete("node-pool/gpu", 41)))),
-                new Command.SubmitWithSource(new Command.SubmitJob(job(), 41, 61_000), Opaque.of("{}")),
-                new Command.SubmitWithPriority(
-                        new Command.SubmitWithSource(new Command.SubmitJob(job(), 41, 61_000), Opaque.of("{}")), 70),
-                new Command.StageWithSource(
-                        new Command.StageJob(
-                                job(),
-                                3,
-                                41,
-                                new RolloutMembership(
-                                        "r1", "east", List.of("east", "west"), 1, OnFailure.DEFAULT, 99, 5_000, 0),
-                                61_000),
-                        Opaque.of("{}")),
-                new Command.ScaleWithEvent(new Command.ScaleGroup(SHOP, "web", 4, 41, 61_000), Opaque.of("{}")),
                 new Command.DeclareNamespaces(),
                 new Command.MarkAllocations(
                         List.of(AllocationId.of(4, 12, 1)),
@@ -312,15 +282,6 @@ final class CommandGoldenTest {
                 new Command.BeginEpoch(1_798_000_000_000L, -7),
                 new Command.DeregisterJob(SHOP, true, 70, true),
                 new Command.StopGlobally(new Command.DeregisterJob(SHOP, true, 70, true), 3, 9, "tokyo"),
-                new Command.DispatchWithPriority(
-                        new Command.DispatchJob(SHOP, new TreeMap<>(Map.of("who", "me")), Opaque.of("text"), 9),
-                        "once",
-                        70),
-                new Command.DispatchJobs(List.of(
-                        new Command.DispatchWithPriority(
-                                new Command.DispatchJob(SHOP, new TreeMap<>(), Opaque.NONE, 9), "a", 0),
-                        new Command.DispatchWithPriority(
-                                new Command.DispatchJob(SHOP, new TreeMap<>(), Opaque.NONE, 9), "b", 70))),
                 new Command.CancelDrain(
                         new Command.SetEligibility(List.of("node-1"), NodeRow.Eligibility.ELIGIBLE),
                         new TreeMap<>(Map.of("message", "done"))),
@@ -449,7 +410,7 @@ final class CommandGoldenTest {
                 false);
     }
 
-    private static Job job() {
+    static Job job() {
         Task task = Task.of("server", "docker", 500, 256)
                 .withConstraints(List.of(new Constraint("${attr.arch}", Constraint.Operator.NOT_EQUAL, "arm64")))
                 .withEnv(new TreeMap<>(Map.of("PORT", "80", "MODE", "façade")))

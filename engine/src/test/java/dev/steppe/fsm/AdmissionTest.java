@@ -56,7 +56,7 @@ final class AdmissionTest {
     }
 
     private static Command submission(Job job) {
-        return new Command.SubmitJob(job, ANY, 0);
+        return new Command.Submit(job, ANY, 0);
     }
 
     private static Command staging(Job job) {
@@ -67,14 +67,14 @@ final class AdmissionTest {
 
     /** Every way but the launch of a periodic job; each is accepted after {@link #submitJobs}. */
     private static List<Command> requests() {
-        Command.DispatchJob dispatch = new Command.DispatchJob(BATCH.key(), new TreeMap<>(), Opaque.NONE, 0);
+        Command.Dispatch dispatch = new Command.Dispatch(BATCH.key(), new TreeMap<>(), Opaque.NONE, 0);
         return List.of(
                 submission(inTeam("new")),
                 staging(inTeam("staged")),
                 new Command.RevertJob(WEB.key(), 0, ANY, 0),
                 new Command.ScaleGroup(WEB.key(), "g", 3, ANY, 0),
                 dispatch,
-                new Command.DispatchNamed(dispatch, "once"));
+                new Command.Dispatch(dispatch.items().get(0).named("once")));
     }
 
     private void submitJobs() {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import dev.steppe.command.ChildRequest;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.model.job.Job;
@@ -58,7 +59,8 @@ final class ChildCommandsTest {
 
         world.refuses(dispatch("", "note"), Refusal.of(RefusalCode.META_MISSING, "input", PARENT));
         world.refuses(dispatch("", "input", "other"), Refusal.of(RefusalCode.META_FORBIDDEN, "other", PARENT));
-        registers(new Command.DispatchNamed(dispatch("", "input", "note"), "a"));
+        registers(new Command.Dispatch(
+                dispatch("", "input", "note").items().get(0).named("a")));
         assertEquals(Map.of("input", "v", "note", "v"), spec(CHILD).meta());
     }
 
@@ -73,7 +75,7 @@ final class ChildCommandsTest {
     void thePayloadJoinsTheOpaqueFieldsOfTheParent(String fields, String expected) {
         world.submit(parameterized("p", PayloadRule.OPTIONAL).withOpaque(Opaque.of(fields)));
 
-        registers(new Command.DispatchNamed(dispatch("x"), "a"));
+        registers(new Command.Dispatch(dispatch("x").items().get(0).named("a")));
 
         assertEquals(expected, spec(CHILD).opaque().text());
     }
@@ -83,10 +85,11 @@ final class ChildCommandsTest {
         world.submit(parameterized("p", PayloadRule.OPTIONAL));
         String longest = "a".repeat(JobRules.NAME_MAX_CHARS);
 
-        world.refuses(new Command.DispatchNamed(dispatch(""), ""), RefusalCode.CHILD_NAME_INVALID);
-        world.refuses(new Command.DispatchNamed(dispatch(""), longest + "a"), RefusalCode.CHILD_NAME_INVALID);
-        registers(new Command.DispatchNamed(dispatch(""), longest));
-        world.apply(new Command.DispatchNamed(dispatch("x"), longest), CommandOutcome.Done.class);
+        world.refuses(new Command.Dispatch(dispatch("").items().get(0).named("")), RefusalCode.CHILD_NAME_INVALID);
+        world.refuses(
+                new Command.Dispatch(dispatch("").items().get(0).named(longest + "a")), RefusalCode.CHILD_NAME_INVALID);
+        registers(new Command.Dispatch(dispatch("").items().get(0).named(longest)));
+        world.apply(new Command.Dispatch(dispatch("x").items().get(0).named(longest)), CommandOutcome.Done.class);
         assertEquals(1, world.state().childrenOf(PARENT).size());
     }
 
@@ -94,20 +97,23 @@ final class ChildCommandsTest {
     void aPriorityReplacesThatOfTheParent() {
         world.submit(parameterized("p", PayloadRule.OPTIONAL));
 
-        world.refuses(new Command.DispatchWithPriority(dispatch(""), "a", -1), RefusalCode.PRIORITY_INVALID);
-        registers(new Command.DispatchWithPriority(dispatch(""), "a", 70));
-        registers(new Command.DispatchWithPriority(dispatch(""), "", 80));
+        world.refuses(
+                new Command.Dispatch(dispatch("").items().get(0).named("a").with(ChildRequest.PRIORITY, -1)),
+                RefusalCode.PRIORITY_INVALID);
+        registers(new Command.Dispatch(dispatch("").items().get(0).named("a").with(ChildRequest.PRIORITY, 70)));
+        registers(new Command.Dispatch(dispatch("").items().get(0).with(ChildRequest.PRIORITY, 80)));
 
         assertEquals(70, spec(CHILD).priority());
-        assertEquals(80, spec(dispatch("").childAt(world.index())).priority());
+        assertEquals(
+                80, spec(dispatch("").items().get(0).childAt(world.index())).priority());
     }
 
     @Test
     void eachDispatchOfAnEntryHasItsOwnOutcome() {
         world.submit(parameterized("p", PayloadRule.OPTIONAL));
-        Command both = new Command.DispatchJobs(List.of(
-                new Command.DispatchWithPriority(dispatch(""), "b", -1),
-                new Command.DispatchWithPriority(dispatch(""), "a", 0)));
+        Command both = new Command.Dispatch(List.of(
+                dispatch("").items().get(0).named("b").with(ChildRequest.PRIORITY, -1),
+                dispatch("").items().get(0).named("a")));
 
         List<CommandOutcome> outcomes =
                 world.apply(both, CommandOutcome.JobsRegistered.class).jobs();
@@ -143,7 +149,7 @@ final class ChildCommandsTest {
         world.apply(second, CommandOutcome.Done.class);
         assertNull(world.state().job(second.child()));
 
-        registers(new Command.ForceLaunch(second));
+        registers(second.forced());
         assertEquals(new Lineage(null, null, "p", false), spec(second.child()).lineage());
     }
 
@@ -182,9 +188,9 @@ final class ChildCommandsTest {
         return world.state().job(key).spec();
     }
 
-    private static Command.DispatchJob dispatch(String payload, String... metaKeys) {
+    private static Command.Dispatch dispatch(String payload, String... metaKeys) {
         SortedMap<String, String> meta = new TreeMap<>();
         Stream.of(metaKeys).forEach(key -> meta.put(key, "v"));
-        return new Command.DispatchJob(PARENT, meta, Opaque.of(payload), 5_000);
+        return new Command.Dispatch(PARENT, meta, Opaque.of(payload), 5_000);
     }
 }

@@ -9,9 +9,9 @@ import dev.steppe.codec.CommandCodec;
 import dev.steppe.codec.MalformedBytes;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.command.Submission;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
-import dev.steppe.model.job.Opaque;
 import dev.steppe.model.node.DrainSpec;
 import dev.steppe.model.node.Drains;
 import dev.steppe.model.node.NodeRow.Eligibility;
@@ -69,10 +69,8 @@ final class CommandOptionsTest {
 
     @Test
     void givesOnlyTheEvaluationAnotherPriority() {
-        Command.SubmitJob submission = new Command.SubmitJob(WEB, Command.ANY_INDEX, 0);
-        assertEquals(
-                70,
-                priorityOf(new Command.SubmitWithPriority(new Command.SubmitWithSource(submission, Opaque.NONE), 70)));
+        Command.Submit submission = new Command.Submit(WEB, Command.ANY_INDEX, 0);
+        assertEquals(70, priorityOf(new Command.Submit(submission.items().get(0).with(Submission.EVAL_PRIORITY, 70))));
         assertEquals(WEB.priority(), world.state().job(WEB.key()).spec().priority());
         world.refuses(new Command.DeregisterJob(WEB.key(), false, 101, false), RefusalCode.PRIORITY_INVALID);
         assertEquals(60, priorityOf(new Command.DeregisterJob(WEB.key(), false, 60, false)));

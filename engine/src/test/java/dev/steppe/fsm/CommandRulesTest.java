@@ -7,9 +7,11 @@ import static dev.steppe.state.StateSamples.job;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import dev.steppe.command.ChildRequest;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.command.ReportItem;
+import dev.steppe.command.Submission;
 import dev.steppe.keyvalue.AclTables;
 import dev.steppe.keyvalue.KnownAmounts;
 import dev.steppe.keyvalue.RegionLimits;
@@ -231,7 +233,7 @@ final class CommandRulesTest {
         assertNull(levelOf(scaling(2), 2));
         assertNull(levelOf(scaling(1), 2));
         assertEquals(NEEDS_AMOUNTS, levelOf(scaling(3), 2));
-        assertEquals(NEEDS_AMOUNTS, levelOf(new Command.ScaleWithEvent(scaling(3), Opaque.NONE), 2));
+        assertEquals(NEEDS_AMOUNTS, levelOf(scaling(3).withEvent(Opaque.NONE), 2));
         assertEquals(NEEDS_AMOUNTS, levelOf(submission(wider), 2));
         assertEquals(NEEDS_AMOUNTS, levelOf(submission(LIMITED.withPriority(60)), 2));
 
@@ -242,11 +244,11 @@ final class CommandRulesTest {
     @Test
     void aParentWithALimitStartsNoChildBelowLevel3() {
         world = FsmWorld.atLevel(2);
-        Command.DispatchJob dispatch = new Command.DispatchJob(JobKey.of("p"), new TreeMap<>(), Opaque.NONE, 0);
+        Command.Dispatch dispatch = new Command.Dispatch(JobKey.of("p"), new TreeMap<>(), Opaque.NONE, 0);
         List<Command> commands = List.of(
                 dispatch,
-                new Command.DispatchNamed(dispatch, "a"),
-                new Command.DispatchWithPriority(dispatch, "a", 50),
+                new Command.Dispatch(dispatch.items().get(0).named("a")),
+                new Command.Dispatch(dispatch.items().get(0).named("a").with(ChildRequest.PRIORITY, 50)),
                 new Command.LaunchPeriodic(JobKey.of("p"), 0));
         commands.forEach(command -> assertNull(levelOf(command, 2)));
 
@@ -278,12 +280,12 @@ final class CommandRulesTest {
     }
 
     private static List<Command> submissionsOf(Job job) {
-        Command.SubmitWithSource sourced = new Command.SubmitWithSource(submission(job), Opaque.NONE);
+        Command.Submit sourced = new Command.Submit(submission(job).items().get(0));
         return List.of(
                 submission(job),
                 sourced,
-                new Command.SubmitWithPriority(sourced, 50),
-                new Command.SubmitPreserving(sourced, Preservation.NONE, 0),
+                new Command.Submit(sourced.items().get(0).with(Submission.EVAL_PRIORITY, 50)),
+                new Command.Submit(sourced.items().get(0).with(Submission.PRESERVATION, Preservation.NONE)),
                 new Command.AdoptJobs(List.of(new Command.AdoptJobs.Adopted(job, List.of())), 0));
     }
 

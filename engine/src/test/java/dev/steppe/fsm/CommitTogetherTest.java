@@ -8,6 +8,7 @@ import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.command.CommandOutcome.Done;
 import dev.steppe.command.CommandOutcome.JobRegistered;
+import dev.steppe.command.Submission;
 import dev.steppe.keyvalue.JobSource;
 import dev.steppe.keyvalue.ScalingEvent;
 import dev.steppe.keyvalue.ScalingHistory;
@@ -42,13 +43,12 @@ final class CommitTogetherTest {
     }
 
     private static Command submission(Job job, long checkIndex, Opaque source) {
-        return new Command.SubmitWithSource(new Command.SubmitJob(job, checkIndex, 0), source);
+        return new Command.Submit(new Submission(job, checkIndex, 0).with(Submission.SOURCE, source));
     }
 
     private static Command scaling(int count) {
         ScalingEvent event = new ScalingEvent(count, 0, false, "load", "", 7, ScalingEvent.Effect.NONE);
-        return new Command.ScaleWithEvent(
-                new Command.ScaleGroup(KEY, "g", count, ANY, 0), ScalingEvent.CODEC.encode(event));
+        return new Command.ScaleGroup(KEY, "g", count, ANY, 0).withEvent(ScalingEvent.CODEC.encode(event));
     }
 
     private Opaque source(long version) {
@@ -63,11 +63,10 @@ final class CommitTogetherTest {
     @Test
     void storesTheSourcesOfThoseJobsOfAnEntryThatAreAccepted() {
         Job refused = StateSamples.job("refused", 1, 100);
-        Command jobs = new Command.SubmitJobsWithSources(List.of(
-                new Command.SubmitWithSource(new Command.SubmitJob(refused, 9, 0), SECOND),
-                new Command.SubmitWithSource(new Command.SubmitJob(WEB, ANY, 0), FIRST),
-                new Command.SubmitWithSource(
-                        new Command.SubmitJob(StateSamples.job("bare", 1, 100), ANY, 0), Opaque.NONE)));
+        Command jobs = new Command.Submit(List.of(
+                new Submission(refused, 9, 0).with(Submission.SOURCE, SECOND),
+                new Submission(WEB, ANY, 0).with(Submission.SOURCE, FIRST),
+                new Submission(StateSamples.job("bare", 1, 100), ANY, 0)));
         assertEquals(
                 List.of(false, true, true),
                 world.apply(jobs, CommandOutcome.JobsRegistered.class).jobs().stream()
@@ -137,8 +136,7 @@ final class CommitTogetherTest {
     void aStagedVersionKeepsItsSourceWhenItStarts() {
         RolloutMembership membership =
                 new RolloutMembership("r1", "east", List.of("east", "west"), 1, OnFailure.DEFAULT, 99, 5_000, 0);
-        world.apply(new Command.StageWithSource(
-                new Command.StageJob(FsmWorld.overRegions(WEB), 0, 0, membership, 0), FIRST));
+        world.apply(new Command.StageJob(FsmWorld.overRegions(WEB), 0, 0, membership, 0).withSource(FIRST));
         assertEquals(FIRST, source(0));
         world.move(RolloutVerb.RUN, "r1", KEY, 0);
         assertNull(world.state().staged(KEY));
@@ -150,8 +148,7 @@ final class CommitTogetherTest {
         world.submit(WEB);
         world.refuses(scaling(-1), RefusalCode.COUNT_NEGATIVE);
         world.refuses(
-                new Command.ScaleWithEvent(new Command.ScaleGroup(KEY, "g", 3, ANY, 0), FIRST),
-                RefusalCode.SCALING_EVENT_UNREADABLE);
+                new Command.ScaleGroup(KEY, "g", 3, ANY, 0).withEvent(FIRST), RefusalCode.SCALING_EVENT_UNREADABLE);
         world.write(Write.put("scaling/default/web/", Opaque.of("damaged"), 0));
         JobRegistered scaled = world.apply(scaling(5), JobRegistered.class);
         ScalingEvent.Effect effect = new ScalingEvent.Effect(scaled.index(), scaled.evalId(), "");

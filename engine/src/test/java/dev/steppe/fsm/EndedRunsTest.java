@@ -77,7 +77,7 @@ final class EndedRunsTest {
         Lineage.Parameterized rule = new Lineage.Parameterized(Lineage.PayloadRule.OPTIONAL, List.of(), List.of());
         world.submit(CLEAN.withLineage(new Lineage(null, rule, "", false)));
         for (int i = 0; i < 2; i++) {
-            Command dispatch = new Command.DispatchJob(KEY, new TreeMap<>(), Opaque.NONE, i);
+            Command dispatch = new Command.Dispatch(KEY, new TreeMap<>(), Opaque.NONE, i);
             long evalId =
                     world.apply(dispatch, CommandOutcome.JobRegistered.class).evalId();
             JobKey child = world.state().evaluation(evalId).job();

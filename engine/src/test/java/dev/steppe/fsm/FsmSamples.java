@@ -23,8 +23,8 @@ import java.util.function.UnaryOperator;
 final class FsmSamples {
     private FsmSamples() {}
 
-    static Command.SubmitJob submission(Job job) {
-        return new Command.SubmitJob(job, Command.ANY_INDEX, 7);
+    static Command.Submit submission(Job job) {
+        return new Command.Submit(job, Command.ANY_INDEX, 7);
     }
 
     static Command.WriteKeyValues writes(Write... writes) {

@@ -136,7 +136,7 @@ final class FsmWorld {
 
     /** Submits a job with the current check index and returns the evaluation. */
     long submit(Job job) {
-        return apply(new Command.SubmitJob(job, Command.ANY_INDEX, 7), CommandOutcome.JobRegistered.class)
+        return apply(new Command.Submit(job, Command.ANY_INDEX, 7), CommandOutcome.JobRegistered.class)
                 .evalId();
     }
 

@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import dev.steppe.command.ChildRequest;
 import dev.steppe.command.Command;
+import dev.steppe.command.Submission;
 import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -47,12 +49,12 @@ final class HeldLevelRulesTest {
         RolloutMembership membership =
                 new RolloutMembership("r", "east", List.of("east"), 1, OnFailure.DEFAULT, 99, 5_000, 0);
         Command.StageJob stage = new Command.StageJob(job, 0, 0, membership, 0);
-        Command.StageWithSource withSource = new Command.StageWithSource(stage, Opaque.NONE);
-        Command.DispatchJob dispatch =
-                new Command.DispatchJob(JobKey.of("parent"), new TreeMap<>(Map.of(AFTER, "solve")), Opaque.NONE, 0);
+        Command.StageJob withSource = stage.withSource(Opaque.of("{}"));
+        Command.Dispatch dispatch =
+                new Command.Dispatch(JobKey.of("parent"), new TreeMap<>(Map.of(AFTER, "solve")), Opaque.NONE, 0);
         for (Command command : List.of(
                 submission(job),
-                new Command.SubmitWithPriority(new Command.SubmitWithSource(submission(job), Opaque.NONE), 50),
+                new Command.Submit(submission(job).items().get(0).with(Submission.EVAL_PRIORITY, 50)),
                 stage,
                 withSource,
                 new Command.WithKeyValues(withSource, new Command.WriteKeyValues(List.of())),
@@ -60,8 +62,8 @@ final class HeldLevelRulesTest {
                 new Command.ScaleGroup(SOLVE, "g", 3, Command.ANY_INDEX, 0),
                 new Command.LaunchPeriodic(JobKey.of("cron"), 3_600_000),
                 dispatch,
-                new Command.DispatchNamed(dispatch, "a"),
-                new Command.DispatchWithPriority(dispatch, "a", 50))) {
+                new Command.Dispatch(dispatch.items().get(0).named("a")),
+                new Command.Dispatch(dispatch.items().get(0).named("a").with(ChildRequest.PRIORITY, 50)))) {
             Refusal refusal = CommandRules.levelOf(command, world.view(), 2);
             assertNotNull(refusal, command::toString);
             assertEquals(SubmissionPreview.check(world.view(), job), refusal);
@@ -83,7 +85,7 @@ final class HeldLevelRulesTest {
         return Job.batch(id, TaskGroup.of("g", count, task));
     }
 
-    private static Command.SubmitJob submission(Job job) {
-        return new Command.SubmitJob(job, Command.ANY_INDEX, 0);
+    private static Command.Submit submission(Job job) {
+        return new Command.Submit(job, Command.ANY_INDEX, 0);
     }
 }

@@ -31,7 +31,7 @@ final class JobCommandsTest {
 
     @Test
     void registersAndEvaluatesAFirstVersion() {
-        JobRegistered response = world.apply(new Command.SubmitJob(WEB, 0, 7), JobRegistered.class);
+        JobRegistered response = world.apply(new Command.Submit(WEB, 0, 7), JobRegistered.class);
         assertEquals(new JobRegistered(1, 0, Evaluation.idAt(1, 0), 1), response);
         JobVersion row = world.state().job(KEY);
         assertEquals(new JobVersion.Indexes(1, 1, 1, 0), row.indexes());
@@ -71,18 +71,18 @@ final class JobCommandsTest {
     @Test
     void refusesAnotherCheckIndex() {
         world.submit(WEB);
-        world.refuses(new Command.SubmitJob(withEnv(WEB, "2"), 0, 0), Code.INDEX_CONFLICT);
-        world.refuses(new Command.SubmitJob(withEnv(WEB, "2"), 2, 0), Code.INDEX_CONFLICT);
-        world.refuses(new Command.SubmitJob(job("new", 1, 1000), 1, 0), Code.INDEX_CONFLICT);
+        world.refuses(new Command.Submit(withEnv(WEB, "2"), 0, 0), Code.INDEX_CONFLICT);
+        world.refuses(new Command.Submit(withEnv(WEB, "2"), 2, 0), Code.INDEX_CONFLICT);
+        world.refuses(new Command.Submit(job("new", 1, 1000), 1, 0), Code.INDEX_CONFLICT);
         assertEquals(
                 1,
-                world.apply(new Command.SubmitJob(withEnv(WEB, "2"), 1, 0), JobRegistered.class)
+                world.apply(new Command.Submit(withEnv(WEB, "2"), 1, 0), JobRegistered.class)
                         .version());
     }
 
     @Test
     void refusesAJobThatBreaksARuleAndNamesTheField() {
-        Command command = new Command.SubmitJob(job("web", -1, 1000), Command.ANY_INDEX, 0);
+        Command command = new Command.Submit(job("web", -1, 1000), Command.ANY_INDEX, 0);
         world.refuses(command, Code.INVALID_JOB);
         assertEquals(
                 "TaskGroups[0].Count is -1; it must be 0 to 50000",
@@ -92,7 +92,7 @@ final class JobCommandsTest {
 
     @Test
     void refusesAJobOfSeveralRegions() {
-        world.refuses(new Command.SubmitJob(overRegions(WEB), Command.ANY_INDEX, 0), Code.INVALID_JOB);
+        world.refuses(new Command.Submit(overRegions(WEB), Command.ANY_INDEX, 0), Code.INVALID_JOB);
     }
 
     @Test
@@ -101,7 +101,7 @@ final class JobCommandsTest {
         world.stage(overRegions(WEB), 1, "r1");
         long pending = world.state().staged(KEY).deploymentId();
         JobRegistered response =
-                world.apply(new Command.SubmitJob(withEnv(WEB, "2"), Command.ANY_INDEX, 0), JobRegistered.class);
+                world.apply(new Command.Submit(withEnv(WEB, "2"), Command.ANY_INDEX, 0), JobRegistered.class);
         assertEquals(2, response.version());
         assertNull(world.state().staged(KEY));
         assertEquals(StatusReason.SUPERSEDED, world.state().deployment(pending).reason());

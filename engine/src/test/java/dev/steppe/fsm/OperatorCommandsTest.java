@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.command.ChildRequest;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.command.CommandOutcome.Refused.Code;
@@ -156,7 +157,7 @@ final class OperatorCommandsTest {
         world.apply(new Command.LaunchPeriodic(KEY, 10_800_000), CommandOutcome.Done.class);
         assertNull(world.state().job(JobKey.of("web/periodic-10800")), "it overlaps");
 
-        Command forced = new Command.ForceLaunch(new Command.LaunchPeriodic(KEY, 10_800_000));
+        Command forced = new Command.LaunchPeriodic(KEY, 10_800_000).forced();
         world.apply(forced, CommandOutcome.JobRegistered.class);
         world.apply(forced, CommandOutcome.JobRegistered.class);
         assertEquals(
@@ -189,9 +190,9 @@ final class OperatorCommandsTest {
         TreeMap<String, String> meta = new TreeMap<>();
         meta.put("who", "me");
         Opaque payload = Opaque.of("hello");
-        world.refuses(new Command.DispatchJob(KEY, meta, Opaque.NONE, 5_000), Code.INVALID_JOB);
-        world.refuses(new Command.DispatchJob(KEY, new TreeMap<>(), payload, 5_000), Code.INVALID_JOB);
-        world.apply(new Command.DispatchJob(KEY, meta, payload, 5_000), CommandOutcome.JobRegistered.class);
+        world.refuses(new Command.Dispatch(KEY, meta, Opaque.NONE, 5_000), Code.INVALID_JOB);
+        world.refuses(new Command.Dispatch(KEY, new TreeMap<>(), payload, 5_000), Code.INVALID_JOB);
+        world.apply(new Command.Dispatch(KEY, meta, payload, 5_000), CommandOutcome.JobRegistered.class);
         Job[] child = new Job[1];
         world.state().forEachJob(row -> child[0] = row.spec().lineage().dispatched() ? row.spec() : child[0]);
         assertNotNull(child[0]);
@@ -205,13 +206,13 @@ final class OperatorCommandsTest {
     void startsAChildWithAChosenNameOnce() {
         Lineage.Parameterized rule = new Lineage.Parameterized(Lineage.PayloadRule.OPTIONAL, List.of(), List.of());
         Job parent = with(WEB, new Lineage(null, rule, "", false));
-        Command.DispatchNamed once =
-                new Command.DispatchNamed(new Command.DispatchJob(KEY, new TreeMap<>(), Opaque.NONE, 5_000), "once");
+        Command.Dispatch once =
+                new Command.Dispatch(new ChildRequest(KEY, new TreeMap<>(), Opaque.NONE, 5_000).named("once"));
         world.submit(parent);
         world.apply(once, CommandOutcome.JobRegistered.class);
         world.apply(once, CommandOutcome.Done.class);
         assertEquals(List.of(Trigger.JOB_REGISTER), world.triggers(JobKey.of("web/dispatch-once")));
-        world.refuses(new Command.DispatchNamed(once.dispatch(), ""), Code.INVALID_JOB);
+        world.refuses(new Command.Dispatch(once.items().get(0).named("")), Code.INVALID_JOB);
         FsmWorld old = FsmWorld.atLevel0();
         old.submit(parent);
         old.refuses(once, Code.WRONG_STATE);
@@ -220,7 +221,7 @@ final class OperatorCommandsTest {
     @Test
     void refusesThatAJobBecomesAnotherKind() {
         world.submit(WEB);
-        world.refuses(new Command.SubmitJob(WEB.withType(JobType.BATCH), Command.ANY_INDEX, 0), Code.INVALID_JOB);
+        world.refuses(new Command.Submit(WEB.withType(JobType.BATCH), Command.ANY_INDEX, 0), Code.INVALID_JOB);
     }
 
     @Test
@@ -279,7 +280,7 @@ final class OperatorCommandsTest {
         SchedulerConfig closed = new SchedulerConfig(
                 SchedulerConfig.Algorithm.BINPACK, SchedulerConfig.DEFAULT.preemption(), false, true, false);
         world.apply(new Command.SetSchedulerConfig(closed), CommandOutcome.Done.class);
-        world.refuses(new Command.SubmitJob(WEB, Command.ANY_INDEX, 0), Code.WRONG_STATE);
+        world.refuses(new Command.Submit(WEB, Command.ANY_INDEX, 0), Code.WRONG_STATE);
     }
 
     private void scale(String group, int count) {

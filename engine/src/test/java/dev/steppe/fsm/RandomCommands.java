@@ -78,7 +78,7 @@ final class RandomCommands {
             return new Command.SetNodeStatus(List.of("n" + random.nextInt(NODES), "n" + random.nextInt(NODES)), status);
         }
         if (dice < 24) {
-            return new Command.SubmitJob(job(), checkIndex(state), random.nextInt(100));
+            return new Command.Submit(job(), checkIndex(state), random.nextInt(100));
         }
         if (dice < 26) {
             return new Command.StopJob(key());

@@ -9,6 +9,7 @@ import com.sun.management.ThreadMXBean;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.command.ReportItem;
+import dev.steppe.command.Submission;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -17,7 +18,6 @@ import dev.steppe.model.job.Lineage.PayloadRule;
 import dev.steppe.model.job.Multiregion;
 import dev.steppe.model.job.OnFailure;
 import dev.steppe.model.job.Opaque;
-import dev.steppe.model.job.Preservation;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
@@ -301,9 +301,11 @@ final class RunEndsTest {
         end(SECOND, ClientStatus.COMPLETE);
         stage(FsmWorld.withEnv(job("first"), "changed"), 1);
 
-        var plain = new Command.SubmitWithSource(submission(second), Opaque.NONE);
-        var step = new Command.SubmitPreserving(plain, new Preservation(false, false), 0);
-        world.apply(new Command.SubmitStep(step, List.of("first")), CommandOutcome.JobRegistered.class);
+        var plain = new Command.Submit(submission(second).items().get(0));
+        var step = new Command.Submit(plain.items().get(0));
+        world.apply(
+                new Command.Submit(step.items().get(0).with(Submission.TOGETHER_IDS, List.of("first"))),
+                CommandOutcome.JobRegistered.class);
         assertTrue(JobGate.of(world.state(), SECOND).awaitsJobs());
         world.move(RolloutVerb.RUN, "r1", FIRST, 1);
         assertTrue(JobGate.of(world.state(), SECOND).awaitsJobs());
@@ -356,9 +358,10 @@ final class RunEndsTest {
         world.refuses(dispatch("steppe_after_end", "frist"), RefusalCode.DEPENDENCY_UNKNOWN);
         world.refuses(dispatch("steppe_after_end", "parent"), RefusalCode.DEPENDENCY_NEVER_ENDS);
         world.refuses(dispatch("steppe_amount_gpu", "1"), RefusalCode.JOB_INVALID);
-        Command.DispatchJob valid = dispatch("steppe_after_end", "first");
+        Command.Dispatch valid = dispatch("steppe_after_end", "first");
         world.apply(valid);
-        assertTrue(JobGate.of(world.state(), valid.childAt(world.index())).awaitsJobs());
+        assertTrue(JobGate.of(world.state(), valid.items().get(0).childAt(world.index()))
+                .awaitsJobs());
     }
 
     @Test
@@ -394,21 +397,21 @@ final class RunEndsTest {
         assertTrue(outcome instanceof CommandOutcome.JobStaged, outcome::toString);
     }
 
-    private static Command.DispatchJob dispatch(String key, String value) {
-        return new Command.DispatchJob(JobKey.of("parent"), new TreeMap<>(Map.of(key, value)), Opaque.NONE, 0);
+    private static Command.Dispatch dispatch(String key, String value) {
+        return new Command.Dispatch(JobKey.of("parent"), new TreeMap<>(Map.of(key, value)), Opaque.NONE, 0);
     }
 
     private static Job job(String id) {
         return ONE.named(JobKey.of(id), id);
     }
 
-    private static Command.SubmitJob submission(Job job) {
-        return new Command.SubmitJob(job, Command.ANY_INDEX, 0);
+    private static Command.Submit submission(Job job) {
+        return new Command.Submit(job, Command.ANY_INDEX, 0);
     }
 
     private void submitAll(List<Job> jobs) {
-        world.apply(new Command.SubmitJobs(
-                jobs.stream().map(RunEndsTest::submission).toList()));
+        world.apply(new Command.Submit(
+                jobs.stream().map(job -> submission(job).items().get(0)).toList()));
     }
 
     private void run(Job job) {

@@ -67,7 +67,7 @@ final class SnapshotCommandsTest {
     }
 
     private static Command submit(Job job) {
-        return new Command.SubmitJob(job, Command.ANY_INDEX, 7);
+        return new Command.Submit(job, Command.ANY_INDEX, 7);
     }
 
     private Command.RestoreSnapshot stage(long uploadId, byte[] bytes, int chunkBytes) {

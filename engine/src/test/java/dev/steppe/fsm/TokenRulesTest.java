@@ -120,7 +120,7 @@ final class TokenRulesTest {
         needs(new Command.EvaluateJob(key, false), inDefault(Capability.EVALUATE_JOB));
         needs(new Command.ResumePipeline(key, 0), inDefault(Capability.REGISTER_JOB));
         needs(new Command.HoldJob(key, true), inDefault(Capability.SUBMIT_JOB));
-        needs(new Command.DispatchJob(key, new TreeMap<>(), Opaque.NONE, 0), inDefault(Capability.DISPATCH_JOB));
+        needs(new Command.Dispatch(key, new TreeMap<>(), Opaque.NONE, 0), inDefault(Capability.DISPATCH_JOB));
         assertEquals(Capability.PURGE_JOB, TokenRules.capabilityOf(new Command.DeregisterJob(key, true, 0, false)));
         assertEquals(
                 Capability.DEREGISTER_JOB, TokenRules.capabilityOf(new Command.DeregisterJob(key, false, 0, false)));

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.command.Submission;
 import dev.steppe.keyvalue.ScalingEvent;
 import dev.steppe.keyvalue.ScalingHistory;
 import dev.steppe.keyvalue.ScalingIndexes;
@@ -117,7 +118,7 @@ final class VersionCommandsTest {
         world.refuses(recording, RefusalCode.JOB_NOT_FOUND);
         world.submit(WEB);
 
-        CommandOutcome.JobRegistered scaled = register(new Command.ScaleWithEvent(scaling(4), ENCODED));
+        CommandOutcome.JobRegistered scaled = register(scaling(4).withEvent(ENCODED));
         world.apply(recording, CommandOutcome.Done.class);
 
         assertEquals(
@@ -133,7 +134,7 @@ final class VersionCommandsTest {
 
         world.refuses(new Command.RecordScalingEvent(KEY, "h", ENCODED), RefusalCode.GROUP_NOT_FOUND);
         world.refuses(new Command.RecordScalingEvent(KEY, "g", Opaque.of("?")), RefusalCode.SCALING_EVENT_UNREADABLE);
-        world.refuses(new Command.ScaleWithEvent(scaling(4), Opaque.of("?")), RefusalCode.SCALING_EVENT_UNREADABLE);
+        world.refuses(scaling(4).withEvent(Opaque.of("?")), RefusalCode.SCALING_EVENT_UNREADABLE);
     }
 
     @Test
@@ -161,13 +162,14 @@ final class VersionCommandsTest {
 
     @Test
     void theRecordsOfJobsNeedTheirLevels() {
-        Command.SubmitWithSource sourced = new Command.SubmitWithSource(submission(WEB), Opaque.of("source"));
+        Command.Submit sourced =
+                new Command.Submit(submission(WEB).items().get(0).with(Submission.SOURCE, Opaque.of("source")));
 
         FsmWorld.atLevel(2).refuses(preserving(WEB, 0), RefusalCode.LEVEL_TOO_LOW);
         FsmWorld.atLevel(2).refuses(new Command.RecordScalingEvent(KEY, "g", ENCODED), RefusalCode.LEVEL_TOO_LOW);
         FsmWorld.atLevel1().refuses(sourced, RefusalCode.LEVEL_TOO_LOW);
-        FsmWorld.atLevel1().refuses(new Command.SubmitJobsWithSources(List.of(sourced)), RefusalCode.LEVEL_TOO_LOW);
-        FsmWorld.atLevel1().refuses(new Command.ScaleWithEvent(scaling(1), ENCODED), RefusalCode.LEVEL_TOO_LOW);
+        FsmWorld.atLevel1().refuses(new Command.Submit(List.of(sourced.items().get(0))), RefusalCode.LEVEL_TOO_LOW);
+        FsmWorld.atLevel1().refuses(scaling(1).withEvent(ENCODED), RefusalCode.LEVEL_TOO_LOW);
         FsmWorld.atLevel0().refuses(new Command.MarkVersion(KEY, 0, true), RefusalCode.LEVEL_TOO_LOW);
     }
 
@@ -205,10 +207,11 @@ final class VersionCommandsTest {
     }
 
     private static Command preserving(Job job, int evalPriority) {
-        return new Command.SubmitPreserving(
-                new Command.SubmitWithSource(submission(job), Opaque.NONE),
-                new Preservation(true, false),
-                evalPriority);
+        return new Command.Submit(submission(job)
+                .items()
+                .get(0)
+                .with(Submission.PRESERVATION, new Preservation(true, false))
+                .with(Submission.EVAL_PRIORITY, evalPriority));
     }
 
     private static Command.ScaleGroup scaling(int count) {

@@ -55,7 +55,7 @@ final class WideBoundsTest {
     }
 
     private static Command submission(Job job) {
-        return new Command.SubmitJob(job, Command.ANY_INDEX, 0);
+        return new Command.Submit(job, Command.ANY_INDEX, 0);
     }
 
     @ParameterizedTest

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.command.Submission;
 import dev.steppe.gateway.GatewayMessage.Accepted;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.NotLeader;
@@ -34,8 +35,7 @@ final class BatchLimitsTest {
     void boundsTheJobsAndBytesOfAnEntry(int lengthBytes, int perEntryCount) {
         IntStream.rangeClosed(0, perEntryCount).forEach(i -> submit(lengthBytes));
 
-        assertEquals(
-                perEntryCount, ((Command.SubmitJobs) log.open().get(0)).jobs().size());
+        assertEquals(perEntryCount, ((Command.Submit) log.open().get(0)).items().size());
         assertEquals(1, submissions.doWork());
     }
 
@@ -100,7 +100,6 @@ final class BatchLimitsTest {
 
     private void submit(int lengthBytes) {
         Job job = ServerFixture.job(JobKey.of("job-" + ++jobCount), 1);
-        submissions.submit(
-                jobCount, new Command.SubmitJob(job, Command.ANY_INDEX, 0), Opaque.NONE, lengthBytes, responses::add);
+        submissions.submit(jobCount, new Submission(job, Command.ANY_INDEX, 0), lengthBytes, responses::add);
     }
 }

@@ -265,7 +265,7 @@ final class JobSweepTest {
     }
 
     private static Command submission(Job job) {
-        return new Command.SubmitJob(job, Command.ANY_INDEX, 0);
+        return new Command.Submit(job, Command.ANY_INDEX, 0);
     }
 
     private void run(Job job) {

@@ -320,7 +320,7 @@ final class LeaderTasksTest {
     private void submitPeriodic(String timeZone) {
         var times = new Lineage.Periodic(true, List.of("* * * * *"), false, timeZone);
         Job job = batch(WEB).withLineage(new Lineage(times, null, "", false));
-        log.write(new Command.SubmitJob(job, Command.ANY_INDEX, ManualServer.ORIGIN_MS + log.nowMs));
+        log.write(new Command.Submit(job, Command.ANY_INDEX, ManualServer.ORIGIN_MS + log.nowMs));
     }
 
     private static Job batch(JobKey key) {

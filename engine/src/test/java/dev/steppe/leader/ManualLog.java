@@ -177,7 +177,7 @@ final class ManualLog implements RaftServer<CommandOutcome> {
     }
 
     void submit(Job job) {
-        assertInstanceOf(CommandOutcome.JobRegistered.class, write(new Command.SubmitJob(job, Command.ANY_INDEX, 0)));
+        assertInstanceOf(CommandOutcome.JobRegistered.class, write(new Command.Submit(job, Command.ANY_INDEX, 0)));
     }
 
     /** Submits a job, and commits its plan and its conclusion; returns the allocations of the job. */

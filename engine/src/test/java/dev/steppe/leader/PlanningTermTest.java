@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.applier.ApplierConfig;
+import dev.steppe.command.ChildRequest;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.fsm.HistorySink;
@@ -126,7 +127,7 @@ final class PlanningTermTest {
         leader = leader();
         planner = addPlanner();
         write(new Command.RegisterNodes(List.of(ServerFixture.node("n1"), ServerFixture.node("n2"))));
-        write(new Command.SubmitJob(ServerFixture.job(FIRST, 3), Command.ANY_INDEX, 0));
+        write(new Command.Submit(ServerFixture.job(FIRST, 3), Command.ANY_INDEX, 0));
     }
 
     @Test
@@ -154,7 +155,7 @@ final class PlanningTermTest {
                 new Command.DropNodePool("gpu"),
                 new Command.PurgeNode("n"),
                 new Command.MarkVersion(web, 0, true),
-                new Command.DispatchNamed(new Command.DispatchJob(web, new TreeMap<>(), Opaque.NONE, 0), "once"));
+                new Command.Dispatch(new ChildRequest(web, new TreeMap<>(), Opaque.NONE, 0).named("once")));
         for (Command command : commands) {
             handler.handle(
                     new LeaderMessage.Request(new GatewayMessage.Propose(5, command), false, responses::add),
@@ -293,7 +294,7 @@ final class PlanningTermTest {
 
     /** The planner places both jobs in turn: it was neither lost nor counted twice. */
     private void bothJobsArePlacedOnce() {
-        write(new Command.SubmitJob(ServerFixture.job(SECOND, 4), Command.ANY_INDEX, 0));
+        write(new Command.Submit(ServerFixture.job(SECOND, 4), Command.ANY_INDEX, 0));
         until(() -> {
             round();
             return isAnswered(FIRST) && isAnswered(SECOND);
@@ -381,7 +382,7 @@ final class PlanningTermTest {
 
     @Test
     void plansForTheNextJobBeforeTheLastPlanIsCommitted() {
-        write(new Command.SubmitJob(ServerFixture.job(SECOND, 4), Command.ANY_INDEX, 0));
+        write(new Command.Submit(ServerFixture.job(SECOND, 4), Command.ANY_INDEX, 0));
         lead(term);
         tasks.doWork(raft.logTimeMs());
         planner.doWork();
@@ -399,11 +400,11 @@ final class PlanningTermTest {
     @Test
     void submitsAPlanThatWaitsForTheApplierBeforeAnythingElse() {
         Plan old = planOf(FIRST);
-        write(new Command.SubmitJob(ServerFixture.job(SECOND, 4), Command.ANY_INDEX, 0));
+        write(new Command.Submit(ServerFixture.job(SECOND, 4), Command.ANY_INDEX, 0));
         lead(term);
         tasks.doWork(raft.logTimeMs());
         planner.doWork();
-        write(new Command.SubmitJob(ServerFixture.job(FIRST, 20), Command.ANY_INDEX, 0)); // Only 16 fit.
+        write(new Command.Submit(ServerFixture.job(FIRST, 20), Command.ANY_INDEX, 0)); // Only 16 fit.
         int plansLeft = 10_000;
         while (planner.submit(old, term - 1, new StageTimer(() -> 0))) {
             assertTrue(--plansLeft > 0, "never full");
@@ -449,7 +450,7 @@ final class PlanningTermTest {
     /** Leases last for 60 s, and the planner finishes the first one after 50 s. */
     @Test
     void extendsTheLeasesThatWaitForABusyPlanner() {
-        write(new Command.SubmitJob(ServerFixture.job(SECOND, 4), Command.ANY_INDEX, 0));
+        write(new Command.Submit(ServerFixture.job(SECOND, 4), Command.ANY_INDEX, 0));
         lead(term);
         long leasedAtMs = raft.logTimeMs();
         tasks.doWork(leasedAtMs);
@@ -476,7 +477,7 @@ final class PlanningTermTest {
         lead(term);
         tasks.doWork(raft.logTimeMs()); // The busy planner has the first job, but does not start it.
         for (JobKey key : List.of(SECOND, THIRD)) {
-            write(new Command.SubmitJob(ServerFixture.job(key, 4), Command.ANY_INDEX, 0));
+            write(new Command.Submit(ServerFixture.job(key, 4), Command.ANY_INDEX, 0));
             for (int i = 0; i < 10_000 && !isAnswered(key); i++) {
                 round();
             }
@@ -496,7 +497,7 @@ final class PlanningTermTest {
         planner = addPlanner();
         JobKey fourth = JobKey.of("fourth");
         List.of(SECOND, THIRD, fourth)
-                .forEach(key -> write(new Command.SubmitJob(ServerFixture.job(key, 1), Command.ANY_INDEX, 0)));
+                .forEach(key -> write(new Command.Submit(ServerFixture.job(key, 1), Command.ANY_INDEX, 0)));
         lead(term);
         tasks.doWork(raft.logTimeMs());
         for (int i = 0; i < 20_000; i++) {
@@ -508,10 +509,10 @@ final class PlanningTermTest {
 
     @Test
     void plansForTheMostImportantJobFirst() {
-        write(new Command.SubmitJob(ServerFixture.job(SECOND, 4), Command.ANY_INDEX, 0));
+        write(new Command.Submit(ServerFixture.job(SECOND, 4), Command.ANY_INDEX, 0));
         lead(term);
         tasks.doWork(raft.logTimeMs());
-        write(new Command.SubmitJob(urgent(ServerFixture.job(THIRD, 5)), Command.ANY_INDEX, 0));
+        write(new Command.Submit(urgent(ServerFixture.job(THIRD, 5)), Command.ANY_INDEX, 0));
         views.drain(tasks::onView, 64);
         tasks.doWork(raft.logTimeMs());
         planner.doWork();
@@ -616,7 +617,7 @@ final class PlanningTermTest {
         Node large = new Node(
                 "n3", "n3", "dc1", "", new TreeMap<>(), new TreeMap<>(), new Resources(900_000, 900_000, 900_000));
         write(new Command.RegisterNodes(List.of(large)));
-        write(new Command.SubmitJob(ServerFixture.job(SECOND, 400), Command.ANY_INDEX, 0));
+        write(new Command.Submit(ServerFixture.job(SECOND, 400), Command.ANY_INDEX, 0));
         lead(term);
         assertTrue(planner.submit(planOf(FIRST), term, new StageTimer(() -> 0)));
         applier.doWork(); // In flight: proposed, without an outcome.

@@ -98,7 +98,7 @@ final class ReportCadenceTest {
         server.post(Principal.LOCAL_CLIENT, submission(Job.batch("next", group(100))));
         server.work();
 
-        assertInstanceOf(Command.SubmitJob.class, log.open().get(0));
+        assertInstanceOf(Command.Submit.class, log.open().get(0));
         assertEquals(entryCount, log.open().size());
     }
 

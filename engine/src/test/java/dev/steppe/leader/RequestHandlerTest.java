@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.steppe.access.Principal;
 import dev.steppe.api.AllocationReport;
 import dev.steppe.codec.CommandCodec;
+import dev.steppe.command.ChildRequest;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.command.NodeReport;
@@ -140,7 +141,7 @@ final class RequestHandlerTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, SubmitJob SubmitJob", "1, SubmitJobs", "2, SubmitJobsWithSources"})
+    @CsvSource({"0, Submit Submit", "1, Submit*2", "2, Submit*2+source"})
     void putsSubmissionsTogetherAsFarAsTheLevelAllows(int level, String entries) {
         open(level);
         server.post(new Submit(1, JOB, Command.ANY_INDEX, 0, SOURCE));
@@ -152,10 +153,10 @@ final class RequestHandlerTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, SubmitJobsWithSources", "1, SubmitJob"})
+    @CsvSource({"0, Submit+source", "1, Submit"})
     void dropsASourceThatHasNoRoomInTheEntry(int excessBytes, String entries) {
         int jobBytes = new CommandCodec()
-                .encode(new Command.SubmitJob(JOB, Command.ANY_INDEX, 0), new ExpandableArrayBuffer(), 0);
+                .encode(new Command.Submit(JOB, Command.ANY_INDEX, 0), new ExpandableArrayBuffer(), 0);
         Opaque source = Opaque.of(new byte[ManualServer.ENTRY_MAX_BYTES - jobBytes - 1_024 + excessBytes]);
 
         server.post(new Submit(7, JOB, Command.ANY_INDEX, 0, source));
@@ -168,7 +169,7 @@ final class RequestHandlerTest {
     void stagesASourceOnlyIfThatHasRoomBesideThreeCopiesOfTheJob(int excessBytes, boolean isStaged) {
         Job job = ServerFixture.twoRegionJob(WEB);
         int jobBytes = new CommandCodec()
-                .encode(new Command.SubmitJob(job, Command.ANY_INDEX, 0), new ExpandableArrayBuffer(), 0);
+                .encode(new Command.Submit(job, Command.ANY_INDEX, 0), new ExpandableArrayBuffer(), 0);
         server.ask(new Submit(
                 7,
                 job,
@@ -183,7 +184,7 @@ final class RequestHandlerTest {
 
         server.watcher.intents.offer(new RolloutIntent.Stage(2, "local", job, 0, Command.ANY_INDEX, membership, 0));
 
-        assertEquals(isStaged ? "StageWithSource" : "StageJob", entries());
+        assertEquals(isStaged ? "StageJob+source" : "StageJob", entries());
     }
 
     @Test
@@ -191,7 +192,7 @@ final class RequestHandlerTest {
         server.post(new Submit(1, JOB, Command.ANY_INDEX, 0));
         server.post(new Propose(2, new Command.StopJob(WEB)));
 
-        assertEquals("SubmitJob StopJob", entries());
+        assertEquals("Submit StopJob", entries());
     }
 
     @Test
@@ -394,10 +395,12 @@ final class RequestHandlerTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, DispatchNamed DispatchNamed", "2, DispatchJobs"})
+    @CsvSource({"1, Dispatch Dispatch", "2, Dispatch*2"})
     void putsNamedDispatchesTogetherAsFarAsTheLevelAllows(int level, String entries) {
         open(level);
-        List.of("a", "b").forEach(name -> server.post(new Propose(7, new Command.DispatchNamed(dispatch(), name))));
+        List.of("a", "b")
+                .forEach(name -> server.post(new Propose(
+                        7, new Command.Dispatch(dispatch().items().get(0).named(name)))));
 
         assertEquals(entries, entries());
     }
@@ -443,7 +446,7 @@ final class RequestHandlerTest {
         postJob(JOB);
         postStops("b", "unknown");
 
-        assertEquals("SubmitJobs StopJobs StopJob", entries());
+        assertEquals("Submit*2 StopJobs StopJob", entries());
     }
 
     @Test
@@ -465,11 +468,12 @@ final class RequestHandlerTest {
         postStops("web");
         postJob(JOB);
         postStops("web", "web");
-        server.post(new Propose(7, new Command.DispatchNamed(dispatch(), "child")));
+        server.post(
+                new Propose(7, new Command.Dispatch(dispatch().items().get(0).named("child"))));
         postStops("a");
         postJob(Job.batch("later", JOB.groups().get(0)).afterSuccessOf("a"));
 
-        assertEquals("SubmitJob StopJob SubmitJob StopJob StopJob DispatchJobs StopJob SubmitJob", entries());
+        assertEquals("Submit StopJob Submit StopJob StopJob Dispatch StopJob Submit", entries());
     }
 
     @Test
@@ -484,10 +488,11 @@ final class RequestHandlerTest {
 
     @Test
     void givesAnUnnamedDispatchItsOwnEntry() {
-        List.of("a", "b", "")
-                .forEach(name -> server.post(new Propose(7, new Command.DispatchWithPriority(dispatch(), name, 60))));
+        ChildRequest unnamed = dispatch().items().get(0).with(ChildRequest.PRIORITY, 60);
+        List.of(unnamed.named("a"), unnamed.named("b"), unnamed)
+                .forEach(child -> server.post(new Propose(7, new Command.Dispatch(child))));
 
-        assertEquals("DispatchJobs DispatchWithPriority", entries());
+        assertEquals("Dispatch*2 Dispatch", entries());
     }
 
     @Test
@@ -571,8 +576,8 @@ final class RequestHandlerTest {
         return assertInstanceOf(Refused.class, response).refusal().code();
     }
 
-    private static Command.DispatchJob dispatch() {
-        return new Command.DispatchJob(WEB, new TreeMap<>(), Opaque.NONE, 0);
+    private static Command.Dispatch dispatch() {
+        return new Command.Dispatch(WEB, new TreeMap<>(), Opaque.NONE, 0);
     }
 
     private static Command.Report report(String nodeId) {
@@ -587,7 +592,18 @@ final class RequestHandlerTest {
 
     private static String names(List<Command> commands) {
         return commands.stream()
-                .map(command -> command.getClass().getSimpleName())
+                .map(command -> command.getClass().getSimpleName() + detailsOf(command))
                 .collect(Collectors.joining(" "));
+    }
+
+    /** How many jobs the command has, if several, and whether it has a source. */
+    private static String detailsOf(Command command) {
+        if (command instanceof Command.Submit submit) {
+            return (submit.items().size() > 1 ? "*" + submit.items().size() : "")
+                    + (submit.items().get(0).source().lengthBytes() > 0 ? "+source" : "");
+        } else if (command instanceof Command.Dispatch dispatch) {
+            return dispatch.items().size() > 1 ? "*" + dispatch.items().size() : "";
+        }
+        return command instanceof Command.StageJob stage && stage.source().lengthBytes() > 0 ? "+source" : "";
     }
 }

@@ -12,6 +12,7 @@ import dev.steppe.codec.CommandCodec;
 import dev.steppe.codec.MalformedBytes;
 import dev.steppe.command.Command;
 import dev.steppe.command.ReportItem;
+import dev.steppe.command.Submission;
 import dev.steppe.fsm.EngineFsm;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Submit;
@@ -55,7 +56,7 @@ final class RequestValidatorTest {
     void letsAJobKeepTheConditionsThatItHas() {
         Constraint typo = new Constraint("${node.datacentre}", "=", "dc1");
         Job job = ServerFixture.job(JobKey.of("web"), 1).withConstraints(List.of(typo));
-        Command command = new Command.SubmitJob(job, Command.ANY_INDEX, 0);
+        Command command = new Command.Submit(job, Command.ANY_INDEX, 0);
         assertTrue(refusal(command).startsWith("Constraints[0].LTarget is ${node.datacentre}"), refusal(command));
         apply(command);
         assertEquals("", refusal(command));
@@ -65,7 +66,7 @@ final class RequestValidatorTest {
     void knowsTheLengthOfAJobThatItDoesNotEncode() {
         Job first = ServerFixture.job(JobKey.of("web"), 1);
         for (String id : List.of("web", "w", "gr\u00fc\u00dfe", "x".repeat(100))) {
-            Command command = new Command.SubmitJob(first.named(new JobKey("other", id), id + "!"), id.length(), 7);
+            Command command = new Command.Submit(first.named(new JobKey("other", id), id + "!"), id.length(), 7);
             assertEquals("", refusal(command));
             assertEquals(new CommandCodec().encode(command, new ExpandableArrayBuffer(), 0), validator.checkedBytes());
         }
@@ -76,19 +77,19 @@ final class RequestValidatorTest {
         CommandCodec codec = new CommandCodec();
         RequestValidator keeping = new RequestValidator(codec, 1 << 20);
         Job first = ServerFixture.job(JobKey.of("web"), 1);
-        List<Command.SubmitJob> jobs = Stream.of(
+        List<Submission> jobs = Stream.of(
                         first,
                         first.instance(JobKey.of("meta"), "meta", new TreeMap<>(Map.of("a", "b"))),
                         first.named(JobKey.of("alike"), "alike"),
                         ServerFixture.job(JobKey.of("other"), 2))
-                .map(job -> new Command.SubmitJob(job, Command.ANY_INDEX, 0))
+                .map(job -> new Submission(job, Command.ANY_INDEX, 0))
                 .toList();
-        for (Command.SubmitJob job : jobs) {
-            assertNull(keeping.refusal(job, store.view(), new PendingRegistrations()));
+        for (Submission job : jobs) {
+            assertNull(keeping.refusal(new Command.Submit(job), store.view(), new PendingRegistrations()));
             keeping.keepBytes(job.job());
         }
         ExpandableArrayBuffer entry = new ExpandableArrayBuffer();
-        Command all = new Command.SubmitJobs(jobs);
+        Command all = new Command.Submit(jobs);
         assertEquals(all, new CommandCodec().decode(entry, 0, codec.encode(all, entry, 0)));
     }
 
@@ -98,7 +99,7 @@ final class RequestValidatorTest {
         RequestValidator refusingAll = new RequestValidator(codec, 1);
         Job job = ServerFixture.job(JobKey.of("web"), 1);
         Submit submit = new Submit(7, job, Command.ANY_INDEX, 0);
-        Command command = new Command.SubmitJob(job, Command.ANY_INDEX, 0);
+        Command command = new Command.Submit(job, Command.ANY_INDEX, 0);
         var validated = (LeaderMessage.Validated) new SubmissionChecks(1 << 20)
                 .validated(
                         new LeaderMessage.ToLeader(new GatewayMessage.WithEffect(submit), response -> {}),
@@ -181,13 +182,12 @@ final class RequestValidatorTest {
                         new Command.SetNodeStatus(Collections.nCopies(10_001, "n1"), NodeStatus.DOWN), "10001 nodes"),
                 Arguments.of(reports(LONG, 1), "a node id has 70000"),
                 Arguments.of(reports("n1", 70_000), "70000 allocations"),
+                Arguments.of(new Command.Submit(ServerFixture.job(JobKey.of(LONG), 1), Command.ANY_INDEX, 0), "ID has"),
                 Arguments.of(
-                        new Command.SubmitJob(ServerFixture.job(JobKey.of(LONG), 1), Command.ANY_INDEX, 0), "ID has"),
-                Arguments.of(
-                        new Command.SubmitJob(ServerFixture.job(JobKey.of("a"), -1), Command.ANY_INDEX, 0),
+                        new Command.Submit(ServerFixture.job(JobKey.of("a"), -1), Command.ANY_INDEX, 0),
                         "TaskGroups[0].Count is -1"),
                 Arguments.of(
-                        new Command.SubmitJob(periodic("Europe/Amsterdan"), Command.ANY_INDEX, 0),
+                        new Command.Submit(periodic("Europe/Amsterdan"), Command.ANY_INDEX, 0),
                         "Periodic.TimeZone is Europe/Amsterdan, which the JDK of this server does not know; did you mean"
                                 + " Europe/Amsterdam?"));
     }
@@ -226,7 +226,7 @@ final class RequestValidatorTest {
         assertEquals("", refusal(new Command.StopJob(JobKey.of("a"))));
         assertEquals("", refusal(new Command.SetNodeStatus(List.of("n1"), NodeStatus.DOWN)));
         assertEquals("", refusal(reports("n1", 10_000)));
-        assertEquals("", refusal(new Command.SubmitJob(ServerFixture.job(JobKey.of("a"), 3), Command.ANY_INDEX, 0)));
+        assertEquals("", refusal(new Command.Submit(ServerFixture.job(JobKey.of("a"), 3), Command.ANY_INDEX, 0)));
     }
 
     private String refusal(Command command) {

@@ -31,7 +31,7 @@ final class SettledJobsTest {
     }
 
     private StateView submit(int count) {
-        return apply(new Command.SubmitJob(ServerFixture.job(KEY, count), Command.ANY_INDEX, 0));
+        return apply(new Command.Submit(ServerFixture.job(KEY, count), Command.ANY_INDEX, 0));
     }
 
     private StateView conclude(StateView view, int evaluation) {
@@ -49,7 +49,7 @@ final class SettledJobsTest {
     @Test
     void givesUpOnlyAfterALongTimeWithoutAnyView() {
         jobs.onSilence(SettledJobs.SILENCE_MAX_MS - 1);
-        await(KEY, apply(new Command.SubmitJob(ServerFixture.job(KEY, 1), Command.ANY_INDEX, 0)));
+        await(KEY, apply(new Command.Submit(ServerFixture.job(KEY, 1), Command.ANY_INDEX, 0)));
         jobs.onSilence(SettledJobs.SILENCE_MAX_MS - 1);
         jobs.onView(apply(new Command.RegisterNodes(List.of(ServerFixture.node("n1")))));
         jobs.onSilence(SettledJobs.SILENCE_MAX_MS - 1);
@@ -83,7 +83,7 @@ final class SettledJobsTest {
     void checksOnlyTheJobsThatTheJournalNames() {
         for (int i = 0; i < 200; i++) {
             JobKey other = JobKey.of("other-" + i);
-            StateView view = apply(new Command.SubmitJob(ServerFixture.job(other, 1), Command.ANY_INDEX, 0));
+            StateView view = apply(new Command.Submit(ServerFixture.job(other, 1), Command.ANY_INDEX, 0));
             jobs.onView(view);
             await(other, view);
         }

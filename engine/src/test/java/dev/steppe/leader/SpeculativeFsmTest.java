@@ -161,7 +161,7 @@ final class SpeculativeFsmTest {
     }
 
     private static Command submit(String id) {
-        return new Command.SubmitJob(ServerFixture.job(JobKey.of(id), 1), Command.ANY_INDEX, 0);
+        return new Command.Submit(ServerFixture.job(JobKey.of(id), 1), Command.ANY_INDEX, 0);
     }
 
     private void append(long index, Command command) {

@@ -3,8 +3,10 @@ package dev.steppe.leader;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.command.ChildRequest;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.command.Submission;
 import dev.steppe.fsm.EngineFsm;
 import dev.steppe.gateway.GatewayMessage.Accepted;
 import dev.steppe.gateway.GatewayMessage.Answer;
@@ -104,9 +106,8 @@ final class SubmissionQueueTest {
         var rule = new Lineage.Parameterized(Lineage.PayloadRule.OPTIONAL, List.of(), List.of());
         submit(batch(PARENT.id()).withLineage(new Lineage(null, rule, "", false)), Opaque.NONE);
         for (String name : List.of("a", "b", "c", "a")) {
-            var dispatch = new Command.DispatchJob(PARENT, new TreeMap<>(), Opaque.of(name), 0);
-            queue.dispatch(
-                    ++requestCount, new Command.DispatchWithPriority(dispatch, name, 0), JOB_BYTES, responses::add);
+            var dispatch = new ChildRequest(PARENT, new TreeMap<>(), Opaque.of(name), 0);
+            queue.dispatch(++requestCount, dispatch.named(name), JOB_BYTES, responses::add);
         }
         assertEquals(List.of(0L, 1L, 1L, 1L, 2L), entriesOfResponses());
         assertEquals(-1, ((Accepted) responses.get(4)).version(), "the child exists");
@@ -124,7 +125,10 @@ final class SubmissionQueueTest {
 
     private void submit(Job job, Opaque source) {
         queue.submit(
-                ++requestCount, new Command.SubmitJob(job, Command.ANY_INDEX, 0), source, JOB_BYTES, responses::add);
+                ++requestCount,
+                new Submission(job, Command.ANY_INDEX, 0).with(Submission.SOURCE, source),
+                JOB_BYTES,
+                responses::add);
     }
 
     /** The entry of each request, counted from that of the first. */

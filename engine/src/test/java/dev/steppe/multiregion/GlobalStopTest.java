@@ -274,7 +274,7 @@ final class GlobalStopTest {
     void leavesAJobOfOneRegionWithTheSameNameAlone() {
         Job local = WorldJobs.job(List.of(WorldJobs.web("own", 1, false)), null);
         rollOut("a", "v0", List.of("a", "b"));
-        world.apply("c", new Command.SubmitJob(local, Command.ANY_INDEX, 0));
+        world.apply("c", new Command.Submit(local, Command.ANY_INDEX, 0));
         world.stopEverywhere("a", true, 0);
         awaitPending("a");
         assertEquals(List.of("absent", "absent", "own"), states());

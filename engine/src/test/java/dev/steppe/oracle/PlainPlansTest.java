@@ -149,7 +149,7 @@ final class PlainPlansTest {
 
     private static Evaluation submitPlainJob(RegionHistory region, SplittableRandom random) {
         Job job = Job.batch("plain" + random.nextInt(8), plainGroup("a", random), plainGroup("b", random));
-        CommandOutcome outcome = region.apply(new Command.SubmitJob(job, Command.ANY_INDEX, 0));
+        CommandOutcome outcome = region.apply(new Command.Submit(job, Command.ANY_INDEX, 0));
         return region.known(((CommandOutcome.JobRegistered) outcome).evalId());
     }
 

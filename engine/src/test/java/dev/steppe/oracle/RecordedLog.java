@@ -209,7 +209,7 @@ final class RecordedLog {
         region.view().forEachJob(jobs::add);
         if (!jobs.isEmpty()) {
             Job job = jobs.get(random.nextInt(jobs.size())).spec();
-            region.apply(new Command.SubmitJob(
+            region.apply(new Command.Submit(
                     job.withConstraints(List.of(CONDITIONS[random.nextInt(CONDITIONS.length)])), Command.ANY_INDEX, 0));
         }
     }

@@ -122,7 +122,7 @@ final class RegionHistory {
         if (dice < 22 || job == null) {
             boolean isNew = job == null || random.nextInt(3) == 0;
             Job next = isNew ? jobs.job(key, TYPES[number]) : jobs.changed(job.spec());
-            apply(new Command.SubmitJob(next, Command.ANY_INDEX, 0));
+            apply(new Command.Submit(next, Command.ANY_INDEX, 0));
         } else if (dice < 40) {
             disturbNode();
         } else if (dice < 62) {

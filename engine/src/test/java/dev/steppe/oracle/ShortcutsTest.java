@@ -7,6 +7,7 @@ import dev.steppe.codec.CommandCodec;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.CommitPlans.Numbered;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.command.Submission;
 import dev.steppe.fsm.EngineFsm;
 import dev.steppe.keyvalue.Quota;
 import dev.steppe.model.job.Job;
@@ -97,14 +98,14 @@ final class ShortcutsTest {
         RegionHistory region = new RegionHistory(random);
         for (int step = 0; step < STEPS; step++) {
             region.disturb();
-            List<Command.SubmitJob> jobs = new ArrayList<>();
+            List<Submission> jobs = new ArrayList<>();
             for (int i = random.nextInt(6); i >= 0; i--) {
                 JobKey key = JobKey.of("new" + (random.nextInt(12) == 0 ? random.nextInt(step + 1) : step) + "-" + i);
-                jobs.add(new Command.SubmitJob(job(key), Command.ANY_INDEX, random.nextLong(1L << 42)));
+                jobs.add(new Submission(job(key), Command.ANY_INDEX, random.nextLong(1L << 42)));
             }
             List<Evaluation> evaluations = new ArrayList<>();
             for (CommandOutcome outcome :
-                    ((CommandOutcome.JobsRegistered) region.apply(new Command.SubmitJobs(jobs))).jobs()) {
+                    ((CommandOutcome.JobsRegistered) region.apply(new Command.Submit(jobs))).jobs()) {
                 if (outcome instanceof CommandOutcome.JobRegistered registered) {
                     evaluations.add(region.known(registered.evalId()));
                 }

@@ -92,7 +92,7 @@ final class BatchRunTest {
     }
 
     private void submit(Job job) {
-        write(new Command.SubmitJob(job, Command.ANY_INDEX, 0));
+        write(new Command.Submit(job, Command.ANY_INDEX, 0));
     }
 
     private void scale(int count) {
@@ -432,7 +432,7 @@ final class BatchRunTest {
         Lineage.Parameterized rule = new Lineage.Parameterized(Lineage.PayloadRule.OPTIONAL, List.of(), List.of());
         Lineage lineage = new Lineage(null, rule, "", false);
         submit(batch(2, "monday").withLineage(lineage));
-        write(new Command.DispatchJob(key, new TreeMap<>(), Opaque.NONE, 0));
+        write(new Command.Dispatch(key, new TreeMap<>(), Opaque.NONE, 0));
         key = region.view().childrenOf(key).get(0).key();
         assertEquals(List.of(0, 1), finish());
 

@@ -132,7 +132,7 @@ public final class EngineWorld {
 
     /** Stores a job and returns its evaluation. */
     public Evaluation submit(Job job) {
-        CommandOutcome outcome = apply(new Command.SubmitJob(job, Command.ANY_INDEX, 0));
+        CommandOutcome outcome = apply(new Command.Submit(job, Command.ANY_INDEX, 0));
         return evaluation(
                 assertInstanceOf(CommandOutcome.JobRegistered.class, outcome).evalId());
     }

@@ -126,7 +126,7 @@ final class FixedPointTest {
             Job job = random.nextInt(4) == 0
                     ? JobFixture.job("web", web, group("api", release))
                     : JobFixture.job("web", web);
-            apply(new Command.SubmitJob(job.withType(type), Command.ANY_INDEX, 0));
+            apply(new Command.Submit(job.withType(type), Command.ANY_INDEX, 0));
         }
 
         private TaskGroup group(String name, String release) {

@@ -79,7 +79,7 @@ final class JobInspectionTest {
 
     private void submit(Waiting waiting) {
         Job job = ServerFixture.job(KEY, 2);
-        apply(new Command.SubmitJob(
+        apply(new Command.Submit(
                 job.withGroups(List.of(job.groups().get(0).withUpdate(Update.NONE))), Command.ANY_INDEX, 0));
         conclude(waiting);
     }

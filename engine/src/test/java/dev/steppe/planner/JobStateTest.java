@@ -60,7 +60,7 @@ final class JobStateTest {
     @Test
     void isPlannedAndThenConverged() {
         assertNull(state());
-        region.write(new Command.SubmitJob(Job.batch("job", group(2)), Command.ANY_INDEX, 0));
+        region.write(new Command.Submit(Job.batch("job", group(2)), Command.ANY_INDEX, 0));
         assertEquals(JobState.PLANNING, state());
         region.settle();
         assertEquals(JobState.CONVERGED, state());
@@ -224,7 +224,7 @@ final class JobStateTest {
     }
 
     private void submit(Job job) {
-        write(new Command.SubmitJob(job, Command.ANY_INDEX, 0));
+        write(new Command.Submit(job, Command.ANY_INDEX, 0));
     }
 
     private void report(ClientStatus status, List<Allocation> rows) {

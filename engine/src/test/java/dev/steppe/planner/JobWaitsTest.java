@@ -178,7 +178,7 @@ final class JobWaitsTest {
     @Test
     void aParentIsNeverPlanned() {
         Lineage.Parameterized rule = new Lineage.Parameterized(Lineage.PayloadRule.OPTIONAL, List.of(), List.of());
-        region.write(new Command.SubmitJob(
+        region.write(new Command.Submit(
                 WEB.withType(JobType.BATCH).withLineage(new Lineage(null, rule, "", false)), Command.ANY_INDEX, 0));
 
         assertWaits();

@@ -44,8 +44,8 @@ final class LargeBatchJobTest {
         Resources capacity = new Resources(10 * SLOT_COUNT, 1_000_000, 1_000_000);
         region.write(new Command.RegisterNodes(List.of(EngineWorld.node("n", "dc1", capacity))));
         TaskGroup frames = TaskGroup.of("frame", frameCount, Task.of("render", "exec", 10, 10));
-        region.write(new Command.SubmitJob(
-                Job.batch(KEY.id(), frames.withReschedule(Reschedule.NEVER)), Command.ANY_INDEX, 0));
+        region.write(
+                new Command.Submit(Job.batch(KEY.id(), frames.withReschedule(Reschedule.NEVER)), Command.ANY_INDEX, 0));
         region.settle();
         return region;
     }

@@ -251,8 +251,7 @@ final class OverlappingEventsTest {
     @Test
     void marksASystemAllocationWhoseFirstReportFindsItsNodeDisconnected() {
         fleet.nodes(1, 8, 0);
-        fleet.region.write(
-                new Command.SubmitJob(batch("agent", 50, 1, 1).withType(JobType.SYSTEM), Command.ANY_INDEX, 0));
+        fleet.region.write(new Command.Submit(batch("agent", 50, 1, 1).withType(JobType.SYSTEM), Command.ANY_INDEX, 0));
         fleet.region.settle();
 
         fleet.setStatus(NodeStatus.DISCONNECTED, "n0");

@@ -98,7 +98,7 @@ public final class Past {
         write(Quota.ASSIGNMENTS.put("default", QUOTA, Command.ANY_INDEX));
         region.settle(RegionLimits.put(LIMIT, 3));
         for (Job job : List.of(BATCH, SERVICE)) {
-            region.settle(new Command.SubmitJob(job, Command.ANY_INDEX, 0));
+            region.settle(new Command.Submit(job, Command.ANY_INDEX, 0));
             report(job, ClientStatus.RUNNING);
         }
         region.pass(RUN_MS);

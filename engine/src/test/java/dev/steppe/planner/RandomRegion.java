@@ -206,7 +206,7 @@ final class RandomRegion {
                 .withConstraints(constraints())
                 .withGroups(groups)
                 .withOpaque(JobFixture.job("any").opaque());
-        world.apply(new Command.SubmitJob(plain.withType(type), Command.ANY_INDEX, 0));
+        world.apply(new Command.Submit(plain.withType(type), Command.ANY_INDEX, 0));
     }
 
     private List<Constraint> constraints() {

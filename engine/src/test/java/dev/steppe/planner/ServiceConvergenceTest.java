@@ -128,7 +128,7 @@ final class ServiceConvergenceTest {
         private void submit() {
             String release = "r" + random.nextInt(2);
             TaskGroup web = group("web", release);
-            apply(new Command.SubmitJob(
+            apply(new Command.Submit(
                     random.nextInt(4) == 0
                             ? JobFixture.job("web", web, group("api", release))
                             : JobFixture.job("web", web),

@@ -170,7 +170,7 @@ final class QueueActions {
                 .withPriority(priority)
                 .withAllAtOnce(allAtOnce);
         Job limited = type == JobType.BATCH && limitMs > 0 ? QueueWorld.limited(job, limitMs) : job;
-        Command command = new Command.SubmitJob(limited, Command.ANY_INDEX, 0);
+        Command command = new Command.Submit(limited, Command.ANY_INDEX, 0);
         return apply(command, "submit", namespace, id, priority, allAtOnce, limitMs, groups);
     }
 

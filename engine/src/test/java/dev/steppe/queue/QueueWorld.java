@@ -278,7 +278,7 @@ final class QueueWorld implements ServerWatch, AutoCloseable {
 
     void submit(Job job) {
         hasJobs = true;
-        apply(new Command.SubmitJob(job, Command.ANY_INDEX, 0));
+        apply(new Command.Submit(job, Command.ANY_INDEX, 0));
         assertEquals(job.groups(), view.job(job.key()).spec().groups());
     }
 

@@ -4,8 +4,8 @@ import static dev.steppe.queue.QueueWorld.batch;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.steppe.command.Command;
+import dev.steppe.command.Submission;
 import dev.steppe.model.job.Job;
-import dev.steppe.model.job.Opaque;
 import dev.steppe.model.placement.Evaluation.Trigger;
 import java.util.List;
 import java.util.Set;
@@ -66,9 +66,8 @@ final class WaitingPriorityTest {
     @Test
     void theSweepLeavesAJobWithThePriorityOfItsEvaluation() {
         fill();
-        Command.SubmitJob submission =
-                new Command.SubmitJob(batch("modest", 1, 2).withPriority(70), Command.ANY_INDEX, 0);
-        world.apply(new Command.SubmitWithPriority(new Command.SubmitWithSource(submission, Opaque.NONE), 10));
+        Command.Submit submission = new Command.Submit(batch("modest", 1, 2).withPriority(70), Command.ANY_INDEX, 0);
+        world.apply(new Command.Submit(submission.items().get(0).with(Submission.EVAL_PRIORITY, 10)));
         world.settle();
 
         for (int i = 0; i < 30; i++) {

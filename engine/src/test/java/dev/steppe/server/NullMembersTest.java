@@ -55,8 +55,7 @@ final class NullMembersTest {
             Command.TagVersion.class,
             Command.MarkVersion.class,
             Command.EvaluateJob.class,
-            Command.DispatchJob.class,
-            Command.DispatchNamed.class,
+            Command.Dispatch.class,
             Command.PromoteDeployment.class,
             Command.SetNodeStatus.class,
             Command.SetEligibility.class,
@@ -133,7 +132,7 @@ final class NullMembersTest {
                     }
                 }
             }
-            // Only a batch may have no nodes.
+            // Only a batch may be empty.
             arguments[i] = members[i].getName().equals("isBatch") ? Boolean.TRUE : sample(members[i].getType());
         }
         return arguments;

@@ -9,11 +9,13 @@ import dev.steppe.codec.AnyRecords.Change;
 import dev.steppe.codec.CommandCodec;
 import dev.steppe.codec.ExtremeRecords;
 import dev.steppe.codec.MalformedBytes;
+import dev.steppe.command.ChildRequest;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.command.CommandTypes;
 import dev.steppe.command.NodeReport;
 import dev.steppe.command.ReportItem;
+import dev.steppe.command.Submission;
 import dev.steppe.effort.Effort;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.NodePool;
@@ -80,12 +82,8 @@ final class OddRowsTest {
             Command.RaiseLevel.class,
             Command.BeginEpoch.class,
             Command.StageJob.class,
-            Command.StageWithSource.class,
             Command.DeclareNamespaces.class,
             Command.MoveRollout.class,
-            Command.SubmitJobs.class,
-            Command.SubmitJobsWithSources.class,
-            Command.DispatchJobs.class,
             Command.StopJobs.class,
             Command.RefreshStall.class);
 
@@ -153,7 +151,7 @@ final class OddRowsTest {
         Job odd = ServerFixture.job(JobKey.of(ODD), 1)
                 .withType(JobType.BATCH)
                 .withLineage(new Lineage(times, null, "", false));
-        write(new Command.SubmitJob(odd, Command.ANY_INDEX, START_MS));
+        write(new Command.Submit(odd, Command.ANY_INDEX, START_MS));
         for (int start = 0; start < 2; start++) {
             goesOn(List.of(ODD));
             assertEquals(Set.of(odd.key()), parts.leader().skippedJobs().keySet());
@@ -177,7 +175,7 @@ final class OddRowsTest {
                 }
             }
             // Jobs and nodes are added under new names; other rows change existing ones.
-            boolean isOfMany = sample instanceof Command.SubmitJob || sample instanceof Command.RegisterNodes;
+            boolean isOfMany = sample instanceof Command.Submit || sample instanceof Command.RegisterNodes;
             play(rows, isOfMany ? LOOK_ROWS : 1);
         }
         assertEquals(CommandTypes.all(), written, "commands");
@@ -186,7 +184,7 @@ final class OddRowsTest {
     private static List<Command> samples() {
         List<Command> samples = new ArrayList<>();
         for (JobType type : JobType.values()) {
-            samples.add(new Command.SubmitJob(EverythingAsked.job(ODD, type), Command.ANY_INDEX, START_MS));
+            samples.add(new Command.Submit(EverythingAsked.job(ODD, type), Command.ANY_INDEX, START_MS));
         }
         Lineage.Periodic everyMinute = new Lineage.Periodic(true, List.of("* * * * *"), true, "Europe/Amsterdam");
         Lineage.Parameterized onDemand =
@@ -196,9 +194,9 @@ final class OddRowsTest {
         AllocationId id = AllocationId.of(1, 1, 0);
         History.Tasks tasks = new History.Tasks(START_MS, false, START_MS);
         samples.addAll(List.of(
-                new Command.SubmitJob(
+                new Command.Submit(
                         plain.withLineage(new Lineage(everyMinute, null, "", false)), Command.ANY_INDEX, START_MS),
-                new Command.SubmitJob(
+                new Command.Submit(
                         plain.withLineage(new Lineage(null, onDemand, "", false)), Command.ANY_INDEX, START_MS),
                 new Command.RegisterNodes(List.of(EverythingAsked.node(ODD))),
                 new Command.PutVolume(EverythingAsked.volume()),
@@ -240,34 +238,25 @@ final class OddRowsTest {
                 new Command.PurgeJob(key, 0),
                 new Command.DeregisterJob(key, false, 60, true),
                 new Command.StopGlobally(new Command.DeregisterJob(key, true, 0, false), 3, START_MS, "tokyo"),
-                new Command.SubmitPreserving(
-                        new Command.SubmitWithSource(
-                                new Command.SubmitJob(plain, Command.ANY_INDEX, START_MS), Opaque.NONE),
-                        new Preservation(true, true),
-                        60),
-                new Command.SubmitStep(
-                        new Command.SubmitPreserving(
-                                new Command.SubmitWithSource(
-                                        new Command.SubmitJob(plain, Command.ANY_INDEX, START_MS), Opaque.NONE),
-                                new Preservation(false, false),
-                                0),
-                        List.of(key.id())),
+                new Command.Submit(new Submission(plain, Command.ANY_INDEX, START_MS)
+                        .with(Submission.PRESERVATION, new Preservation(true, true))
+                        .with(Submission.EVAL_PRIORITY, 60)),
+                new Command.Submit(new Submission(plain, Command.ANY_INDEX, START_MS)
+                        .with(Submission.TOGETHER_IDS, List.of(key.id()))),
                 new Command.ResumePipeline(JobKey.of(ODD), START_MS),
                 new Command.ForgetOutcomes(List.of(JobKey.of(ODD)), 7),
-                new Command.SubmitWithPriority(
-                        new Command.SubmitWithSource(
-                                new Command.SubmitJob(plain, Command.ANY_INDEX, START_MS), Opaque.NONE),
-                        60),
-                new Command.DispatchWithPriority(
-                        new Command.DispatchJob(key, new TreeMap<>(), Opaque.of("payload"), START_MS), "name", 60),
+                new Command.Submit(
+                        new Submission(plain, Command.ANY_INDEX, START_MS).with(Submission.EVAL_PRIORITY, 60)),
+                new Command.Dispatch(new ChildRequest(key, new TreeMap<>(), Opaque.of("payload"), START_MS)
+                        .named("name")
+                        .with(ChildRequest.PRIORITY, 60)),
                 new Command.CancelDrain(
                         new Command.SetEligibility(List.of("n1"), NodeRow.Eligibility.ELIGIBLE),
                         new TreeMap<>(Map.of("a", "b"))),
                 new Command.ScaleGroup(key, "web", 2, Command.ANY_INDEX, START_MS),
-                new Command.ScaleWithEvent(
-                        new Command.ScaleGroup(key, "web", 2, Command.ANY_INDEX, START_MS), Opaque.of("{}")),
-                new Command.SubmitWithSource(
-                        new Command.SubmitJob(plain, Command.ANY_INDEX, START_MS), Opaque.of("{}")),
+                new Command.ScaleGroup(key, "web", 2, Command.ANY_INDEX, START_MS).withEvent(Opaque.of("{}")),
+                new Command.Submit(
+                        new Submission(plain, Command.ANY_INDEX, START_MS).with(Submission.SOURCE, Opaque.of("{}"))),
                 new Command.WithKeyValues(
                         new Command.DropNodePool("pool"),
                         new Command.WriteKeyValues(List.of(Command.WriteKeyValues.Write.delete("node-pool/pool", 0)))),
@@ -275,11 +264,11 @@ final class OddRowsTest {
                 new Command.TagVersion(key, 0, "tag"),
                 new Command.MarkVersion(key, 0, true),
                 new Command.EvaluateJob(key, true),
-                new Command.DispatchJob(key, new TreeMap<>(Map.of("a", "b")), Opaque.of("payload"), START_MS),
-                new Command.DispatchNamed(
-                        new Command.DispatchJob(key, new TreeMap<>(), Opaque.of("payload"), START_MS), "name"),
+                new Command.Dispatch(key, new TreeMap<>(Map.of("a", "b")), Opaque.of("payload"), START_MS),
+                new Command.Dispatch(
+                        new ChildRequest(key, new TreeMap<>(), Opaque.of("payload"), START_MS).named("name")),
                 new Command.LaunchPeriodic(key, START_MS),
-                new Command.ForceLaunch(new Command.LaunchPeriodic(key, START_MS)),
+                new Command.LaunchPeriodic(key, START_MS).forced(),
                 new Command.RecordScalingEvent(key, "web", Opaque.of("{}")),
                 new Command.ChangeVariable(
                         "variable/default/odd",
@@ -302,7 +291,7 @@ final class OddRowsTest {
             JobKey standing = JobKey.of("standing");
             write(new Command.RegisterNodes(List.of(EverythingAsked.node("n1"), EverythingAsked.node("n2"), PLAIN)));
             write(new Command.PutVolume(EverythingAsked.volume()));
-            write(new Command.SubmitJob(EverythingAsked.job(standing.id(), JobType.SERVICE), Command.ANY_INDEX, 0));
+            write(new Command.Submit(EverythingAsked.job(standing.id(), JobType.SERVICE), Command.ANY_INDEX, 0));
             for (int i = 0; i < batch.size(); i++) {
                 propose(named(batch.get(i).value(), ODD + i));
                 if (i % lookRows == lookRows - 1) {
@@ -338,10 +327,12 @@ final class OddRowsTest {
 
     /** The same command under another name, if it has the name of the sample. */
     private static Command named(Command command, String name) {
-        if (command instanceof Command.SubmitJob submit
-                && submit.job().key().id().equals(ODD)) {
-            JobKey key = new JobKey(submit.job().key().namespace(), name);
-            return AnyRecords.with(submit, "job", AnyRecords.with(submit.job(), "key", key));
+        if (command instanceof Command.Submit submit
+                && submit.items().size() == 1
+                && submit.items().get(0).job().key().id().equals(ODD)) {
+            Submission item = submit.items().get(0);
+            JobKey key = new JobKey(item.job().key().namespace(), name);
+            return new Command.Submit(AnyRecords.with(item, "job", AnyRecords.with(item.job(), "key", key)));
         }
         if (command instanceof Command.RegisterNodes register
                 && register.nodes().size() == 1
@@ -369,7 +360,7 @@ final class OddRowsTest {
     private void goesOn(List<String> names) {
         JobKey key = JobKey.of("plain" + plainCount++);
         write(new Command.RegisterNodes(List.of(PLAIN)));
-        write(new Command.SubmitJob(ServerFixture.job(key, 1).withNodePool(PLAIN.nodePool()), Command.ANY_INDEX, 0));
+        write(new Command.Submit(ServerFixture.job(key, 1).withNodePool(PLAIN.nodePool()), Command.ANY_INDEX, 0));
         for (int round = 0; round < 20_000 && view().allocationsOfJob(key).isEmpty(); round++) {
             round(names);
         }

@@ -148,7 +148,7 @@ final class RequestHandlerTest {
     @Test
     void refusesCommandsThatAreNotForClients() {
         for (Command command : List.of(
-                new Command.SubmitJob(ServerFixture.job(KEY, 1), Command.ANY_INDEX, 0),
+                new Command.Submit(ServerFixture.job(KEY, 1), Command.ANY_INDEX, 0),
                 new Command.CreateEvaluations(List.of()),
                 new Command.CommitPlans(1, List.of()),
                 new Command.ConcludeEvaluations(1, List.of()),

@@ -84,7 +84,7 @@ final class SteppedRegionTest {
     @Test
     void commitsThePlansOfItsOwnerIfItHasNoPlanner() throws OperatingFault {
         try (SteppedRegion region = SteppedRegion.builder().planners(0).open()) {
-            region.write(List.of(NODES, new Command.SubmitJob(JOB, Command.ANY_INDEX, 0)));
+            region.write(List.of(NODES, new Command.Submit(JOB, Command.ANY_INDEX, 0)));
             assertEquals(List.of(), region.settle().allocationsOfJob(JOB.key()));
 
             Plan plan = new Planner(PlannerConfig.DEFAULT)

@@ -69,7 +69,7 @@ final class TableIndexesTest {
     }
 
     private static Command submit() {
-        return new Command.SubmitJob(JOB, Command.ANY_INDEX, 1);
+        return new Command.Submit(JOB, Command.ANY_INDEX, 1);
     }
 
     private static Command put(String key) {

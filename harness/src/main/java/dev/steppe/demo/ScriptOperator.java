@@ -77,7 +77,7 @@ final class ScriptOperator {
                                 0));
             case STOP -> stop(region.isEmpty() ? history.regions() : List.of(region));
             case DISPATCH ->
-                propose(region, new Command.DispatchJob(ScriptJob.KEY, new TreeMap<>(), Opaque.NONE, regions.wallMs()));
+                propose(region, new Command.Dispatch(ScriptJob.KEY, new TreeMap<>(), Opaque.NONE, regions.wallMs()));
             case DRAIN -> drain(region);
             default -> {
                 disturb(step, region);

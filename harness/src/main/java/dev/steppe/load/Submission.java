@@ -1,6 +1,7 @@
 package dev.steppe.load;
 
 import dev.steppe.base.OperatingFault;
+import dev.steppe.command.ChildRequest;
 import dev.steppe.command.Command;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.jobspec.JobDocumentWriter;
@@ -80,19 +81,18 @@ sealed interface Submission {
 
         @Override
         public JobKey key() {
-            return command(0).child(); // The name does not depend on the time.
+            return request(0).childAt(0); // The name does not depend on the time.
         }
 
         @Override
         public GatewayMessage.Ask request(long requestId, long submitTimeMs) {
-            return new GatewayMessage.Propose(requestId, command(submitTimeMs));
+            return new GatewayMessage.Propose(requestId, new Command.Dispatch(request(submitTimeMs)));
         }
 
         /** Names the child as the HTTP API does for a token. */
-        private Command.DispatchNamed command(long submitTimeMs) {
-            return new Command.DispatchNamed(
-                    new Command.DispatchJob(parent, new TreeMap<>(Map.of(META_KEY, item)), Opaque.NONE, submitTimeMs),
-                    UUID.nameUUIDFromBytes(item.getBytes(StandardCharsets.UTF_8))
+        private ChildRequest request(long submitTimeMs) {
+            return new ChildRequest(parent, new TreeMap<>(Map.of(META_KEY, item)), Opaque.NONE, submitTimeMs)
+                    .named(UUID.nameUUIDFromBytes(item.getBytes(StandardCharsets.UTF_8))
                             .toString());
         }
 

@@ -150,7 +150,7 @@ public final class QueueReplay {
         Job template =
                 templates.computeIfAbsent(new Machine(machine.flavor(), machine.lifetimeS(), 0), QueueReplay::job);
         waiting.put(key, machine);
-        scheduler.write(List.of(new Command.SubmitJob(template.named(key, key.id()), Command.ANY_INDEX, 0)));
+        scheduler.write(List.of(new Command.Submit(template.named(key, key.id()), Command.ANY_INDEX, 0)));
     }
 
     private static Job job(Machine machine) {

@@ -64,7 +64,7 @@ final class ReplayScheduler implements ServerWatch, AutoCloseable {
     /** Submits jobs in order, and lets the region schedule. */
     StateView submit(List<Job> jobs) throws OperatingFault {
         return write(jobs.stream()
-                .map(job -> new Command.SubmitJob(job, Command.ANY_INDEX, 0))
+                .map(job -> new Command.Submit(job, Command.ANY_INDEX, 0))
                 .toList());
     }
 

@@ -23,8 +23,8 @@ final class SubmissionTest {
     @Test
     void givesAChildTheTimeWithoutChangingItsName() {
         Submission child = new Submission.OfChild(job.key(), 1, "item-1");
-        var command = (Command.DispatchNamed) ((GatewayMessage.Propose) child.request(1, NOW_MS)).command();
-        assertEquals(NOW_MS, command.dispatch().submitTimeMs());
-        assertEquals(child.key(), command.child());
+        var command = (Command.Dispatch) ((GatewayMessage.Propose) child.request(1, NOW_MS)).command();
+        assertEquals(NOW_MS, command.items().get(0).submitTimeMs());
+        assertEquals(child.key(), command.items().get(0).namedChild());
     }
 }

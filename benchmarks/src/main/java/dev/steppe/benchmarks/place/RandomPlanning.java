@@ -123,7 +123,7 @@ final class RandomPlanning {
         for (int i = 0; i < JOBS_AT_ONCE; i++) {
             Job job = first + i < knownCount && random.nextBoolean() ? changed(first + i) : added();
             Planner planner = planners.get(random.nextInt(planners.size()));
-            var registered = (CommandOutcome.JobRegistered) write(new Command.SubmitJob(job, Command.ANY_INDEX, 0));
+            var registered = (CommandOutcome.JobRegistered) write(new Command.Submit(job, Command.ANY_INDEX, 0));
             runs.add(EvaluationRun.pipelined(planner, Objects.requireNonNull(view.evaluation(registered.evalId())), 0));
             steps.add(runs.get(i).plan(view));
         }

@@ -7,6 +7,7 @@ import dev.steppe.codec.CommandCodec;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.command.ReportItem;
+import dev.steppe.command.Submission;
 import dev.steppe.fsm.EngineFsm;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -91,8 +92,7 @@ final class RecordedLog {
     private void placeAll(Supplier<Job> jobs, int jobCount, int batchSize) {
         Planner planner = new Planner(PlannerConfig.DEFAULT);
         for (int from = 0; from < jobCount; from += batchSize) {
-            List<Command.SubmitJob> batch = Stream.generate(
-                            () -> new Command.SubmitJob(jobs.get(), Command.ANY_INDEX, 0))
+            List<Submission> batch = Stream.generate(() -> new Submission(jobs.get(), Command.ANY_INDEX, 0))
                     .limit(Math.min(batchSize, jobCount - from))
                     .toList();
             place(submit(batch), planner);
@@ -154,10 +154,10 @@ final class RecordedLog {
         return keys;
     }
 
-    private List<CommandOutcome> submit(List<Command.SubmitJob> batch) {
+    private List<CommandOutcome> submit(List<Submission> batch) {
         return batch.size() == 1
-                ? List.of(append(batch.get(0)))
-                : ((CommandOutcome.JobsRegistered) append(new Command.SubmitJobs(batch))).jobs();
+                ? List.of(append(new Command.Submit(batch.get(0))))
+                : ((CommandOutcome.JobsRegistered) append(new Command.Submit(batch))).jobs();
     }
 
     private void place(List<CommandOutcome> registrations, Planner planner) {

@@ -1,5 +1,6 @@
 package dev.steppe.leader.retention;
 
+import dev.steppe.command.ChildRequest;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.fsm.RequestedJob;
@@ -15,6 +16,7 @@ import dev.steppe.keyvalue.VariableLock;
 import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.HeapSize;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.keyvalue.KeyValue;
@@ -66,18 +68,10 @@ public record Growth(long bytes, boolean isNewWork) {
                     : of(combined.command(), view).plus(of(combined.rows(), view));
         } else if (command instanceof Command.PutVolume || command instanceof Command.PutNodePool) {
             return new Growth(ROWS_BYTES, false);
-        } else if (command instanceof Command.DispatchNamed named) {
-            return view.job(named.child()) == null ? of(named.dispatch(), view) : NONE;
-        } else if (command instanceof Command.DispatchWithPriority dispatch) {
-            return of(new Command.DispatchNamed(dispatch.dispatch(), dispatch.name()), view);
-        } else if (command instanceof Command.DispatchJob dispatch) {
-            // A payload is stored in Base64.
-            long ownBytes = HeapSize.of(dispatch.meta()) + HeapSize.of(dispatch.payload()) * 4 / 3;
-            return ofChild(view.job(dispatch.parent()), ownBytes);
+        } else if (command instanceof Command.Dispatch dispatch) {
+            return dispatch.items().stream().map(item -> of(item, view)).reduce(NONE, Growth::plus);
         } else if (command instanceof Command.LaunchPeriodic launch) {
             return ofChild(view.job(launch.parent()), 0);
-        } else if (command instanceof Command.ForceLaunch forced) {
-            return of(forced.launch(), view);
         }
         List<RequestedJob> jobs = RequestedJob.allOf(command, view);
         Growth sum = NONE;
@@ -117,6 +111,15 @@ public record Growth(long bytes, boolean isNewWork) {
             bytes += 2 * RowSize.of(DependencyRows.TABLE.storedKey(key), value);
         }
         return bytes;
+    }
+
+    private static Growth of(ChildRequest item, StateView view) {
+        JobKey child = item.namedChild();
+        if (child != null && view.job(child) != null) {
+            return NONE;
+        }
+        // A payload is stored in Base64.
+        return ofChild(view.job(item.parent()), HeapSize.of(item.meta()) + HeapSize.of(item.payload()) * 4 / 3);
     }
 
     private static Growth ofChild(@Nullable JobVersion parent, long ownBytes) {

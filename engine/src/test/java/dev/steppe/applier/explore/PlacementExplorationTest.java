@@ -80,7 +80,7 @@ final class PlacementExplorationTest {
 
     private static Command submit(String id, int count, String release) {
         TaskGroup group = JobFixture.group("web", count, JobFixture.rolling(count), release);
-        return new Command.SubmitJob(JobFixture.job(id, group), Command.ANY_INDEX, 0);
+        return new Command.Submit(JobFixture.job(id, group), Command.ANY_INDEX, 0);
     }
 
     /** {@code absent}: events that cannot happen in this scene. */

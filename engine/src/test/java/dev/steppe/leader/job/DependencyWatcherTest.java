@@ -108,7 +108,7 @@ final class DependencyWatcherTest {
     @Test
     void noticesAPurgeAlthoughTheJobWasCreatedAnewSince() {
         apply(new Command.PurgeJob(FIRST, 0));
-        apply(new Command.SubmitJob(batch(FIRST.id()), Command.ANY_INDEX, 0));
+        apply(new Command.Submit(batch(FIRST.id()), Command.ANY_INDEX, 0));
 
         assertEquals(SETTLE, at(0));
     }
@@ -147,7 +147,7 @@ final class DependencyWatcherTest {
         assertEquals(SETTLE, at(0));
         apply(SETTLE.get(0));
 
-        apply(new Command.SubmitJob(batch("third").afterSuccessOf("second"), Command.ANY_INDEX, 0));
+        apply(new Command.Submit(batch("third").afterSuccessOf("second"), Command.ANY_INDEX, 0));
         apply(new Command.PurgeJob(JobKey.of("second"), 0));
         assertEquals(List.of(), at(9_000));
     }
@@ -158,7 +158,7 @@ final class DependencyWatcherTest {
     }
 
     private void await(String id) {
-        apply(new Command.SubmitJob(batch(id).afterSuccessOf(FIRST.id()), Command.ANY_INDEX, 0));
+        apply(new Command.Submit(batch(id).afterSuccessOf(FIRST.id()), Command.ANY_INDEX, 0));
     }
 
     private void apply(Command command) {

@@ -181,7 +181,7 @@ final class PeriodicDispatcherTest {
         Job job = JobFixture.job(key.id(), JobFixture.group("web", 1, Update.NONE, "a"))
                 .withType(JobType.BATCH)
                 .withLineage(lineage);
-        world.apply(new Command.SubmitJob(job, Command.ANY_INDEX, submitTimeMs));
+        world.apply(new Command.Submit(job, Command.ANY_INDEX, submitTimeMs));
         dispatcher.published(world.view());
     }
 

@@ -237,7 +237,7 @@ final class PeriodicJobsTest implements PeriodicJobs.Proposer {
         Job job = StateSamples.job(key.id(), 1, 10)
                 .withType(JobType.BATCH)
                 .withLineage(new Lineage(times, null, "", false));
-        apply(new Command.SubmitJob(job, Command.ANY_INDEX, 0));
+        apply(new Command.Submit(job, Command.ANY_INDEX, 0));
     }
 
     private static SkippedLaunch skip(SkippedLaunch.Cause cause, long launchMs, long lastLaunchMs, String reason) {

@@ -57,7 +57,7 @@ final class CollectionCasesTest {
             String response = "";
             JobKey job = JobKey.of(line.words().size() > 1 ? line.word(1) : NODE);
             switch (line.word(0)) {
-                case "job" -> region.apply(new Command.SubmitJob(job(line), Command.ANY_INDEX, 0));
+                case "job" -> region.apply(new Command.Submit(job(line), Command.ANY_INDEX, 0));
                 case "stop" -> region.apply(new Command.StopJob(job));
                 case "purge" -> region.apply(new Command.PurgeJob(job, 0));
                 case "tag" -> region.apply(new Command.TagVersion(job, 0, "golden"));

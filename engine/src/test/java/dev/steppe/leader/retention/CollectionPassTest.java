@@ -184,7 +184,7 @@ final class CollectionPassTest {
     void keepsOutcomesAndTheUndoneStepsOfAPipelineForThreeDays() {
         run(batch("done"), ClientStatus.COMPLETE);
         run(batch("cut").afterSuccessOf("done"), ClientStatus.RUNNING);
-        conclude(world.apply(new Command.SubmitJob(batch("canceled").afterSuccessOf("cut"), Command.ANY_INDEX, 0)));
+        conclude(world.apply(new Command.Submit(batch("canceled").afterSuccessOf("cut"), Command.ANY_INDEX, 0)));
         conclude(world.apply(new Command.PurgeJob(JobKey.of("cut"), 0)));
         collector.start(world.view(), world.nowMs());
 
@@ -262,7 +262,7 @@ final class CollectionPassTest {
     }
 
     private void run(Job job, ClientStatus client) {
-        conclude(world.apply(new Command.SubmitJob(job, Command.ANY_INDEX, 0)));
+        conclude(world.apply(new Command.Submit(job, Command.ANY_INDEX, 0)));
         world.report(world.live(job.key()).get(0), client, Health.UNKNOWN);
     }
 

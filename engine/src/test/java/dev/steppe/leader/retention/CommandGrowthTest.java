@@ -2,8 +2,10 @@ package dev.steppe.leader.retention;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.steppe.command.ChildRequest;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.command.Submission;
 import dev.steppe.keyvalue.Tables;
 import dev.steppe.keyvalue.VariableLock;
 import dev.steppe.model.config.NodePool;
@@ -35,10 +37,10 @@ final class CommandGrowthTest {
 
     static Stream<Arguments> commands() {
         Job other = job("db", 2, 3);
-        var dispatch = new Command.DispatchJob(WEB.key(), new TreeMap<>(Map.of("a", "b")), TEXT, 0);
+        var dispatch = new Command.Dispatch(WEB.key(), new TreeMap<>(Map.of("a", "b")), TEXT, 0);
         var launch = new Command.LaunchPeriodic(WEB.key(), 0);
         long childBytes = 512 + HeapSize.withoutGroups(WEB) + 3 * RowSize.ALLOCATION_BYTES;
-        long ownBytes = HeapSize.of(dispatch.meta()) + HeapSize.of(TEXT) * 4 / 3;
+        long ownBytes = HeapSize.of(dispatch.items().get(0).meta()) + HeapSize.of(TEXT) * 4 / 3;
         Growth dispatched = new Growth(childBytes + ownBytes, true);
         long rowBytes = RowSize.of("a", TEXT);
         long variableBytes = RowSize.of(VARIABLE, TEXT);
@@ -50,17 +52,21 @@ final class CommandGrowthTest {
                 Arguments.of(submit(WEB.withPriority(60)), new Growth(versionBytes(WEB, Opaque.NONE, 0), false)),
                 Arguments.of(submit(job("web", 1, 4)), new Growth(versionBytes(WEB, Opaque.NONE, 2), true)),
                 Arguments.of(
-                        new Command.SubmitWithSource(submit(other), TEXT),
+                        new Command.Submit(submit(other).items().get(0).with(Submission.SOURCE, TEXT)),
                         new Growth(versionBytes(other, TEXT, 5), true)),
                 Arguments.of(dispatch, dispatched),
-                Arguments.of(new Command.DispatchNamed(dispatch, "new"), dispatched),
-                Arguments.of(new Command.DispatchWithPriority(dispatch, "new", 60), dispatched),
-                Arguments.of(new Command.DispatchNamed(dispatch, "old"), Growth.NONE),
+                Arguments.of(new Command.Dispatch(dispatch.items().get(0).named("new")), dispatched),
                 Arguments.of(
-                        new Command.DispatchJob(JobKey.of("later"), dispatch.meta(), TEXT, 0),
+                        new Command.Dispatch(
+                                dispatch.items().get(0).named("new").with(ChildRequest.PRIORITY, 60)),
+                        dispatched),
+                Arguments.of(new Command.Dispatch(dispatch.items().get(0).named("old")), Growth.NONE),
+                Arguments.of(
+                        new Command.Dispatch(
+                                JobKey.of("later"), dispatch.items().get(0).meta(), TEXT, 0),
                         new Growth(512 + ownBytes, true)),
                 Arguments.of(launch, new Growth(childBytes, true)),
-                Arguments.of(new Command.ForceLaunch(launch), new Growth(childBytes, true)),
+                Arguments.of(launch.forced(), new Growth(childBytes, true)),
                 Arguments.of(
                         new Command.RecordScalingEvent(WEB.key(), "a", TEXT), new Growth(HeapSize.of(TEXT), false)),
                 Arguments.of(pool, new Growth(512, false)),
@@ -108,8 +114,8 @@ final class CommandGrowthTest {
                 Stream.of(keys).map(key -> Write.put(key, TEXT, 0)).toList());
     }
 
-    private static Command.SubmitJob submit(Job job) {
-        return new Command.SubmitJob(job, Command.ANY_INDEX, 0);
+    private static Command.Submit submit(Job job) {
+        return new Command.Submit(job, Command.ANY_INDEX, 0);
     }
 
     private static Job job(String id, int firstCount, int secondCount) {

@@ -210,7 +210,7 @@ final class GarbageCollectorTest {
     @Test
     void deletesTheRowsOfEveryTableWhoseOwnerIsGone() {
         Job job = StateSamples.job("shop", 0, 100);
-        apply(new Command.SubmitJob(job, Command.ANY_INDEX, 0));
+        apply(new Command.Submit(job, Command.ANY_INDEX, 0));
         apply(new Command.PutNodePool(NodePool.of("gpu")));
         JobSource source = new JobSource("job {}", "hcl2", new TreeMap<>(), "");
         NamespacedName held = new NamespacedName("default", "held");
@@ -336,7 +336,7 @@ final class GarbageCollectorTest {
         apply(new Command.RegisterNodes(
                 List.of(StateSamples.node("a", "dc1", new Resources(20 * COUNT, 20 * COUNT, 400 * COUNT)))));
         Job job = StateSamples.job("j", COUNT, 10);
-        apply(new Command.SubmitJob(job, Command.ANY_INDEX, 0));
+        apply(new Command.Submit(job, Command.ANY_INDEX, 0));
         respond();
         assertEquals(COUNT, view.liveAllocationsOn(0).size());
         apply(Command.Report.of(

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ChangeVariable.Operation;
+import dev.steppe.command.Submission;
 import dev.steppe.keyvalue.Tables;
 import dev.steppe.model.job.HeapSize;
 import dev.steppe.model.job.Job;
@@ -79,8 +80,10 @@ final class GrowthTest {
     }
 
     private Growth ofSubmission(Preservation preservation) {
-        var submission = new Command.SubmitWithSource(new Command.SubmitJob(job(9), Command.ANY_INDEX, 1), Opaque.NONE);
-        return Growth.of(new Command.SubmitPreserving(submission, preservation, 0), store.view());
+        var submission = new Command.Submit(new Submission(job(9), Command.ANY_INDEX, 1));
+        return Growth.of(
+                new Command.Submit(submission.items().get(0).with(Submission.PRESERVATION, preservation)),
+                store.view());
     }
 
     private static Job job(int count) {

@@ -121,7 +121,7 @@ public final class Churn {
     private List<Step> submit(List<Job> jobs) {
         List<Step> steps = new ArrayList<>();
         for (CommandOutcome outcome : writer.write(jobs.stream()
-                .map(job -> new Command.SubmitJob(job, Command.ANY_INDEX, 0))
+                .map(job -> new Command.Submit(job, Command.ANY_INDEX, 0))
                 .toList())) {
             Evaluation evaluation = writer.view().evaluation(((CommandOutcome.JobRegistered) outcome).evalId());
             if (evaluation != null) {

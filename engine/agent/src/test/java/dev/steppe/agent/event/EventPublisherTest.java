@@ -83,16 +83,18 @@ final class EventPublisherTest {
         commit();
     }
 
-    private static Command.SubmitJob submit(String id, String note) {
+    private static Command.Submit submit(String id, String note) {
         String document = """
                 {"ID": "%s", "Type": "batch", "Meta": {"note": "%s"},
                  "TaskGroups": [{"Name": "g", "Tasks": [{"Name": "t", "Driver": "exec"}]}]}""".formatted(id, note);
         Job job = ((JobReading.Accepted) JobDocumentReader.read(document.getBytes(StandardCharsets.UTF_8))).job();
-        return new Command.SubmitJob(job, Command.ANY_INDEX, 1);
+        return new Command.Submit(job, Command.ANY_INDEX, 1);
     }
 
-    private void submitTogether(int count, IntFunction<Command.SubmitJob> jobs) {
-        apply(new Command.SubmitJobs(IntStream.range(0, count).mapToObj(jobs).toList()));
+    private void submitTogether(int count, IntFunction<Command.Submit> jobs) {
+        apply(new Command.Submit(IntStream.range(0, count)
+                .mapToObj(i -> jobs.apply(i).items().get(0))
+                .toList()));
     }
 
     private RecordedStream subscribe(Topic topic, long firstIndex) {

@@ -9,6 +9,7 @@ import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.command.NodeReport;
 import dev.steppe.command.ReportItem;
+import dev.steppe.command.Submission;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.jobspec.JobDocumentReader;
 import dev.steppe.jobspec.JobReading;
@@ -109,7 +110,10 @@ final class MixedHistory implements EntryViewListener, AutoCloseable {
             JobKey key = JobKey.of("job-" + number);
             List<String> nodeIds = List.of(node(number % NODE_COUNT).id());
             switch (random.nextInt(18)) {
-                case 0, 1, 2 -> write(new Command.SubmitJobs(List.of(submit(number, -step), submit(number, step))));
+                case 0, 1, 2 ->
+                    write(new Command.Submit(List.of(
+                            submit(number, -step).items().get(0),
+                            submit(number, step).items().get(0))));
                 case 3, 4, 5, 6, 7 -> report(key, ClientStatus.RUNNING);
                 case 8 -> report(key, ClientStatus.COMPLETE);
                 case 9 -> {
@@ -144,8 +148,8 @@ final class MixedHistory implements EntryViewListener, AutoCloseable {
                     .mapToObj(number ->
                             Job.batch("batch-" + number, template.groups().get(0)))
                     .toList();
-            write(new Command.SubmitJobs(jobs.stream()
-                    .map(job -> new Command.SubmitJob(job, Command.ANY_INDEX, 1))
+            write(new Command.Submit(jobs.stream()
+                    .map(job -> new Submission(job, Command.ANY_INDEX, 1))
                     .toList()));
             jobs.forEach(job -> report(job.key(), ClientStatus.RUNNING));
             jobs.forEach(job -> report(job.key(), ClientStatus.COMPLETE));
@@ -153,8 +157,8 @@ final class MixedHistory implements EntryViewListener, AutoCloseable {
         collect();
     }
 
-    private static Command.SubmitJob submit(int number, int revision) {
-        return new Command.SubmitJob(job(number, revision), Command.ANY_INDEX, 1);
+    private static Command.Submit submit(int number, int revision) {
+        return new Command.Submit(job(number, revision), Command.ANY_INDEX, 1);
     }
 
     private void collect() {

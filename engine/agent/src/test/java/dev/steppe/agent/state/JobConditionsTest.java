@@ -103,7 +103,7 @@ final class JobConditionsTest {
     }
 
     private void submitFile(String file) {
-        write(new Command.SubmitJob(
+        write(new Command.Submit(
                 JobFileReader.read("job", file.getBytes(StandardCharsets.UTF_8), JobVariables.NONE)
                         .orElseThrow(),
                 Command.ANY_INDEX,
@@ -385,7 +385,7 @@ final class JobConditionsTest {
     private void submitPeriodic(boolean prohibitsOverlap, String timeZone) {
         Lineage.Periodic times = new Lineage.Periodic(true, List.of("* * * * *"), prohibitsOverlap, timeZone);
         Job job = Job.batch("cron", TaskGroup.of("g", 1, Task.of("t", "exec", 10, 16)));
-        write(new Command.SubmitJob(
+        write(new Command.Submit(
                 job.withLineage(new Lineage(times, null, "", false)), Command.ANY_INDEX, 1_800_000_000_000L));
         condition("cron"); // From now on, only what changes is judged.
     }
@@ -472,10 +472,10 @@ final class JobConditionsTest {
         assertIs(RUNNING, "", "nightly");
 
         submit("convert", "batch", 1, 10, PARAMETERIZED);
-        write(new Command.DispatchJob(JobKey.of("convert"), new TreeMap<>(), Opaque.NONE, 1_000));
+        write(new Command.Dispatch(JobKey.of("convert"), new TreeMap<>(), Opaque.NONE, 1_000));
         String first = newestLaunch("convert");
         failOne(first);
-        write(new Command.DispatchJob(JobKey.of("convert"), new TreeMap<>(), Opaque.NONE, 2_000));
+        write(new Command.Dispatch(JobKey.of("convert"), new TreeMap<>(), Opaque.NONE, 2_000));
         report(newestLaunch("convert"), ClientStatus.COMPLETE);
         assertIs(DEGRADED, "Failures in 1 of 2 launches.", "convert");
         write(new Command.PurgeJob(JobKey.of(first), 0));
@@ -513,7 +513,7 @@ final class JobConditionsTest {
                 case 7 ->
                     write(new Command.SetNodeStatus(
                             List.of("a"), random.nextBoolean() ? NodeStatus.DOWN : NodeStatus.READY));
-                case 8 -> write(new Command.DispatchJob(JobKey.of("j5"), new TreeMap<>(), Opaque.NONE, step));
+                case 8 -> write(new Command.Dispatch(JobKey.of("j5"), new TreeMap<>(), Opaque.NONE, step));
                 default -> submit(id, types.get(number), 1, random.nextInt(50, 400), number == 5 ? PARAMETERIZED : "");
             }
             if (random.nextInt(3) == 0) {

@@ -57,7 +57,7 @@ final class ScalingPoliciesTest {
                     {"ID": "a", "TaskGroups": [{"Name": "g", "Count": %d, "Scaling": %s,
                      "Tasks": [{"Name": "t", "Driver": "exec"}]}]}""".formatted(entry, scaling);
             Job job = ((JobReading.Accepted) JobDocumentReader.read(document.getBytes(StandardCharsets.UTF_8))).job();
-            fsm.apply(new EntryPosition().at(entry, 1, entry), new Command.SubmitJob(job, Command.ANY_INDEX, 1));
+            fsm.apply(new EntryPosition().at(entry, 1, entry), new Command.Submit(job, Command.ANY_INDEX, 1));
             RegionState state = commit();
             policies.onState(state);
             assertEquals(policies.all(state), new ScalingPolicies().all(state));

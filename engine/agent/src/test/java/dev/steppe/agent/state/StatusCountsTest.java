@@ -54,7 +54,7 @@ final class StatusCountsTest {
         TaskGroup[] groups = IntStream.range(0, groupCount)
                 .mapToObj(i -> TaskGroup.of("g" + i, 1, Task.of("t", "exec", cpuMhz, 10)))
                 .toArray(TaskGroup[]::new);
-        write(new Command.SubmitJob(Job.batch(id, groups).withType(type), Command.ANY_INDEX, 1));
+        write(new Command.Submit(Job.batch(id, groups).withType(type), Command.ANY_INDEX, 1));
     }
 
     private void report(String id, ClientStatus status) {

@@ -3,6 +3,7 @@ package dev.steppe.sim.engine;
 import dev.steppe.api.WorkerResponse.Start;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.command.Submission;
 import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -184,9 +185,8 @@ final class PipelineChecker {
     private void check(AppliedEntry entry) {
         StateView view = entry.after();
         Set<JobKey> changed = new LinkedHashSet<>();
-        if (entry.command() instanceof Command.SubmitJobs several) {
-            several.jobs().forEach(submission -> changed.add(submission.job().key()));
-        }
+        List<Submission> submitted = entry.command() instanceof Command.Submit submit ? submit.items() : List.of();
+        submitted.forEach(submission -> changed.add(submission.job().key()));
         view.journal().jobs().forEach(changed::add);
         for (JobKey key : changed) {
             JobVersion job = view.job(key);
@@ -195,9 +195,10 @@ final class PipelineChecker {
                 meetEarlierRuns(Objects.requireNonNull(runs.get(key)), entry);
             }
         }
-        if (entry.command() instanceof Command.SubmitStep step
+        if (submitted.size() == 1
+                && !submitted.get(0).togetherIds().isEmpty()
                 && entry.outcome() instanceof CommandOutcome.JobRegistered) {
-            follow(step, view);
+            follow(submitted.get(0), view);
         }
         view.journal().allocationRows().forEach(row -> check(entry, row));
         for (String key : view.journal().keys()) {
@@ -215,7 +216,8 @@ final class PipelineChecker {
         for (Dependency kind : Dependency.values()) {
             for (String id : kind.of(run.job)) {
                 Run input = runs.get(keyOf(run.job, id));
-                if (entry.command() instanceof Command.SubmitJobs
+                if (entry.command() instanceof Command.Submit submit
+                        && submit.isBatch()
                         && input != null
                         && input.sinceIndex < entry.index()) {
                     meet(run, kind, input.job.key(), entry.before());
@@ -228,9 +230,7 @@ final class PipelineChecker {
     private void follow(AppliedEntry entry, JobVersion job) {
         JobVersion before = entry.before().job(job.key());
         Run run = runs.get(job.key());
-        boolean isSubmission = entry.command() instanceof Command.SubmitStep
-                || entry.command() instanceof Command.SubmitJob
-                || entry.command() instanceof Command.SubmitJobs;
+        boolean isSubmission = entry.command() instanceof Command.Submit;
         if (run == null
                 || before == null
                 || !workOf(before.spec()).equals(workOf(job.spec()))
@@ -248,7 +248,7 @@ final class PipelineChecker {
     }
 
     /** A step that is submitted with its input must not keep what it made of an earlier run of that input. */
-    private void follow(Command.SubmitStep step, StateView view) {
+    private void follow(Submission step, StateView view) {
         Run run = Objects.requireNonNull(runs.get(step.job().key()));
         BitSet doneBefore = run.doneNames();
         for (String id : step.togetherIds()) {

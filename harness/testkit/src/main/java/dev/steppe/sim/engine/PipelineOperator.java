@@ -3,13 +3,12 @@ package dev.steppe.sim.engine;
 import dev.steppe.api.EngineAnswer;
 import dev.steppe.check.InvariantViolated;
 import dev.steppe.command.Command;
+import dev.steppe.command.Submission;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
-import dev.steppe.model.job.Opaque;
-import dev.steppe.model.job.Preservation;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Progress;
 import dev.steppe.model.placement.Progress.Outcome;
@@ -89,10 +88,8 @@ final class PipelineOperator {
             if (togetherIds.isEmpty()) {
                 return member.send(id -> new GatewayMessage.Submit(id, job, Command.ANY_INDEX, 0));
             }
-            var submission =
-                    new Command.SubmitWithSource(new Command.SubmitJob(job, Command.ANY_INDEX, 0), Opaque.NONE);
-            Command step = new Command.SubmitStep(
-                    new Command.SubmitPreserving(submission, new Preservation(false, false), 0), togetherIds);
+            var submission = new Command.Submit(new Submission(job, Command.ANY_INDEX, 0));
+            Command step = new Command.Submit(submission.items().get(0).with(Submission.TOGETHER_IDS, togetherIds));
             return member.send(id -> new GatewayMessage.Propose(id, step));
         }
 

@@ -171,7 +171,7 @@ final class DenseHistory implements ServerWatch, AutoCloseable {
         TaskGroup group = job.groups().get(0);
         steps.add("submit " + job.key().id() + " " + job.type() + " " + group.count() + " x "
                 + group.resources().cpuMhz());
-        region.append(new Command.SubmitJob(job, Command.ANY_INDEX, 0));
+        region.append(new Command.Submit(job, Command.ANY_INDEX, 0));
     }
 
     private void toggleRival(SeededRandom random) {

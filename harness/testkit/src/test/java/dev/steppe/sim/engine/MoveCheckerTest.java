@@ -40,7 +40,7 @@ class MoveCheckerTest {
     @Test
     void acceptsOneEntryThatEndsTwoMovesInARow() {
         apply(new Command.RegisterNodes(List.of(CalmRuns.node("a"))));
-        apply(new Command.SubmitJob(WEB, Command.ANY_INDEX, 0));
+        apply(new Command.Submit(WEB, Command.ANY_INDEX, 0));
         Allocation first = place();
         apply(Command.Report.of(healthy(first)));
         apply(new Command.RegisterNodes(List.of(CalmRuns.node("b"), CalmRuns.node("c"))));

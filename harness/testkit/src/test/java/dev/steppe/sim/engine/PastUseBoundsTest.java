@@ -97,7 +97,7 @@ class PastUseBoundsTest {
 
     private JobVersion submit(JobKey key, int cpuMhz) {
         Job job = Job.of(key.id(), TaskGroup.of("web", 1, Task.of("main", "exec", cpuMhz, 100)));
-        apply(new Command.SubmitJob(job.named(key, key.id()), Command.ANY_INDEX, 0));
+        apply(new Command.Submit(job.named(key, key.id()), Command.ANY_INDEX, 0));
         return region.view().job(key);
     }
 

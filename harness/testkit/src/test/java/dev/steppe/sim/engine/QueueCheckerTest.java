@@ -209,7 +209,7 @@ class QueueCheckerTest {
     }
 
     private Evaluation submit(Job job) {
-        region.write(new Command.SubmitJob(job, Command.ANY_INDEX, 0));
+        region.write(new Command.Submit(job, Command.ANY_INDEX, 0));
         return region.view().evaluationsOfJob(job.key()).get(0);
     }
 

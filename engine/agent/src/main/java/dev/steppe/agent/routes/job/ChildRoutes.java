@@ -14,6 +14,7 @@ import dev.steppe.agent.routing.Route.Written;
 import dev.steppe.agent.state.RefusalResponses.Operation;
 import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.Region.Done;
+import dev.steppe.command.ChildRequest;
 import dev.steppe.command.Command;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.model.acl.Capability;
@@ -69,8 +70,7 @@ final class ChildRoutes {
         JsonNode body = call.optionalJson();
         SortedMap<String, String> meta = Call.texts(body, "Meta");
         int priority = JobWrites.priority("Priority", body.path("Priority").asLong());
-        Command.DispatchJob command =
-                new Command.DispatchJob(call.job(), meta, Opaque.of(payload(body)), wallClock.getAsLong());
+        ChildRequest command = new ChildRequest(call.job(), meta, Opaque.of(payload(body)), wallClock.getAsLong());
         String prefix = body.path("IdPrefixTemplate").asText("");
         String start = prefix.isEmpty() ? "" : Description.plain("IdPrefixTemplate", prefix) + "-";
         String token = call.query().text("idempotency_token");
@@ -99,8 +99,7 @@ final class ChildRoutes {
     }
 
     /** Draws names until one is free. Only children with names can share an entry: the others are named after it. */
-    private static CompletionStage<Child> dispatchNew(
-            Region region, Command.DispatchJob command, String start, int priority) {
+    private static CompletionStage<Child> dispatchNew(Region region, ChildRequest command, String start, int priority) {
         String digits = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
         return dispatch(region, command, start + command.submitTimeMs() / 1_000 + "-" + digits, priority)
                 .thenCompose(child -> child.isNew()
@@ -109,13 +108,10 @@ final class ChildRoutes {
     }
 
     /** An empty {@code name} leaves it to the entry; a {@code priority} of 0 is that of the parent. */
-    private static CompletionStage<Child> dispatch(
-            Region region, Command.DispatchJob command, String name, int priority) {
-        Command.DispatchNamed named = new Command.DispatchNamed(command, name);
-        Command plain = name.isEmpty() ? command : named;
-        Command proposed = priority == 0 ? plain : new Command.DispatchWithPriority(command, name, priority);
-        return region.commit(requestId -> new GatewayMessage.Propose(requestId, proposed))
-                .thenApply(done -> new Child(name.isEmpty() ? command.childAt(done.index()) : named.child(), done));
+    private static CompletionStage<Child> dispatch(Region region, ChildRequest command, String name, int priority) {
+        ChildRequest item = (name.isEmpty() ? command : command.named(name)).with(ChildRequest.PRIORITY, priority);
+        return region.commit(requestId -> new GatewayMessage.Propose(requestId, new Command.Dispatch(item)))
+                .thenApply(done -> new Child(item.childAt(done.index()), done));
     }
 
     private static byte[] payload(JsonNode body) {
@@ -132,14 +128,12 @@ final class ChildRoutes {
         Command.LaunchPeriodic launch = new Command.LaunchPeriodic(call.job(), wallClock.getAsLong());
         JobKey child = launch.child();
         boolean canForce = call.region().access().view().follows(ApplyRule.JOB_COMMANDS_REFUSE_LESS);
-        return call.region()
-                .propose(canForce ? new Command.ForceLaunch(launch) : launch)
-                .thenApply(done -> {
-                    if (done.version() < 0 && JobResponses.subject(child, done).createIndex() == 0) {
-                        throw new RequestRefused(
-                                ERROR, "another child of " + call.job().id() + " runs, and it prohibits overlap");
-                    }
-                    return JobResponses.written(JobResponses.changed(child, done));
-                });
+        return call.region().propose(canForce ? launch.forced() : launch).thenApply(done -> {
+            if (done.version() < 0 && JobResponses.subject(child, done).createIndex() == 0) {
+                throw new RequestRefused(
+                        ERROR, "another child of " + call.job().id() + " runs, and it prohibits overlap");
+            }
+            return JobResponses.written(JobResponses.changed(child, done));
+        });
     }
 }

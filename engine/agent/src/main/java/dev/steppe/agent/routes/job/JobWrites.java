@@ -23,6 +23,7 @@ import dev.steppe.agent.state.Region.Done;
 import dev.steppe.agent.state.RegionState;
 import dev.steppe.api.DryRun;
 import dev.steppe.command.Command;
+import dev.steppe.command.Submission;
 import dev.steppe.fsm.Admission;
 import dev.steppe.fsm.SubmissionPreview;
 import dev.steppe.fsm.TokenRules;
@@ -291,7 +292,7 @@ public final class JobWrites {
         return List.copyOf(ids);
     }
 
-    /** Why the job cannot be submitted as a {@link Command.SubmitStep}; empty if it can. */
+    /** Why the job cannot be submitted with {@link Submission#TOGETHER_IDS}; empty if it can. */
     private static String stepObstacle(Job job, Region region) {
         if (job.multiregion() != null) {
             return "it has several regions";
@@ -407,18 +408,12 @@ public final class JobWrites {
         if (submitted.evalPriority() == 0 && preservation.isEmpty() && !isStep) {
             return new GatewayMessage.Submit(requestId, job, submitted.checkIndex(), nowMs, source);
         }
-        Command.SubmitWithSource submission =
-                new Command.SubmitWithSource(new Command.SubmitJob(job, submitted.checkIndex(), nowMs), source);
-        Command.SubmitPreserving preserving =
-                new Command.SubmitPreserving(submission, preservation, submitted.evalPriority());
-        if (isStep) {
-            return new GatewayMessage.Propose(requestId, new Command.SubmitStep(preserving, submitted.togetherIds()));
-        }
-        return new GatewayMessage.Propose(
-                requestId,
-                preservation.isEmpty()
-                        ? new Command.SubmitWithPriority(submission, submitted.evalPriority())
-                        : preserving);
+        Submission item = new Submission(job, submitted.checkIndex(), nowMs)
+                .with(Submission.SOURCE, source)
+                .with(Submission.EVAL_PRIORITY, submitted.evalPriority())
+                .with(Submission.PRESERVATION, preservation)
+                .with(Submission.TOGETHER_IDS, submitted.togetherIds());
+        return new GatewayMessage.Propose(requestId, new Command.Submit(item));
     }
 
     /** Builds the request that submits a job. */

@@ -114,7 +114,7 @@ public final class ScalingRoutes {
         ScalingEvent event = event(body, isCounted ? count.asInt() : ScalingEvent.NO_COUNT);
         if (isCounted && call.region().commitsTogether()) {
             Command.ScaleGroup scaling = command(call, group, count.asInt(), body);
-            return JobWrites.propose(call, new Command.ScaleWithEvent(scaling, ScalingEvent.CODEC.encode(event)));
+            return JobWrites.propose(call, scaling.withEvent(ScalingEvent.CODEC.encode(event)));
         }
         if (!isCounted && call.region().decidesDependentWrites()) {
             return JobWrites.propose(
