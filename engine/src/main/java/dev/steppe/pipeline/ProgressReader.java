@@ -14,6 +14,8 @@ import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.Progress;
 import dev.steppe.model.placement.Progress.Outcome;
 import dev.steppe.model.placement.StopCause;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.reconcile.DisconnectTimeouts;
 import dev.steppe.reconcile.Losses;
 import dev.steppe.reconcile.Rescheduling;
@@ -235,32 +237,31 @@ public final class ProgressReader {
                 gate.failed());
         return outcome == Outcome.UNFINISHED || outcome == Outcome.SUCCEEDED
                 ? progress
-                : progress.with(outcome, messageOf(progress));
+                : progress.with(outcome, reasonOf(progress));
     }
 
-    /** Apply stores these texts, so another wording needs a level. */
-    private String messageOf(Progress end) {
+    private CodedReason reasonOf(Progress end) {
         if (end.outcome() == Outcome.CANCELED) {
-            return "it was canceled, because job " + end.failedDependency() + " did not succeed";
+            return ReasonCode.RUN_CANCELED.with(end.failedDependency());
         } else if (end.outcome() == Outcome.STOPPED) {
-            return "it was stopped before it had succeeded";
+            return ReasonCode.RUN_STOPPED.reason();
         } else if (end.outcome() == Outcome.FAILED && end.failed().isEmpty()) {
-            return "no node has done its work";
+            return ReasonCode.RUN_FOUND_NO_NODE.reason();
         }
         AllocationId id = (end.outcome() == Outcome.FAILED ? end.failed() : end.drained()).get(0);
         Allocation row = Objects.requireNonNull(state.allocation(id));
         if (end.outcome() == Outcome.DRAINED) {
-            return "a drain has ended " + row.slot().name();
+            return ReasonCode.RUN_DRAINED.with(row.slot().name());
         } else if (Losses.isGivenUp(job, row)) {
-            return row.slot().name() + " was lost as often as max_losses allows";
+            return ReasonCode.RUN_LOST.with(row.slot().name());
         } else if (row.status().cause() == StopCause.HUNG) {
-            return row.slot().name() + " has timed out, and did not end when it was stopped";
+            return ReasonCode.RUN_HUNG.with(row.slot().name());
         }
         String reported = state.reportMessage(id);
         return !reported.isEmpty()
-                ? reported
-                : row.slot().name() + " has ended as "
-                        + row.outcome().orElseThrow().text();
+                ? ReasonCode.TEXT.with(reported)
+                : ReasonCode.RUN_FAILED.with(
+                        row.slot().name(), row.outcome().orElseThrow().text());
     }
 
     private boolean hasFailedForGood(Allocation last, TaskGroup group) {

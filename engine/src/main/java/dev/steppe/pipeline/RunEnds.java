@@ -11,6 +11,7 @@ import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.placement.Progress;
 import dev.steppe.model.placement.Progress.Outcome;
+import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.pipeline.DependencyRows.Role;
 import dev.steppe.state.StateTx;
 import java.util.List;
@@ -25,7 +26,6 @@ import java.util.List;
  * vain changes nothing, which lets the shortcuts omit the notes of jobs that cannot have ended.
  */
 public final class RunEnds {
-    private static final String REMOVED = "it was removed before it had ended";
 
     private RunEnds() {}
 
@@ -73,8 +73,10 @@ public final class RunEnds {
             }
             return false;
         }
-        Opaque value = RunOutcomes.TABLE.values().encode(end);
-        boolean isNew = row == null || !row.value().equals(value);
+        Opaque value = RunOutcomes.encodeAt(end, state.level());
+        // A row that was written below level 5 is no news only because its reason is a sentence.
+        boolean isNew =
+                row == null || !(row.value().equals(value) || row.value().equals(RunOutcomes.encode(end, false)));
         if (isNew) {
             state.putKeyValue(RunOutcomes.TABLE.storedKey(job.key()), value, entry.index());
         }
@@ -111,11 +113,11 @@ public final class RunEnds {
             forget(entry, job.key()); // Or an earlier job with this key would pass for this one.
         } else if (RunOutcomes.row(state, job.key(), job) == null) {
             Progress last = ProgressReader.derivedOf(state, job);
-            Progress end = last.outcome() == Outcome.UNFINISHED ? last.with(Outcome.STOPPED, REMOVED) : last;
+            Progress end = last.outcome() == Outcome.UNFINISHED
+                    ? last.with(Outcome.STOPPED, ReasonCode.RUN_REMOVED.reason())
+                    : last;
             state.putKeyValue(
-                    RunOutcomes.TABLE.storedKey(job.key()),
-                    RunOutcomes.TABLE.values().encode(end),
-                    entry.index());
+                    RunOutcomes.TABLE.storedKey(job.key()), RunOutcomes.encodeAt(end, state.level()), entry.index());
         }
         if (state.hasGates() && JobGate.TABLE.stored(state, job.key()) != null) {
             Dependencies.dropAll(entry, job.key(), Role.AWAITS);

@@ -12,6 +12,8 @@ import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Progress;
 import dev.steppe.model.placement.Progress.Outcome;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReleasedSpelling;
 import dev.steppe.state.StateReads;
 import dev.steppe.state.VerifyView;
 import java.nio.BufferUnderflowException;
@@ -27,21 +29,24 @@ import org.jspecify.annotations.Nullable;
  * entry that ends the run writes the row, and the row outlives its job. Stateless, any thread.
  *
  * <p>A value has the number of its format, the code of the outcome, the counts of waiting and succeeded names, the
- * failed and the drained allocations, the failed dependency and the message. A success takes eight bytes. The codecs of
- * the log are not used, since their buffers need a JVM flag and {@code Planning} does not.
+ * failed and the drained allocations, the failed dependency and the reason. Format 1 has the reason as a text in its
+ * released spelling. From level 5 on, a value with a reason has format 2, with the number of its words and then the
+ * words. A success takes eight bytes. The codecs of the log are not used, since their buffers need a JVM flag and
+ * {@code Planning} does not.
  */
 public final class RunOutcomes {
     /** By the job. Only {@code ForgetOutcomes} removes the row of a job that is gone. */
     public static final KeyValueTable<JobKey, Progress> TABLE = new KeyValueTable<>(
             VerifyView.OUTCOME_PREFIX,
             KeyCodec.JOB,
-            RowCodec.binary(RunOutcomes::encode, RunOutcomes::decode),
+            RowCodec.binary(end -> encode(end, true), RunOutcomes::decode),
             KeyValueTable.Owner.none());
 
     /** Of the failed allocations, and of the drained ones, so that a row stays below 300 KB. */
     static final int LISTED_MAX = 10_000;
 
-    private static final int FORMAT = 1;
+    private static final int SPELLED_FORMAT = 1;
+    private static final int CODED_FORMAT = 2;
     /** Enough for any success. */
     private static final int USUAL_BYTES = 16;
 
@@ -54,7 +59,7 @@ public final class RunOutcomes {
     /** The usual value, which is encoded and decoded only once. */
     static final Progress ONE_SUCCESS = new Progress(Outcome.SUCCEEDED, 0, 0, 1, List.of(), List.of(), "");
 
-    private static final Opaque ONE_SUCCESS_BYTES = bytesOf(ONE_SUCCESS);
+    private static final Opaque ONE_SUCCESS_BYTES = bytesOf(ONE_SUCCESS, false);
 
     private RunOutcomes() {}
 
@@ -97,21 +102,37 @@ public final class RunOutcomes {
         return ProgressReader.outcomeOf(state, job) == Outcome.UNFINISHED ? null : ProgressReader.of(state, job);
     }
 
-    private static Opaque encode(Progress end) {
-        return end.equals(ONE_SUCCESS) ? ONE_SUCCESS_BYTES : bytesOf(end);
+    /** The value for a state of this apply level. */
+    static Opaque encodeAt(Progress end, int level) {
+        Progress known = end.codedReason().isSpelled()
+                ? end
+                : end.with(end.outcome(), end.codedReason().at(level));
+        return encode(known, ApplyRule.REASONS_ARE_CODES.holdsAt(level));
     }
 
-    private static Opaque bytesOf(Progress end) {
+    static Opaque encode(Progress end, boolean hasCodes) {
+        return end.equals(ONE_SUCCESS)
+                ? ONE_SUCCESS_BYTES
+                : bytesOf(end, hasCodes && !end.codedReason().isNone());
+    }
+
+    private static Opaque bytesOf(Progress end, boolean isCoded) {
+        CodedReason reason = end.codedReason();
+        List<String> texts = isCoded ? reason.words() : List.of(ReleasedSpelling.OUTCOME.spell(reason));
         int idCount = Math.min(end.failed().size() + end.drained().size(), 2 * LISTED_MAX);
-        int charCount = end.failedDependency().length() + end.message().length();
-        ByteBuffer out = ByteBuffer.allocate(2 + NUMBER_MAX_BYTES * (6 + 2 * idCount) + 3 * charCount);
-        out.put((byte) FORMAT).put((byte) CODES.indexOf(end.outcome()));
+        int charCount = end.failedDependency().length()
+                + texts.stream().mapToInt(String::length).sum();
+        ByteBuffer out = ByteBuffer.allocate(2 + NUMBER_MAX_BYTES * (6 + texts.size() + 2 * idCount) + 3 * charCount);
+        out.put((byte) (isCoded ? CODED_FORMAT : SPELLED_FORMAT)).put((byte) CODES.indexOf(end.outcome()));
         putNumber(end.waitingCount(), out);
         putNumber(end.succeededCount(), out);
         putIds(end.failed(), out);
         putIds(end.drained(), out);
         putText(end.failedDependency(), out);
-        putText(end.message(), out);
+        if (isCoded) {
+            putNumber(texts.size(), out);
+        }
+        texts.forEach(text -> putText(text, out));
         return Opaque.of(Arrays.copyOf(out.array(), out.position()));
     }
 
@@ -147,7 +168,7 @@ public final class RunOutcomes {
         try {
             int format = Byte.toUnsignedInt(in.get());
             int code = Byte.toUnsignedInt(in.get());
-            if (format != FORMAT || code >= CODES.size()) {
+            if ((format != SPELLED_FORMAT && format != CODED_FORMAT) || code >= CODES.size()) {
                 throw new IllegalArgumentException(
                         "it has format " + format + " and outcome " + code + "; start a newer build");
             }
@@ -159,10 +180,20 @@ public final class RunOutcomes {
                     takeIds(in),
                     takeIds(in),
                     takeText(in));
-            return end.with(end.outcome(), takeText(in));
+            return end.with(
+                    end.outcome(),
+                    format == CODED_FORMAT ? takeReason(in) : ReleasedSpelling.OUTCOME.parse(takeText(in)));
         } catch (BufferUnderflowException cutOff) {
             throw new IllegalArgumentException("it is cut off at byte " + in.position(), cutOff);
         }
+    }
+
+    private static CodedReason takeReason(ByteBuffer in) {
+        List<String> words = new ArrayList<>();
+        for (long left = takeNumber(in); left > 0; left--) {
+            words.add(takeText(in));
+        }
+        return CodedReason.ofWords(words);
     }
 
     private static List<AllocationId> takeIds(ByteBuffer in) {

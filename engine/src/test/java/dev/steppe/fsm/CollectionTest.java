@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.field.Fields;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -57,6 +58,7 @@ final class CollectionTest {
 
         @Override
         public void collected(List<CollectedAllocation> collected, long logTimeMs, int level) {
+            assertEquals(ApplyRule.NEWEST_LEVEL, level, "the archive writes for the level of the state");
             rows.addAll(collected);
         }
 

@@ -23,6 +23,7 @@ import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.GroupPolicies;
 import dev.steppe.model.job.policy.Reschedule;
+import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
@@ -34,6 +35,7 @@ import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Progress;
 import dev.steppe.model.placement.Progress.Outcome;
+import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.RolloutVerb;
 import dev.steppe.pipeline.JobGate;
@@ -44,6 +46,7 @@ import dev.steppe.raft.api.machine.EntryPosition;
 import dev.steppe.state.StateSamples;
 import dev.steppe.state.StateView;
 import java.lang.management.ManagementFactory;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -51,6 +54,8 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the entry that ends a run writes. No leader runs, so nothing is left to a later entry. */
 final class RunEndsTest {
@@ -265,6 +270,44 @@ final class RunEndsTest {
         assertTrue(world.state().job(SECOND).stopped());
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "4, 0101000002068080800100003c66697273742e675b305d2068617320656e646564206173206661696c6564",
+        "5, 020100000206808080010000061472756e2d6661696c65641466697273742e675b305d0c6661696c6564"
+    })
+    void storesWhyARunHasFailedAsItsLevelDoes(int level, String golden) {
+        failAtLevel(level);
+
+        assertEquals(
+                golden,
+                HexFormat.of()
+                        .formatHex(RunOutcomes.TABLE
+                                .stored(world.state(), FIRST)
+                                .value()
+                                .bytes()));
+        assertEquals(
+                ReasonCode.RUN_FAILED.with("first.g[0]", "failed"),
+                stored(FIRST).codedReason());
+    }
+
+    @Test
+    void leavesAnOutcomeOfLevel4AsItIsWhileItStillHolds() {
+        failAtLevel(4);
+        KeyValue before = RunOutcomes.TABLE.stored(world.state(), FIRST);
+
+        world.apply(new Command.RaiseLevel(5));
+        world.apply(new Command.StopJob(FIRST));
+
+        assertEquals(before, RunOutcomes.TABLE.stored(world.state(), FIRST));
+    }
+
+    private void failAtLevel(int level) {
+        world = FsmWorld.atLevel(level);
+        register();
+        run(job("first"));
+        end(FIRST, ClientStatus.FAILED);
+    }
+
     @Test
     void storesNoOutcomeAtLevel3AndGoesOnWithItsGatesAfterTheRaise() {
         world = FsmWorld.atLevel(3);
@@ -282,7 +325,7 @@ final class RunEndsTest {
         world.apply(new Command.RaiseLevel(4));
 
         assertEquals(
-                List.of("its release", "the success of job first"),
+                List.of(ReasonCode.GATE_RELEASE.reason(), ReasonCode.GATE_SUCCESS.with("first")),
                 JobGate.of(world.state(), SECOND).reasons(world.state(), SECOND));
         world.apply(new Command.SettleDependencies(List.of(JobKey.of("doomed"))));
         assertEquals("broken", stored(JobKey.of("doomed")).failedDependency());

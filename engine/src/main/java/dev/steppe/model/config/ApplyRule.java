@@ -450,7 +450,7 @@ public enum ApplyRule {
      * or a resumption; an edit checks only its new dependencies for a cycle. Before, one entry does all of it.
      */
     PIPELINES_ADVANCE_IN_PARTS(5),
-    /** Moves store their reasons as codes with arguments. Before, they stored English sentences. */
+    /** Moves and outcomes store their reasons as codes with arguments. Before, they stored English sentences. */
     REASONS_ARE_CODES(5);
 
     /** The newest level that this build supports; its leader raises the region to it. */

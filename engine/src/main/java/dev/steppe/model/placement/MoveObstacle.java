@@ -11,7 +11,7 @@ import java.util.List;
  * @param examples the first few of these allocations
  */
 public record MoveObstacle(Kind kind, String reason, int count, List<Allocation.Slot> examples) {
-    /** Later releases may add constants. */
+    /** The sort of obstacle; a later reason comes with the nearest constant. */
     public enum Kind {
         /** The allocations cannot move at all. */
         PINNED,

@@ -14,7 +14,7 @@ public final class MoveStatus {
     private final State state;
     private final CodedReason reason;
 
-    /** Later releases may add constants. */
+    /** Every move is in exactly one state. */
     public enum State {
         /** For the budget of its job, or for its target; {@link MoveStatus#reason()} says which. */
         WAITING,

@@ -3,6 +3,9 @@ package dev.steppe.model.placement;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import dev.steppe.base.Internal;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
+import dev.steppe.model.reason.ReleasedSpelling;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -20,9 +23,9 @@ public final class Progress {
     private final List<AllocationId> failed;
     private final List<AllocationId> drained;
     private final String failedDependency;
-    private final String message;
+    private final CodedReason reason;
 
-    /** Whether the job has ended, and how. A service ends only when it is stopped. Later releases may add constants. */
+    /** Whether the job has ended, and how. A service ends only when it is stopped. */
     public enum Outcome {
         UNFINISHED,
         SUCCEEDED,
@@ -45,10 +48,12 @@ public final class Progress {
             List<AllocationId> failed,
             List<AllocationId> drained,
             String failedDependency) {
-        this(new Json(outcome, waitingCount, runningCount, succeededCount, failed, drained, failedDependency, ""));
+        this(
+                new Json(outcome, waitingCount, runningCount, succeededCount, failed, drained, failedDependency, ""),
+                ReasonCode.NONE.reason());
     }
 
-    private Progress(Json fields) {
+    private Progress(Json fields, CodedReason reason) {
         outcome = fields.outcome();
         waitingCount = fields.waitingCount();
         runningCount = fields.runningCount();
@@ -56,14 +61,23 @@ public final class Progress {
         failed = List.copyOf(fields.failed());
         drained = List.copyOf(fields.drained());
         failedDependency = fields.failedDependency();
-        message = Objects.requireNonNullElse(fields.message(), "");
+        this.reason = reason;
     }
 
-    /** The same counts with another outcome and message. */
+    /** The same counts with another outcome and reason. */
     @Internal
-    public Progress with(Outcome newOutcome, String newMessage) {
-        return new Progress(new Json(
-                newOutcome, waitingCount, runningCount, succeededCount, failed, drained, failedDependency, newMessage));
+    public Progress with(Outcome newOutcome, CodedReason newReason) {
+        return new Progress(
+                new Json(
+                        newOutcome,
+                        waitingCount,
+                        runningCount,
+                        succeededCount,
+                        failed,
+                        drained,
+                        failedDependency,
+                        null),
+                newReason);
     }
 
     public Outcome outcome() {
@@ -107,7 +121,12 @@ public final class Progress {
      * sentence of the region. Empty while it is unfinished, and after a success.
      */
     public String message() {
-        return message;
+        return reason.text();
+    }
+
+    /** The same as a code. A worker's report has the code {@link ReasonCode#TEXT}. JSON has only the message. */
+    public CodedReason codedReason() {
+        return reason;
     }
 
     /**
@@ -136,11 +155,11 @@ public final class Progress {
     @JsonValue
     Json toJson() {
         return new Json(
-                outcome, waitingCount, runningCount, succeededCount, failed, drained, failedDependency, message);
+                outcome, waitingCount, runningCount, succeededCount, failed, drained, failedDependency, message());
     }
 
     @JsonCreator
     static Progress fromJson(Json json) {
-        return new Progress(json);
+        return new Progress(json, ReleasedSpelling.OUTCOME.parse(Objects.requireNonNullElse(json.message(), "")));
     }
 }

@@ -33,7 +33,7 @@ public final class RebalanceGoal {
     private final @Nullable Job job;
     private final GoalTerms terms;
 
-    /** The preset with which a goal began. Later releases may add constants. */
+    /** The preset with which a goal began. */
     public enum Kind {
         EVEN,
         COMPACT,

@@ -50,8 +50,11 @@ public enum StopCause {
     @SuppressWarnings("ImmutableEnumChecker") // A code never changes.
     private final ReasonCode code;
 
+    private final String spelling;
+
     StopCause(ReasonCode code) {
         this.code = code;
+        spelling = code == ReasonCode.TEXT ? "other" : ReleasedSpelling.STOP.spell(code.reason());
     }
 
     /** The constant that is nearest to the code. */
@@ -66,7 +69,7 @@ public enum StopCause {
 
     /** What {@link Allocation.Status#description()} holds. It never changes. */
     public String spelling() {
-        return this == OTHER ? "other" : ReleasedSpelling.STOP.spell(code.reason());
+        return spelling;
     }
 
     /** The cause in words, for people. */

@@ -255,6 +255,20 @@ public final class ReasonCode {
     public static final ReasonCode CANCELLED_BY_REGION =
             declare("cancelled-by-region(cause, region)", 4, "{cause}; said by {region}");
 
+    // Why the run of a job has not succeeded
+    public static final ReasonCode RUN_CANCELED =
+            declare("run-canceled(job)", 4, "it was canceled, because job {job} did not succeed");
+    public static final ReasonCode RUN_STOPPED = declare("run-stopped", 4, "it was stopped before it had succeeded");
+    public static final ReasonCode RUN_REMOVED = declare("run-removed", 4, "it was removed before it had ended");
+    public static final ReasonCode RUN_FOUND_NO_NODE = declare("run-found-no-node", 4, "no node has done its work");
+    public static final ReasonCode RUN_DRAINED = declare("run-drained(name)", 4, "a drain has ended {name}");
+    public static final ReasonCode RUN_LOST =
+            declare("run-lost(name)", 4, "{name} was lost as often as max_losses allows");
+    public static final ReasonCode RUN_HUNG =
+            declare("run-hung(name)", 4, "{name} has timed out, and did not end when it was stopped");
+    public static final ReasonCode RUN_FAILED =
+            declare("run-failed(name, outcome)", 4, "{name} has ended as {outcome}");
+
     // Why a move waits, was skipped or has failed
     public static final ReasonCode ALLOCATION_ENDED = declare("allocation-ended", 4, "the allocation has ended");
     public static final ReasonCode ALLOCATION_ENDING = declare("allocation-ending", 4, "it has ended, or is about to");

@@ -168,6 +168,18 @@ public final class ReleasedSpelling {
             .rowsOf(SHORTAGE)
             .sentences();
 
+    /** The message of a run's outcome. */
+    public static final ReleasedSpelling OUTCOME = new Rows()
+            .row(ReasonCode.RUN_CANCELED, "it was canceled, because job {job} did not succeed")
+            .row(ReasonCode.RUN_STOPPED, "it was stopped before it had succeeded")
+            .row(ReasonCode.RUN_REMOVED, "it was removed before it had ended")
+            .row(ReasonCode.RUN_FOUND_NO_NODE, "no node has done its work")
+            .row(ReasonCode.RUN_DRAINED, "a drain has ended {name}")
+            .row(ReasonCode.RUN_LOST, "{name} was lost as often as max_losses allows")
+            .row(ReasonCode.RUN_HUNG, "{name} has timed out, and did not end when it was stopped")
+            .row(ReasonCode.RUN_FAILED, "{name} has ended as {outcome}")
+            .sentences();
+
     /** The reason of a move. */
     public static final ReleasedSpelling MOVE = new Rows()
             .row(ReasonCode.ALLOCATION_ENDED, "the allocation has ended")

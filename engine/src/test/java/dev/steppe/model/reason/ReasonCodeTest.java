@@ -36,13 +36,22 @@ final class ReasonCodeTest {
             ReasonCode.GANG_FITS_NOWHERE);
 
     private static final Map<String, ReleasedSpelling> TABLES = new TreeMap<>(Map.of(
-            "stop", ReleasedSpelling.STOP,
-            "missing", ReleasedSpelling.MISSING,
-            "deployment", ReleasedSpelling.DEPLOYMENT,
-            "filtered", ReleasedSpelling.FILTERED,
-            "quota", ReleasedSpelling.QUOTA,
-            "exhausted", ReleasedSpelling.EXHAUSTED,
-            "move", ReleasedSpelling.MOVE));
+            "stop",
+            ReleasedSpelling.STOP,
+            "missing",
+            ReleasedSpelling.MISSING,
+            "deployment",
+            ReleasedSpelling.DEPLOYMENT,
+            "filtered",
+            ReleasedSpelling.FILTERED,
+            "quota",
+            ReleasedSpelling.QUOTA,
+            "exhausted",
+            ReleasedSpelling.EXHAUSTED,
+            "outcome",
+            ReleasedSpelling.OUTCOME,
+            "move",
+            ReleasedSpelling.MOVE));
 
     @Test
     void keepsEveryCodeWithItsParametersAndItsLevel() throws IOException {
