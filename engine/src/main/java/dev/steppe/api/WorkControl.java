@@ -38,7 +38,8 @@ public interface WorkControl {
     /**
      * Resumes the pipeline of {@code job}: all jobs that dependencies connect with it. What has failed, timed out, or
      * was drained, stopped or canceled runs again, in order and with fresh attempts. Jobs and allocations that have
-     * succeeded do not. One entry resumes all of them, or none ({@code engine/docs/jobs/dependencies.md}).
+     * succeeded do not. A refusal resumes none of them, and a large pipeline is resumed in several entries
+     * ({@code engine/docs/jobs/dependencies.md}).
      */
     default CompletableFuture<Resumption> resumePipeline(JobKey job) {
         throw notSupported();

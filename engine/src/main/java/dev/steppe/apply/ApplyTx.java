@@ -25,6 +25,9 @@ public interface ApplyTx {
     /** The steps for changing one job, beside those for its dependencies. */
     int JOB_STEPS = 3;
 
+    /** Reading so many allocations costs about as much as a step. */
+    int READS_PER_STEP = 32;
+
     /** The transaction that the entry writes. */
     StateTx state();
 

@@ -115,6 +115,7 @@ public final class EngineFsm implements StateMachine<CommandOutcome> {
         }
         CommandOutcome outcome = CommandTable.of(command).apply(handlers, entry, command);
         MoveProgress.settle(entry);
+        VolumeClaims.releaseNoted(entry);
         RunEnds.settle(entry);
         store.tx().endEntry(at.index() + store.tx().shift().index()); // A restore has changed the shift.
         audit.onEntry(at.index(), command, outcome, store.tx());

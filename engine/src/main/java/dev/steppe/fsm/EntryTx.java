@@ -26,8 +26,10 @@ import dev.steppe.state.AllocationEdit;
 import dev.steppe.state.StateReads;
 import dev.steppe.state.StateTx;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.ToLongFunction;
@@ -48,6 +50,7 @@ final class EntryTx implements ApplyTx {
     private int spentCount;
     private boolean isSnapshotRequested;
     private List<JobKey> withdrawn = List.of();
+    private Set<AllocationId> releases = Set.of();
     private @Nullable SortedSet<JobKey> notedMoves; // null while there are none
 
     /** @param specHash see {@link JobCommands} */
@@ -83,6 +86,19 @@ final class EntryTx implements ApplyTx {
         List<JobKey> jobs = notedMoves == null ? List.of() : List.copyOf(notedMoves);
         notedMoves = null;
         return jobs;
+    }
+
+    /** Notes that the allocation no longer uses its volumes. */
+    void noteRelease(AllocationId id) {
+        releases = releases.isEmpty() ? new HashSet<>() : releases;
+        releases.add(id);
+    }
+
+    /** The allocations of {@link #noteRelease} since the last call. Look-up only. */
+    Set<AllocationId> takeReleases() {
+        Set<AllocationId> taken = releases;
+        releases = Set.of();
+        return taken;
     }
 
     /** What an evaluation is created for; the job may no longer exist. */
@@ -159,7 +175,7 @@ final class EntryTx implements ApplyTx {
 
     @Override
     public int stepsLeft() {
-        return state.follows(ApplyRule.PIPELINES_ADVANCE_IN_PARTS) ? STEPS_MAX - spentCount : Integer.MAX_VALUE;
+        return state.follows(ApplyRule.ENTRIES_ARE_BOUNDED) ? STEPS_MAX - spentCount : Integer.MAX_VALUE;
     }
 
     @Override

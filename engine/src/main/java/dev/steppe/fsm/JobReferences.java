@@ -12,6 +12,7 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.pipeline.Binding;
+import dev.steppe.pipeline.CycleSearch;
 import dev.steppe.pipeline.DependencyRows;
 import dev.steppe.pipeline.DependencyRows.Role;
 import dev.steppe.pipeline.JobGate;
@@ -94,8 +95,14 @@ public final class JobReferences {
         return mayCloseCycle ? checkCycle(state, job) : null;
     }
 
-    /** The search reads all jobs before this one, so it is spared unless the job is named and names another one. */
+    /**
+     * Naming the cycle reads all jobs before this one. At level 4 that is spared only if the job is not named, or names
+     * the same jobs as before.
+     */
     private static boolean mayCloseCycle(StateReads state, Job job) {
+        if (state.follows(ApplyRule.ENTRIES_ARE_BOUNDED)) {
+            return CycleSearch.of(state).isClosedBy(state, job);
+        }
         JobVersion current = state.job(job.key());
         List<String> before = current == null ? List.of() : Dependency.allOf(current.spec());
         return !before.equals(Dependency.allOf(job))

@@ -1,5 +1,6 @@
 package dev.steppe.fsm;
 
+import dev.steppe.apply.ApplyTx;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.fsm.EntryTx.EvaluationRequest;
@@ -203,6 +204,7 @@ final class NodeCommands {
     private static Set<JobKey> jobsOn(EntryTx entry, List<NodeRow> nodes) {
         TreeSet<JobKey> jobs = new TreeSet<>();
         for (NodeRow node : nodes) {
+            entry.spend(entry.state().liveCountOn(node.ordinal()) / ApplyTx.READS_PER_STEP);
             for (AllocationCursor row = entry.state().liveCursorOn(node.ordinal()); row.next(); ) {
                 jobs.add(row.job());
             }

@@ -47,7 +47,7 @@ public final class PipelineCommands {
     static CommandOutcome resume(EntryTx entry, Command.ResumePipeline command) {
         StateReads state = entry.state();
         Pipeline pipeline = pipelineOf(state, command.job());
-        boolean isSettled = !state.follows(ApplyRule.PIPELINES_ADVANCE_IN_PARTS)
+        boolean isSettled = !state.follows(ApplyRule.ENTRIES_ARE_BOUNDED)
                 || (Release.first(state) == null && OpenResumption.of(state) == null);
         if (!isSettled || !pipeline.read(entry.stepsLeft())) {
             entry.spend(isSettled ? ApplyTx.STEPS_MAX : 0);
@@ -74,7 +74,7 @@ public final class PipelineCommands {
 
     /** From level 5 on, a command without jobs is the next part of what is unfinished. */
     static CommandOutcome settle(EntryTx entry, Command.SettleDependencies command) {
-        if (!command.jobs().isEmpty() || !entry.state().follows(ApplyRule.PIPELINES_ADVANCE_IN_PARTS)) {
+        if (!command.jobs().isEmpty() || !entry.state().follows(ApplyRule.ENTRIES_ARE_BOUNDED)) {
             return GateCommands.settle(entry, command, key -> JobCommands.stop(entry, key));
         }
         Release.advanceAll(entry);

@@ -91,6 +91,7 @@ final class PlanCommands {
                     numbered.sequence(), 0, plan.places().size(), refused.reason(), false, refusedPlaces(verdict));
         }
         int placedCount = new PlanEffect(entry, plan, verdict).apply(numbered.sequence());
+        VolumeClaims.releaseNoted(entry);
         entry.state().noteRun(plan.job()); // A placement reopens a run.
         if (plan.concludesAt() != 0 && verdict instanceof PlanVerdict.Accepted) {
             EvaluationCommands.complete(entry, plan.evalId(), snapshotIndexOf(plan.concludesAt(), entry));

@@ -1,5 +1,6 @@
 package dev.steppe.fsm;
 
+import dev.steppe.apply.ApplyTx;
 import dev.steppe.codec.OldReportForms;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
@@ -30,8 +31,10 @@ import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.AllocationEdit;
 import dev.steppe.state.table.AllocationDraft;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +56,8 @@ final class ReportCommands {
     private final EntryTx entry;
     private final DeploymentDeltas deltas = new DeploymentDeltas();
     private final TreeMap<JobKey, Trigger> triggers = new TreeMap<>();
+    /** By job and follow-up evaluation, how many allocations name it. Filled on demand; look-up only. */
+    private Map<JobKey, Map<Long, Integer>> followerCounts = Map.of();
 
     private ReportCommands(EntryTx entry) {
         this.entry = entry;
@@ -338,15 +343,23 @@ final class ReportCommands {
                 || followUp.trigger() != Trigger.MAX_DISCONNECT_TIMEOUT) {
             return;
         }
-        AllocationId id = row.id();
-        for (AllocationCursor other = entry.state().cursorOfJob(row.job()); other.next(); ) {
-            if (!other.hasPlainHistory()
-                    && other.history().followUpEvalId() == evalId
-                    && !other.id().equals(id)) {
-                return;
-            }
+        followerCounts = followerCounts.isEmpty() ? new HashMap<>() : followerCounts;
+        if (followerCounts.computeIfAbsent(row.job(), this::countFollowers).getOrDefault(evalId, 0) > 1) {
+            return;
         }
         entry.state().putEvaluation(followUp.withStatus(Evaluation.Status.CANCELED, 0, List.of(), entry.index()));
+    }
+
+    /** No report changes the follow-up of an allocation, so one reading of the job serves the whole entry. */
+    private Map<Long, Integer> countFollowers(JobKey job) {
+        Map<Long, Integer> counts = new HashMap<>(); // look-up only
+        for (AllocationCursor row = entry.state().cursorOfJob(job); row.next(); ) {
+            if (!row.hasPlainHistory()) {
+                counts.merge(row.history().followUpEvalId(), 1, Integer::sum);
+            }
+        }
+        entry.spend(entry.state().allocationCountOf(job) / ApplyTx.READS_PER_STEP);
+        return counts;
     }
 
     private ClientStatus client(ClientStatus before, ClientStatus reported) {

@@ -118,9 +118,8 @@ final class SettingCommands {
     /** The first job that names the pool and is under way, staged, or a running parent; null if there is none. */
     private static @Nullable JobKey userOf(EntryTx entry, String pool) {
         JobKey[] first = new JobKey[1];
-        entry.state().forEachJob(job -> {
+        entry.state().forEachJob(spec -> spec.nodePool().equals(pool), job -> {
             if (first[0] == null
-                    && job.spec().nodePool().equals(pool)
                     && (entry.state().isUnderWay(job.key())
                             || (job.spec().lineage().isParent() && !job.stopped()))) {
                 first[0] = job.key();

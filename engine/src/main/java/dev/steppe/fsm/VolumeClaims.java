@@ -72,10 +72,9 @@ final class VolumeClaims {
         return !row.isTerminal() || (row.isShuttingDown() && entry.state().follows(ApplyRule.HELD_UNTIL_ENDED));
     }
 
-    /** Releases the CSI volumes of an allocation that no longer {@link #usesVolumes}. */
+    /** Notes an allocation that no longer {@link #usesVolumes}; {@link #releaseNoted} releases its CSI volumes. */
     static void release(EntryTx entry, AllocationCursor row) {
-        List<Volume> volumes = entry.state().volumes();
-        if (volumes.isEmpty()) {
+        if (!entry.state().hasVolumes()) {
             return;
         }
         Allocation.Origin origin = row.origin();
@@ -86,8 +85,18 @@ final class VolumeClaims {
             return;
         }
         // An update in place may have changed the group's requests, so only the claims themselves are reliable.
-        AllocationId id = row.id();
-        drop(entry, volumes, Volume.Kind.CSI, claim -> claim.allocation().equals(id));
+        entry.noteRelease(row.id());
+    }
+
+    /**
+     * Reads and writes each volume once for all noted allocations. Called after each plan, and at the end of the entry;
+     * nothing else in an entry reads the claims of CSI volumes after an allocation has ended.
+     */
+    static void releaseNoted(EntryTx entry) {
+        Set<AllocationId> ended = entry.takeReleases();
+        if (!ended.isEmpty()) {
+            drop(entry, entry.state().volumes(), Volume.Kind.CSI, claim -> ended.contains(claim.allocation()));
+        }
     }
 
     /** Releases all claims of collected allocations. */

@@ -331,7 +331,7 @@ final class RequestHandler {
         if (admitted == null) {
             return;
         }
-        boolean hasParts = ApplyRule.PIPELINES_ADVANCE_IN_PARTS.holdsAt(level);
+        boolean hasParts = ApplyRule.ENTRIES_ARE_BOUNDED.holdsAt(level);
         if (hasParts && view.hasGates() && PipelineRequests.isStop(command)) {
             admitted = tasks.pipelines().afterCascade(admitted);
         }
@@ -340,6 +340,10 @@ final class RequestHandler {
             tasks.pipelines().resume(propose.requestId(), resume, validator.maxEntryBytes(), admitted);
         } else if (command instanceof Command.StopJob stop && mayShareEntry(stop, view, level)) {
             submissions.stop(propose.requestId(), stop, validator.checkedBytes(), admitted);
+        } else if (hasParts && NodeParts.isForNodes(command)) {
+            List<Command> parts = NodeParts.of(command, view);
+            Consumer<Answer> joined = NodeParts.joining(parts.size(), admitted);
+            parts.forEach(part -> enqueue(propose.requestId(), part, level, joined));
         } else {
             enqueue(propose.requestId(), translated(command, view, level), level, admitted);
         }

@@ -1,5 +1,6 @@
 package dev.steppe.leader;
 
+import dev.steppe.apply.ApplyTx;
 import dev.steppe.command.ChildRequest;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
@@ -40,6 +41,9 @@ final class SubmissionQueue {
     private final Set<JobKey> keys = new HashSet<>(); // look-up only, never iterated
     private List<Waiting> waiting = new ArrayList<>();
     private long waitingBytes;
+    /** The dependencies of the waiting jobs. Each takes a few bytes in the entry, but two rows in the state. */
+    private int dependencyCount;
+
     private int openCount;
 
     private final Set<JobKey> stopKeys = new HashSet<>(); // look-up only, never iterated
@@ -74,6 +78,7 @@ final class SubmissionQueue {
                 new Waiting(requestId, job, onResponse),
                 job.job().key(),
                 lengthBytes + job.source().lengthBytes());
+        dependencyCount += Dependency.allOf(job.job()).size();
     }
 
     /** Queues a dispatch that was validated, and that names its child. */
@@ -96,7 +101,9 @@ final class SubmissionQueue {
     }
 
     private void add(Waiting next, JobKey key, int lengthBytes) {
-        boolean fits = waiting.size() < JOBS_MAX && waitingBytes + lengthBytes <= bytesMax;
+        boolean fits = waiting.size() < JOBS_MAX
+                && dependencyCount < ApplyTx.STEPS_MAX
+                && waitingBytes + lengthBytes <= bytesMax;
         boolean isOfSameKind = waiting.isEmpty() || waiting.get(0).isDispatch() == next.isDispatch();
         if (!fits || !isOfSameKind || !keys.add(key)) {
             flushJobs();
@@ -153,6 +160,7 @@ final class SubmissionQueue {
         List<Waiting> batch = waiting;
         waiting = new ArrayList<>();
         waitingBytes = 0;
+        dependencyCount = 0;
         keys.clear();
         openCount++;
         proposals.propose(commandOf(batch), new BatchHandler(batch));

@@ -79,6 +79,7 @@ public final class MoveProgress {
             settle(row.id()); // A later plan of the entry may have evicted the successor.
             return;
         }
+        entry.spend(state.allocationCountOf(key) / ApplyTx.READS_PER_STEP);
         boolean isPaced = !move.terms().isForced();
         CodedReason obstacle = MoveRules.obstacleOfJob(state, row, isPaced);
         CodedReason reason = obstacle == null ? obstacleOfNode(row) : obstacle;

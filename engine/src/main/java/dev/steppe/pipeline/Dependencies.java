@@ -82,6 +82,7 @@ public final class Dependencies {
         for (Binding binding : unwritten.values()) {
             boolean isMet = binding.verdict() == Verdict.MET;
             put(state, job, isMet ? Role.FOLLOWS : Role.AWAITS, new Link(binding.awaited(), binding.kind(), index));
+            CycleSearch.of(state).onLink(job, binding.awaited());
             openCount += isMet ? 0 : 1;
         }
         return openCount;
@@ -89,7 +90,7 @@ public final class Dependencies {
 
     /** Whether the rows can stay as they are. Their index matters only while the awaited job has a staged run. */
     private static boolean staysOpen(StateTx state, Link link, @Nullable Binding binding) {
-        return state.follows(ApplyRule.PIPELINES_ADVANCE_IN_PARTS)
+        return state.follows(ApplyRule.ENTRIES_ARE_BOUNDED)
                 && binding != null
                 && binding.verdict() != Verdict.MET
                 && binding.kind() == link.kind()

@@ -39,8 +39,6 @@ import org.jspecify.annotations.Nullable;
 public final class Pipeline {
     private static final List<Role> ROLES = List.of(Role.values());
     private static final int PAGE_COUNT = 256;
-    /** Reading so many allocations costs about as much as a step. */
-    private static final int ALLOCATIONS_PER_STEP = 32;
 
     private final StateReads state;
     private final JobKey given;
@@ -104,7 +102,7 @@ public final class Pipeline {
             unread.addFirst(new Unread(next.job, ROLES.get(next.role.ordinal() + 1), ""));
         } else {
             classify(next.job);
-            stepsLeft -= 1 + state.allocationCountOf(next.job) / ALLOCATIONS_PER_STEP;
+            stepsLeft -= 1 + state.allocationCountOf(next.job) / ApplyTx.READS_PER_STEP;
         }
     }
 

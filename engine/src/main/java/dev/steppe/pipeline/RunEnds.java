@@ -109,6 +109,7 @@ public final class RunEnds {
         if (!state.follows(ApplyRule.RUNS_HAVE_OUTCOMES)) {
             return;
         }
+        CycleSearch.of(state).onRemoval(job.key());
         if (!RunOutcomes.isFor(job)) {
             forget(entry, job.key()); // Or an earlier job with this key would pass for this one.
         } else if (RunOutcomes.row(state, job.key(), job) == null) {

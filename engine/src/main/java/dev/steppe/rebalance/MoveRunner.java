@@ -64,6 +64,8 @@ public final class MoveRunner {
     private static final long REPEAT_MS = 1_000;
     /** Bounds the work of a duty cycle for new moves and the sweep, and the moves of one entry. */
     private static final int DUE_MAX = 1_024;
+    /** The same by the allocations of their jobs, which the leader reads, and then apply for each move that begins. */
+    private static final int READS_MAX = 1 << 17;
     /** Bounds the work for a change of one job or node; the sweep reaches the rest of its line. */
     private static final int RESUMED_MAX = 64;
     /** A smaller successor may fit where the first ones of a line do not. */
@@ -273,6 +275,7 @@ public final class MoveRunner {
         private final long nowMs;
         private final Map<JobKey, DisruptionBudget> budgets = new HashMap<>(); // look-up only
         private final SortedMap<Step, List<ChangeMoves.Change>> changes = new TreeMap<>();
+        private long readCount;
 
         Round(StateView view, long nowMs) {
             this.view = view;
@@ -289,7 +292,7 @@ public final class MoveRunner {
             if (!parties.isEmpty()) {
                 resume(forAccounts, 1);
             }
-            for (int count = 0; count < DUE_MAX && !due.isEmpty(); count++) {
+            for (int count = 0; count < DUE_MAX && readCount < READS_MAX && !due.isEmpty(); count++) {
                 examine(due.first());
             }
             if (isSweep || mayKeptRoomBeUsed) {
@@ -461,8 +464,10 @@ public final class MoveRunner {
         }
 
         private DisruptionBudget budgetOf(JobVersion job) {
-            return budgets.computeIfAbsent(
-                    job.key(), key -> new DisruptionBudget(view, job, MovesUnderWay.ofJob(view, key)));
+            return budgets.computeIfAbsent(job.key(), key -> {
+                readCount += view.allocationCountOf(key);
+                return new DisruptionBudget(view, job, MovesUnderWay.ofJob(view, key));
+            });
         }
 
         /** {@code reason} is none if every server can derive it. */

@@ -1,5 +1,6 @@
 package dev.steppe.server;
 
+import dev.steppe.apply.ApplyTx;
 import dev.steppe.fsm.JobReferences;
 import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.Job;
@@ -127,11 +128,16 @@ public final class JointSubmission<A> {
         return CompletableFuture.completedFuture(List.copyOf(result));
     }
 
-    /** The steps that become ready here are sent with a later part, when this part has its responses. */
+    /**
+     * The steps that become ready here are sent with a later part, when this part has its responses. Each dependency
+     * costs two rows, so a part also ends by their number: other requests wait behind it in the log.
+     */
     private List<CompletableFuture<A>> submitPart() {
         List<CompletableFuture<A>> part = new ArrayList<>();
-        for (int left = Math.min(ready.size(), OPEN_MAX); left > 0; left--) {
+        int dependencyCount = 0;
+        for (int left = Math.min(ready.size(), OPEN_MAX); left > 0 && dependencyCount < ApplyTx.STEPS_MAX; left--) {
             int position = ready.removeFirst();
+            dependencyCount += steps.get(position).awaitedIds().size();
             CompletableFuture<A> response = submitAt(position);
             responses.set(position, response);
             part.add(response);

@@ -131,6 +131,11 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
         return List.copyOf(settings().volumes().values());
     }
 
+    /** Whether any volume is registered. Unlike {@link #volumes}, O(1). */
+    public final boolean hasVolumes() {
+        return !settings().volumes().isEmpty();
+    }
+
     @Override
     public final @Nullable Volume volume(String namespace, String id) {
         return settings().volumes().get(new Settings.VolumeKey(namespace, id));

@@ -10,7 +10,11 @@ import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.RolloutVerb;
 import dev.steppe.model.rollout.StatusReason;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +38,20 @@ final class CommandTableTest {
         Role role = CommandTable.of(type).role();
         assertEquals(role == Role.NODE || role == Role.JOB_OWNER, Command.OfClient.class.isAssignableFrom(type));
         assertEquals(role == Role.OPERATOR, Command.OfOperator.class.isAssignableFrom(type));
+    }
+
+    @Test
+    void thePageOfBoundsHasExactlyOneRowForEachCommand() throws IOException {
+        String page = Files.readString(Path.of("docs/internals/bounds.md"));
+        String table = page.substring(page.indexOf("## Commands"), page.indexOf("## After each command"));
+        List<String> listed = table.lines()
+                .filter(line -> line.startsWith("| `"))
+                .flatMap(line -> Stream.of(line.split("\\|")[1].split(",")))
+                .map(name -> name.strip().replace("`", ""))
+                .sorted()
+                .toList();
+
+        assertEquals(commands().map(Class::getSimpleName).distinct().sorted().toList(), listed);
     }
 
     @Test

@@ -39,6 +39,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Stops and resumptions of pipelines that are too large for one entry, on three servers without nodes. Each of 100
@@ -207,16 +209,18 @@ final class PipelineRequestsTest {
         assertInstanceOf(Accepted.class, former.responses.get(0));
     }
 
-    @Test
-    void costlyEntriesEndTheBatchOfApplyOnEveryServer() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void manyDependenciesEndAnEntryAndTheBatchOfApplyOnEveryServer(boolean hasOwnEntries) {
         submit(keys("step-").stream().map(key -> job(key.id())).toList());
         cluster.servers.forEach(server -> server.views.clear());
         String[] steps = keys("step-").stream().map(JobKey::id).toArray(String[]::new);
 
         for (JobKey join : keys("join-")) {
             leader.submit(job(join.id()).afterSuccessOf(steps));
-            leader.leader.doWork(); // Each gets an entry, or shares one with few others.
-            leader.propose(new Command.EvaluateJob(STEP, false));
+            if (hasOwnEntries) {
+                leader.propose(new Command.EvaluateJob(STEP, false));
+            }
         }
 
         cluster.until(

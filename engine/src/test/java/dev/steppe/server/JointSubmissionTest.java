@@ -45,6 +45,17 @@ final class JointSubmissionTest implements JointSubmission.Sender<String> {
         assertEquals(Collections.nCopies(10_000, "accepted"), responses.getNow(null));
     }
 
+    @Test
+    void sendsFewerStepsAtATimeIfTheyHaveManyDependencies() {
+        String[] awaited =
+                IntStream.range(0, 1_024).mapToObj(i -> "outside-" + i).toArray(String[]::new);
+
+        JointSubmission.submit(
+                IntStream.range(0, 10).mapToObj(i -> step("job-" + i, awaited)).toList(), this);
+
+        assertEquals(4, open.size());
+    }
+
     private static Step step(String id, String... awaited) {
         return new Step(JobKey.of(id), List.of(awaited));
     }

@@ -94,9 +94,9 @@ public final class DependencyWatcher {
 
     /** Each part changes the row of the resumption, or else that of the oldest release. The next part is then due. */
     private void readUnfinished(StateView view) {
-        KeyValue release = view.follows(ApplyRule.PIPELINES_ADVANCE_IN_PARTS) ? Release.first(view) : null;
+        KeyValue release = view.follows(ApplyRule.ENTRIES_ARE_BOUNDED) ? Release.first(view) : null;
         KeyValue resumption =
-                view.follows(ApplyRule.PIPELINES_ADVANCE_IN_PARTS) ? OpenResumption.TABLE.stored(view, "") : null;
+                view.follows(ApplyRule.ENTRIES_ARE_BOUNDED) ? OpenResumption.TABLE.stored(view, "") : null;
         KeyValue row = resumption == null ? release : resumption;
         nextPartMs = Objects.equals(row, unfinished) ? nextPartMs : Long.MIN_VALUE;
         unfinished = row;

@@ -36,7 +36,7 @@ public final class HeartbeatMonitor {
     /** Nodes in one proposal. */
     private static final int BATCH_MAX_COUNT = 256;
     /** Live allocations on the nodes of one proposal: apply refuses to evaluate more than 65,536 jobs at once. */
-    private static final int LIVE_MAX_COUNT = 32_768;
+    public static final int LIVE_MAX_COUNT = 32_768;
     /** A proposed change that no view shows after this long is proposed again. */
     private static final long REPEAT_MS = 5_000;
     /** The golden ratio as a fraction of 2^64: its multiples spread evenly, however many there are. */

@@ -9,6 +9,7 @@ import dev.steppe.keyvalue.AclTables;
 import dev.steppe.keyvalue.Receipts;
 import dev.steppe.leader.node.EphemeralDisks;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.keyvalue.KeyValue;
@@ -105,13 +106,21 @@ public final class GarbageCollector {
         private final List<Long> deployments = new ArrayList<>();
         private final List<JobKey> jobs = new ArrayList<>();
         private final List<String> nodes = new ArrayList<>();
+        /** The dependencies of the jobs, whose rows may go with them. */
+        private int dependencyCount;
 
         int rowCount() {
-            return allocations.size() + evaluations.size() + deployments.size() + jobs.size() + nodes.size();
+            return allocations.size()
+                    + evaluations.size()
+                    + deployments.size()
+                    + jobs.size()
+                    + nodes.size()
+                    + dependencyCount;
         }
 
         void clear() {
             List.of(allocations, evaluations, deployments, jobs, nodes).forEach(List::clear);
+            dependencyCount = 0;
         }
     }
 
@@ -317,11 +326,16 @@ public final class GarbageCollector {
         List<KeyValue> page = current.keyValues("", lastKey, LOOKS_MAX_COUNT);
         List<Write> deletions = new ArrayList<>();
         List<JobKey> forgotten = new ArrayList<>();
-        for (KeyValue row : page) {
+        int dependencyCount = 0; // of the forgotten jobs
+        int scannedCount = 0;
+        while (scannedCount < page.size() && dependencyCount < BATCH_MAX_COUNT) {
+            KeyValue row = page.get(scannedCount++);
             if (row.key().startsWith(RunOutcomes.TABLE.prefix())) {
                 JobKey job = row.modifyIndex() <= outcomeCutoffIndex ? RunOutcomes.TABLE.keyOf(row.key()) : null;
                 if (job != null && current.job(job) == null && current.follows(ApplyRule.RUNS_HAVE_OUTCOMES)) {
                     forgotten.add(job);
+                    dependencyCount += DependencyRows.of(current, job, DependencyRows.Role.FOLLOWS, BATCH_MAX_COUNT)
+                            .size();
                 }
             } else if (isOrphan(current, row)
                     || isAbandonedUpload(row, current, nowMs)
@@ -338,7 +352,7 @@ public final class GarbageCollector {
             proposals.accept(new Command.ForgetOutcomes(forgotten, outcomeCutoffIndex));
             awaitMark(current, nowMs);
         }
-        lastKey = page.isEmpty() ? "" : skipping(page.get(page.size() - 1).key());
+        lastKey = page.isEmpty() ? "" : skipping(page.get(scannedCount - 1).key());
         return page.isEmpty();
     }
 
@@ -376,6 +390,8 @@ public final class GarbageCollector {
                         && !mayBeResumed(versions.get(0), current)
                         && (finished == null || finished.isHistory(current, versions, early.foundFullIndex()))) {
                     batch.jobs.add(rows.jobKeyAt(ordinal));
+                    batch.dependencyCount +=
+                            Dependency.allOf(versions.get(0).spec()).size();
                 }
             }
             case ALLOCATIONS -> {

@@ -449,7 +449,7 @@ public enum ApplyRule {
      * An entry takes a bounded number of steps along dependencies, and later entries finish a release, a cancellation
      * or a resumption; an edit checks only its new dependencies for a cycle. Before, one entry does all of it.
      */
-    PIPELINES_ADVANCE_IN_PARTS(5),
+    ENTRIES_ARE_BOUNDED(5),
     /** Moves and outcomes store their reasons as codes with arguments. Before, they stored English sentences. */
     REASONS_ARE_CODES(5);
 

@@ -27,6 +27,8 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Resources;
+import dev.steppe.model.job.Task;
+import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.Reschedule;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.node.NodeStatus;
@@ -49,6 +51,8 @@ import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The collector and the state machine to which it proposes, over hours of log time. */
@@ -65,6 +69,7 @@ final class GarbageCollectorTest {
     private long index;
     private long nowMs;
     private long planCount;
+    private int keysMax;
 
     @Test
     void emptiesAStateInBoundedCommandsOnceRowsAreOld() {
@@ -90,6 +95,33 @@ final class GarbageCollectorTest {
         passUntil(60 * HOUR_MS);
         assertEquals(0, view.nodeCount());
         assertEquals(0, view.content().evaluationCount() + view.content().deploymentCount());
+    }
+
+    @Test
+    void countsTheDependenciesOfJobsAndOfTheirOutcomesTowardsACommand() {
+        Job empty = Job.batch("empty", TaskGroup.of("g", 0, Task.of("t", "exec", 10, 16)));
+        String[] steps = IntStream.range(0, 600).mapToObj(i -> "step-" + i).toArray(String[]::new);
+        Stream.of(steps).forEach(id -> apply(new Command.Submit(empty.named(JobKey.of(id), id), Command.ANY_INDEX, 0)));
+        for (int i = 0; i < 6; i++) {
+            apply(new Command.Submit(
+                    empty.named(JobKey.of("join-" + i), "join").afterEndOf(steps), Command.ANY_INDEX, 0));
+        }
+        List<Command.ConcludeEvaluations.Conclusion> all = new ArrayList<>();
+        view.forEachOpenEvaluation(row -> all.add(
+                new Command.ConcludeEvaluations.Conclusion(row.id(), Evaluation.Status.COMPLETE, index, List.of())));
+        apply(new Command.ConcludeEvaluations(TERM, all));
+        collector.start(view, nowMs);
+        keysMax = 0;
+
+        passUntil(80 * HOUR_MS);
+
+        assertEquals(List.of(), view.keyValues("", "", 1));
+        assertTrue(keysMax < 3_000, "rows of one entry: " + keysMax);
+        assertTrue(collected.stream()
+                .allMatch(collect -> collect.jobs().stream()
+                                .filter(job -> job.id().startsWith("join"))
+                                .count()
+                        <= 2));
     }
 
     @Test
@@ -368,5 +400,6 @@ final class GarbageCollectorTest {
         CommandOutcome outcome = fsm.apply(at.at(index, TERM, nowMs), command);
         assertFalse(outcome instanceof CommandOutcome.Refused, outcome::toString);
         fsm.applied(index, nowMs);
+        keysMax = Math.max(keysMax, view.journal().keys().size());
     }
 }
