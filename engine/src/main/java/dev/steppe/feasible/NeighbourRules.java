@@ -26,7 +26,7 @@ record NeighbourRules(List<NeighbourCheck> checks, Job job, TaskGroup group) {
             try {
                 String reason = check.refusal(node.node(), job, group, neighbours);
                 if (reason != null) {
-                    return ReasonCode.TEXT.with(reason);
+                    return CodedReason.ofText(reason);
                 }
             } catch (RuntimeException e) {
                 return ReasonCode.CHECK_THREW.with(check.getClass().getName(), e);

@@ -177,7 +177,7 @@ interface NodeRequirement {
         CodedReason refusal(Node node) {
             try {
                 String text = check.refusal(node, job, group);
-                return text == null ? null : ReasonCode.TEXT.with(text);
+                return text == null ? null : CodedReason.ofText(text);
             } catch (InvariantBroken e) {
                 throw e;
             } catch (RuntimeException e) {

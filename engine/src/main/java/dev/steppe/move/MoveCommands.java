@@ -124,9 +124,9 @@ public final class MoveCommands {
                 return Refusal.of(RefusalCode.NODE_UNKNOWN, move.toNodeId());
             }
             CodedReason obstacle = !ids.add(row.id())
-                    ? ReasonCode.TEXT.with("it is listed twice")
+                    ? CodedReason.ofText("it is listed twice")
                     : row.nodeId().equals(move.toNodeId())
-                            ? ReasonCode.TEXT.with("it is on that node already")
+                            ? CodedReason.ofText("it is on that node already")
                             : MoveRules.obstacle(state, row, isPaced);
             if (obstacle != null) {
                 return Refusal.of(RefusalCode.NOT_MOVABLE, row.slot().name(), obstacle.text());

@@ -259,7 +259,7 @@ public final class ProgressReader {
         }
         String reported = state.reportMessage(id);
         return !reported.isEmpty()
-                ? ReasonCode.TEXT.with(reported)
+                ? CodedReason.ofText(reported)
                 : ReasonCode.RUN_FAILED.with(
                         row.slot().name(), row.outcome().orElseThrow().text());
     }

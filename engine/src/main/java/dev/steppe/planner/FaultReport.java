@@ -32,7 +32,7 @@ final class FaultReport {
      */
     static Step.@Nullable Conclude of(Evaluation evaluation, StateView view, Throwable cause) {
         CodedReason reason = cause instanceof ScorerException
-                ? ReasonCode.TEXT.with(cut(cause.getMessage(), MESSAGE_MAX_CHARS))
+                ? CodedReason.ofText(cut(cause.getMessage(), MESSAGE_MAX_CHARS))
                 : ReasonCode.PLANNING_THREW.with(cut(cause, EXCEPTION_MAX_CHARS));
         return of(evaluation, view.job(evaluation.job()), view, reason);
     }

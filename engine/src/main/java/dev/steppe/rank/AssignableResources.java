@@ -13,7 +13,9 @@ import dev.steppe.rank.fragment.FragmentTerm;
 import dev.steppe.rank.score.GroupRequest;
 import dev.steppe.rank.score.NodeOffer;
 import dev.steppe.state.proposal.ProposedState;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +33,8 @@ final class AssignableResources {
     private final GroupTerms.Attempt attempt;
     private final @Nullable FragmentTerm fragments;
     private final @Nullable AmountTerm amounts;
+    /** By the name of the amount, so that a refused node allocates nothing. */
+    private final Map<String, NodeOffer> missingAmounts;
 
     /** {@code fragments} knows the free devices of all nodes; null = not available. */
     AssignableResources(
@@ -42,6 +46,7 @@ final class AssignableResources {
             @Nullable FragmentTerm fragments,
             @Nullable AmountTerm amounts) {
         this.amounts = amounts;
+        missingAmounts = amounts == null ? Map.of() : new HashMap<>(); // look-up only
         this.version = version;
         this.group = group;
         this.requested = requested;
@@ -100,7 +105,11 @@ final class AssignableResources {
     NodeOffer on(int ordinal, List<Allocation> gone, int number, boolean mayTakeOver) {
         NodeOffer offer = withoutAmounts(ordinal, gone, number, mayTakeOver);
         String lacking = amounts != null && offer instanceof NodeOffer.Given ? amounts.shortage(ordinal, gone) : null;
-        return lacking == null ? offer : new NodeOffer.Missing(ReasonCode.RESOURCE.with(lacking), true);
+        return lacking == null ? offer : missingAmounts.computeIfAbsent(lacking, AssignableResources::missingAmount);
+    }
+
+    private static NodeOffer missingAmount(String name) {
+        return new NodeOffer.Missing(ReasonCode.RESOURCE.with(name), true);
     }
 
     private NodeOffer withoutAmounts(int ordinal, List<Allocation> gone, int number, boolean mayTakeOver) {

@@ -41,7 +41,7 @@ public record MoveRequests(List<Scorer> scorers, PluginChecks checks) {
             int from = Objects.requireNonNull(view.node(row.nodeId())).ordinal();
             trial.stop(row);
             int to = trial.choose(PlacementTrial.Work.of(row, view), node -> node != from);
-            obstacle = to == PlacementTrial.NO_NODE ? ReasonCode.TEXT.with("no other node can take it") : null;
+            obstacle = to == PlacementTrial.NO_NODE ? CodedReason.ofText("no other node can take it") : null;
             target = obstacle == null ? view.nodeAt(to).node().id() : "";
         } else if (obstacle == null) {
             obstacle = refusal(trial, view, row, target);

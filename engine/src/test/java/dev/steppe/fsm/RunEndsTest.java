@@ -296,7 +296,9 @@ final class RunEndsTest {
         KeyValue before = RunOutcomes.TABLE.stored(world.state(), FIRST);
 
         world.apply(new Command.RaiseLevel(5));
-        world.apply(new Command.StopJob(FIRST));
+        world.apply(new Command.EvaluateJob(FIRST, false));
+        long evalId = world.view().lastEvaluationOf(FIRST).id();
+        world.commit(world.plan(evalId, FIRST, List.of(), List.of(), Plan.DeploymentChange.NONE));
 
         assertEquals(before, RunOutcomes.TABLE.stored(world.state(), FIRST));
     }

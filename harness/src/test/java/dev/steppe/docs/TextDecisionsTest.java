@@ -30,12 +30,20 @@ final class TextDecisionsTest {
 
     /** The classes that may, and why. */
     private static final Map<String, String> EXCUSED = Map.of(
-            "DiskFull", "the JDK gives no error number",
-            "VaultResponse", "Vault gives no code",
-            "TaskCheck", "the SPI of drivers names a refused value only in the message",
-            "TaskDriverContract", "checks the wording",
-            "BlockMapping", "chooses punctuation",
-            "JobFinding", "chooses punctuation");
+            "DiskFull",
+            "the JDK gives no error number",
+            "VaultResponse",
+            "Vault gives no code",
+            "TaskCheck",
+            "the SPI of drivers names a refused value only in the message",
+            "TaskDriverContract",
+            "checks the wording",
+            "BlockMapping",
+            "chooses punctuation",
+            "JobFinding",
+            "chooses punctuation",
+            "PlacementFailures",
+            "words the reasons in Nomad's JSON");
 
     @Test
     void onlyEntrancesAndWordingReadSuchTexts() throws IOException {

@@ -154,6 +154,6 @@ public final class ExpectedStart {
                 .orElse(Reason.NOT_FORECAST);
         return json.reason() == null
                 ? at(json.timeMs())
-                : new ExpectedStart(json.timeMs(), known, ReasonCode.TEXT.with(json.message()), json.obstacle());
+                : new ExpectedStart(json.timeMs(), known, CodedReason.ofText(json.message()), json.obstacle());
     }
 }

@@ -1,5 +1,6 @@
 package dev.steppe.model.placement;
 
+import dev.steppe.model.reason.CodedReason;
 import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.model.reason.ReleasedSpelling;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public record QuotaShortage(String quota, String detail) implements Restriction {
     @Override
     public String reason() {
-        return ReleasedSpelling.EXHAUSTED.spell(ReasonCode.QUOTA.with(quota, ReasonCode.TEXT.with(detail)));
+        return ReleasedSpelling.EXHAUSTED.spell(ReasonCode.QUOTA.with(quota, CodedReason.ofText(detail)));
     }
 
     /** The inverse of {@link #reason}; null for any other reason. */

@@ -26,6 +26,11 @@ public final class CodedReason implements Comparable<CodedReason> {
         this.arguments = arguments;
     }
 
+    /** A reason that has only words. */
+    public static CodedReason ofText(String text) {
+        return ReasonCode.TEXT.with(text);
+    }
+
     public ReasonCode code() {
         return code;
     }
@@ -76,7 +81,7 @@ public final class CodedReason implements Comparable<CodedReason> {
         if (code.level() > Math.max(level, ReasonCode.SPELLED_LEVEL)) {
             boolean hasStandIn = !code.nearest().isEmpty()
                     && code.nearest().get(0).parameters().isEmpty();
-            return hasStandIn ? code.nearest().get(0).reason().at(level) : ReasonCode.TEXT.with(text());
+            return hasStandIn ? code.nearest().get(0).reason().at(level) : ofText(text());
         }
         return cause().isEmpty()
                 ? this
@@ -179,7 +184,7 @@ public final class CodedReason implements Comparable<CodedReason> {
         try {
             return ofWords(json.words());
         } catch (IllegalArgumentException unknown) {
-            return ReasonCode.TEXT.with(json.text());
+            return ofText(json.text());
         }
     }
 }

@@ -378,13 +378,14 @@ public final class ReasonCode {
         return List.copyOf(ALL.values());
     }
 
-    /** The constant with this {@link #code()}; empty if this build has none. */
-    public static Optional<ReasonCode> named(String code) {
+    /** Empty if this build has no such code. */
+    static Optional<ReasonCode> named(String code) {
         return Optional.ofNullable(ALL.get(code));
     }
 
+    /** The constant with this {@link #code()}; {@link #TEXT} for a code of a later release. */
     @JsonCreator
-    static ReasonCode fromJson(String code) {
+    public static ReasonCode of(String code) {
         return named(code).orElse(TEXT);
     }
 
