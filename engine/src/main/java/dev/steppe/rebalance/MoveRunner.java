@@ -490,7 +490,7 @@ public final class MoveRunner {
             return party.underWay.isEmpty() && party.progressMs >= 0 && nowMs - party.progressMs >= HOLD_MS;
         }
 
-        /** Gives back the room that was made for a job, once the job runs or has not come in time. */
+        /** Gives back the room that was made for a job, once the job runs, is stopped, or has not come in time. */
         private void releaseKeptRoom() {
             Map<JobKey, Boolean> served = new HashMap<>(); // look-up only
             for (Item item : List.copyOf(moves.keeping)) {
@@ -507,7 +507,7 @@ public final class MoveRunner {
         private boolean isServed(JobKey key, long sinceIndex) {
             JobVersion job = view.job(key);
             if (job == null || job.stopped()) {
-                return job != null && job.indexes().jobModifyIndex() > sinceIndex;
+                return job != null && job.indexes().modifyIndex() > sinceIndex; // A stop need not write a version.
             }
             return view.cursorOfJob(key).hasLive(row -> row.createIndex() > sinceIndex && !isSuccessorOfMove(row))
                     && !view.cursorOfJob(key).hasLive(row -> !row.origin().isOf(job))

@@ -66,10 +66,12 @@ final class RoomRequest {
                     + (unknown == null ? violation : unknown.message()));
         }
         if (current != null) {
-            return current.spec().equals(job)
+            // A stopped job starts again as a new version, with which a batch job repeats its work.
+            return current.spec().equals(job) && !current.stopped()
                     ? current
                     : current.toBuilder()
                             .spec(job)
+                            .stopped(false)
                             .version(current.version() + 1)
                             .build();
         }

@@ -353,4 +353,17 @@ final class RebalanceGoalsTest {
 
         assertEquals(List.of(new Move(new Allocation.Slot(apart.key(), "g", 0), "n0", "n1")), plan.moves());
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void countsAnOverfullNodeOnlyWhileItTakesWork(boolean isLeaving) {
+        Planning planning = Planning.builder(nodes(1))
+                .running(on(job("work", 2, 600).withType(JobType.BATCH), 0, 0))
+                .leaving(isLeaving ? List.of("n0") : List.of())
+                .build();
+
+        assertEquals(
+                !isLeaving,
+                planning.rebalance(RebalanceGoal.even(), 9).summary().contains("overfull nodes"));
+    }
 }

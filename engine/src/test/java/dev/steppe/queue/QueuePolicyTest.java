@@ -5,18 +5,23 @@ import static dev.steppe.queue.QueueWorld.gang;
 import static dev.steppe.queue.QueueWorld.in;
 import static dev.steppe.queue.QueueWorld.limited;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import dev.steppe.claim.QueuePosition;
 import dev.steppe.claim.QueueSettings;
 import dev.steppe.claim.StoredUse;
 import dev.steppe.command.Command;
 import dev.steppe.keyvalue.Namespace;
+import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.keyvalue.KeyValue;
+import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -291,5 +296,50 @@ final class QueuePolicyTest {
         world.settle();
         return PastUse.storedIn(world.view(), QueueSettings.of(world.view()))
                 .of("a", "default", world.view().logTimeMs());
+    }
+
+    /** Namespace a uses 1 of 8 cores, and 1 of 10 seats. */
+    @ParameterizedTest
+    @CsvSource({"closed, 0.125", "down, 0.1667", "removed, 0.1667", "moved to a pool, 0", "fewer seats, 0.5"})
+    void presentUseFollowsAChangeOfTheFleet(String change, double fraction) {
+        remember();
+        world.apply(RegionLimits.put("seat", 10));
+        world.register(1, 2);
+        world.run(in("a", QueueWorld.seated(batch("long", 1, 1), 1)));
+        world.register(QueueWorld.node("second", 2), QueueWorld.node("third", 4));
+        world.settle();
+
+        world.apply(
+                switch (change) {
+                    case "closed" -> new Command.SetEligibility(List.of("second"), NodeRow.Eligibility.INELIGIBLE);
+                    case "down" -> new Command.SetNodeStatus(List.of("second"), NodeStatus.DOWN);
+                    case "removed" -> new Command.PurgeNode("second");
+                    case "fewer seats" -> RegionLimits.put("seat", 2);
+                    default ->
+                        new Command.RegisterNodes(List.of(QueueWorld.node("n0", 2).toBuilder()
+                                .nodePool("other")
+                                .build()));
+                });
+        world.settle();
+        world.pass(HOUR_MS / 6);
+        world.settle();
+
+        StoredUse.OfPool use = StoredUse.of(world.view(), "a").pools().get("default");
+        assertEquals(fraction, use == null ? 0 : (double) use.present() / StoredUse.WHOLE, 0.001);
+    }
+
+    @Test
+    void aDryRunPlacesAJobByItsAgeOnceThatHasWaitedTheSetTime() {
+        smallFirst();
+        world.register(1, 4);
+        Job large = batch("large", 1, 4);
+        world.run(batch("first", 1, 4), large);
+        QueuePosition byAge = QueuePosition.of(world.blocked().get(0), world.view());
+        assertNotEquals(byAge, QueueReport.positionOf(large, world.view(), world.claims()));
+
+        world.pass(2 * HOUR_MS);
+        world.run(batch("tick", 1, 4));
+
+        assertEquals(byAge, QueueReport.positionOf(large, world.view(), world.claims()));
     }
 }

@@ -10,6 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.steppe.claim.QueueSettings;
 import dev.steppe.command.Command;
 import dev.steppe.keyvalue.Quota;
+import dev.steppe.keyvalue.RegionLimits;
+import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -18,6 +20,7 @@ import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.Node;
+import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.quota.QuotaLimit;
 import java.util.List;
@@ -187,6 +190,59 @@ final class QueueTurnsTest {
         world.run(in("a", batch("older", 1, 2)), in("b", batch("younger", 1, 2)));
         world.finish("first");
         assertEquals(Set.of("memory", "cores", "younger"), world.running());
+    }
+
+    @Test
+    void aClosedNodeStillCountsInAShare() {
+        weigh("b", 1);
+        world.register(Node.of("closed", "dc1", new Resources(100, 1_000_000, 100_000)));
+        world.apply(new Command.SetEligibility(List.of("closed"), NodeRow.Eligibility.INELIGIBLE));
+        world.register(Node.of("n", "dc1", new Resources(8_000, 8_000, 100_000)));
+        Job memory = Job.batch("memory", TaskGroup.of("g", 1, Task.of("t", "exec", 1_000, 7_000)));
+        world.run(in("a", memory), in("b", batch("cores", 1, 5)), batch("first", 1, 2));
+        world.run(in("b", batch("older", 1, 2)), in("a", batch("younger", 1, 2)));
+        world.finish("first");
+        assertEquals(Set.of("memory", "cores", "younger"), world.running());
+    }
+
+    @Test
+    void aShareGrowsWhenItsLimitIsLoweredWhileJobsWait() {
+        weigh("b", 1);
+        world.apply(RegionLimits.put("seat", 100));
+        world.register(node("n", 7));
+        world.run(
+                in("a", QueueWorld.seated(batch("seated", 1, 1), 1)),
+                in("b", batch("cores", 1, 2)),
+                batch("first", 2, 2));
+        world.run(in("a", batch("one", 1, 2)), in("a", batch("older", 1, 2)), in("b", batch("younger", 1, 2)));
+        world.finish("first");
+        world.apply(RegionLimits.put("seat", 1));
+
+        world.finishAll(new JobKey("a", "one"));
+
+        assertEquals(Set.of("seated", "cores", "first", "younger"), world.running());
+    }
+
+    @Test
+    void aJobWhoseFirstGroupIsPlacedCompetesForTheNodesOfTheNext() {
+        world.reserve(ReservationConfig.BY_PRIORITY);
+        world.register(4, 8);
+        world.run(batch("run", 4, 8).withPriority(10));
+        world.register(node("x", 4));
+        world.run(batch("filler", 4, 1).withPriority(10));
+        TaskGroup onX = batch("mixed", 1, 3)
+                .groups()
+                .get(0)
+                .withName("x")
+                .withConstraints(List.of(new Constraint("${node.unique.id}", "=", "x")));
+        world.run(Job.batch("mixed", batch("mixed", 1, 1).groups().get(0), onX).withPriority(60));
+        world.finish("filler");
+        assertEquals(1, world.live("mixed").size());
+
+        IntStream.range(0, 4).forEach(i -> world.run(batch("ahead" + i, 1, 8).withPriority(70)));
+        world.run(batch("minor", 1, 1).withPriority(10));
+
+        assertEquals("mixed", world.reservations().get("x"));
     }
 
     @Test

@@ -46,7 +46,7 @@ final class ExpectedStartTest {
     private static final Task SMALL = ManualEngine.task();
 
     @AutoClose
-    private final ManualEngine manual = new ManualEngine();
+    private final ManualEngine manual = new ManualEngine().withPast();
 
     private final Engine engine = manual.engine;
     private final Instant begin = manual.now();
@@ -78,6 +78,28 @@ final class ExpectedStartTest {
         submit(job("later", 1, WHOLE_NODE, 500));
 
         assertEquals(Map.of("gang", 250L, "long", 60L, "short", 180L, "later", 310L), comeTrue());
+    }
+
+    @Test
+    void countsTheTimeThatAGangHasWaitedAlready() {
+        manual.must(engine.setReservation(ReservationConfig.after(Duration.ofMinutes(55))));
+        gangBeforeALongAndAShortJob();
+
+        manual.pass(Duration.ofMinutes(30).toMillis());
+
+        assertEquals(Map.of("gang", 180L, "long", 240L, "short", 60L), expectedMinutes());
+    }
+
+    @Test
+    void reportsSinceWhenAJobWaitsAlsoAfterANewVersion() {
+        nodes(1);
+        submit(job("a", 1, WHOLE_NODE, 60), job("next", 1, WHOLE_NODE, 10));
+        manual.pass(Duration.ofMinutes(30).toMillis());
+
+        manual.submit(job("next", 1, WHOLE_NODE, 20));
+
+        assertEquals(
+                0, minutesAt(Instant.ofEpochMilli(engine.queue().jobs().get(0).sinceMs())));
     }
 
     private void gangBeforeALongAndAShortJob() {

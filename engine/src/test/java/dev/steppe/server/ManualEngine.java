@@ -23,6 +23,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.JobState;
 import dev.steppe.model.placement.Progress;
+import dev.steppe.planner.Past;
 import dev.steppe.raft.api.RaftConfig;
 import dev.steppe.rank.Scorer;
 import dev.steppe.rank.Wish;
@@ -65,6 +66,20 @@ final class ManualEngine implements AutoCloseable {
             }
         }));
         return slow[0];
+    }
+
+    /** Plays as much of the {@link Past} as an embedder's calls give at any level. */
+    ManualEngine withPast() {
+        pass(Past.AGE_MS);
+        register(Past.RETIRED);
+        submit(batch("former-batch", 2, task()), service("former-service", 1, task()));
+        start("former-service");
+        pass(Past.RUN_MS);
+        complete("former-batch");
+        must(engine.stop(JobKey.of("former-service")));
+        report(engine.view().stoppingOn(Past.RETIRED.id()), AllocationReport::complete);
+        must(engine.down(Past.RETIRED.id()));
+        return this;
     }
 
     private void open() {

@@ -249,4 +249,16 @@ final class MoveBudgetTest extends MoveScene {
         }
         assertFalse(states().contains("skipped"));
     }
+
+    @Test
+    void haltsAfterFailuresInARowAlthoughAnEarlierMoveHasSucceeded() {
+        moveSinglesTo(9, "d");
+        manual.report(manual.live("s0").subList(1, 2), AllocationReport::running);
+
+        for (int i = 1; i <= 3; i++) {
+            manual.report(manual.live("s" + i).subList(1, 2), id -> AllocationReport.failed(id, "no"));
+        }
+
+        assertEquals("done failed failed failed moving moving skipped skipped skipped", states());
+    }
 }

@@ -11,6 +11,8 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.Task;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.policy.Update;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Move;
@@ -177,6 +179,69 @@ final class MoveRoomTest extends MoveScene {
         }
         assertEquals(List.of("a"), manual.nodesOf("db"));
         assertEquals(List.of("a"), manual.nodesOf("rival"));
+    }
+
+    @Test
+    void keepsTheRoomForAJobThatRanBeforeTheRequestUntilItIsStopped() {
+        adopt(service("db", 1, sized(100)), "d");
+        makeRoomFor("db");
+        idle(Duration.ofMinutes(1));
+        assertEquals(List.of(), manual.nodesOf("rival"));
+
+        manual.must(engine().stop(JobKey.of("db")));
+        idle(Duration.ofSeconds(10));
+
+        assertEquals(List.of("a"), manual.nodesOf("rival"));
+    }
+
+    @Test
+    void keepsTheRoomForAJobThatWasStoppedBeforeTheRequest() {
+        adopt(service("db", 1, sized(100)), "d");
+        manual.must(engine().stop(JobKey.of("db")));
+
+        makeRoomFor("db");
+        idle(Duration.ofMinutes(1));
+
+        assertEquals(List.of(), manual.nodesOf("rival"));
+    }
+
+    @Test
+    void keepsTheRoomUntilAnUpdateHasReplacedEveryAllocation() {
+        Job db = Job.of("db", TaskGroup.of("g", 2, sized(100)).withUpdate(Update.DEFAULT));
+        adopt(db, "d", "d");
+        makeRoomFor("db");
+
+        manual.submit(db.withGroups(List.of(db.groups().get(0).withTasks(List.of(sized(200))))));
+        idle(Duration.ofMinutes(1));
+
+        assertEquals(List.of(), manual.nodesOf("rival"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void takesReservedRoomOnlyIfTheJobCanHaveTheSourceInstead(boolean isSourceClosed) {
+        adopt(batch("nightly", 1, sized(2_000)), "d");
+        adopt(service("web", 3, sized(1_000)), "a", "b", "c");
+        manual.submit(batch("large", 1, sized(8_000)).withPriority(80));
+        if (isSourceClosed) {
+            manual.must(engine().setEligibility("a", NodeRow.Eligibility.INELIGIBLE));
+        }
+        idle(Duration.ofMinutes(1));
+
+        rebalance(move("web", 0, "d"));
+
+        assertEquals(isSourceClosed ? "waiting" : "moving", states());
+    }
+
+    @Test
+    void skipsTheNextOfAChainAsSoonAsItsTargetIsClosed() {
+        adopt(service("first", 1, sized(6_000)), "b");
+        adopt(service("second", 1, sized(6_000)), "a");
+        rebalance(move("first", 0, "c"), move("second", 0, "b"));
+
+        manual.must(engine().setEligibility("b", NodeRow.Eligibility.INELIGIBLE));
+
+        assertEquals("moving skipped", states());
     }
 
     @Test

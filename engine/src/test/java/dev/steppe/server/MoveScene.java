@@ -36,26 +36,13 @@ abstract class MoveScene {
     @BeforeEach
     void register() {
         if (engine().view().nodes().isEmpty()) {
-            playPast();
+            manual.withPast();
+            for (String nodeId : List.of("a", "b", "c", "d")) {
+                manual.register(node(nodeId));
+                manual.must(engine().down(nodeId));
+            }
         }
         manual.register(node("a"), node("b"), node("c"), node("d"));
-    }
-
-    /** As much of the {@link Past} as an embedder's calls at any level give. */
-    private void playPast() {
-        manual.pass(Past.AGE_MS);
-        manual.register(Past.RETIRED);
-        manual.submit(ManualEngine.batch("former-batch", 2, task()), service("former-service", 1, task()));
-        manual.start("former-service");
-        manual.pass(Past.RUN_MS);
-        manual.complete("former-batch");
-        manual.must(engine().stop(JobKey.of("former-service")));
-        manual.report(engine().view().stoppingOn(Past.RETIRED.id()), AllocationReport::complete);
-        manual.must(engine().down(Past.RETIRED.id()));
-        for (String nodeId : List.of("a", "b", "c", "d")) {
-            manual.register(node(nodeId));
-            manual.must(engine().down(nodeId));
-        }
     }
 
     @AfterEach

@@ -71,7 +71,10 @@ final class MoveSuccessorTest extends MoveScene {
     void countsTheHealthyDeadlineFromThePlacementOfTheSuccessor() {
         pair();
 
-        idle(Duration.ofSeconds(290));
+        idle(Duration.ofSeconds(200));
+        manual.report(
+                on("d"), id -> new AllocationReport(id, Allocation.ClientStatus.RUNNING, Allocation.Health.UNKNOWN));
+        idle(Duration.ofSeconds(90));
         assertEquals("moving", states());
         idle(Duration.ofSeconds(15));
         assertEquals("failed", states());

@@ -3,6 +3,7 @@ package dev.steppe.search.fleet;
 import dev.steppe.capacity.Occupancy;
 import dev.steppe.feasible.ConditionParser;
 import dev.steppe.feasible.Confinement;
+import dev.steppe.feasible.FeasibilityMemo.Requirements;
 import dev.steppe.feasible.NodeTarget;
 import dev.steppe.feasible.PlacementConstraints;
 import dev.steppe.model.condition.Constraint;
@@ -34,7 +35,8 @@ final class NodeEligibility implements Problem.Eligibility {
     private final StateView view;
     private final PlacementTrial trial;
     private final GroupRequestCache requests;
-    private final Map<Object, Integer> kinds = new HashMap<>(); // look-up only
+    /** Requirements hold all constraints, also each {@code distinct_property}. Look-up only. */
+    private final Map<Requirements, Integer> kinds = new HashMap<>();
     /** By cohort, the kind of its members plus 1; 0 = unknown. */
     private final int[] kindsOfCohorts;
 
@@ -60,8 +62,7 @@ final class NodeEligibility implements Problem.Eligibility {
             boolean isPlain = requestOf(cohort).isEverywhere()
                     && !Topology.of(cohort.job()).isRequired();
             kindsOfCohorts[cohort.number] = isPlain
-                    ? kinds.computeIfAbsent(
-                            List.of(trial.requirementsOf(cohort.work()), propertiesOf(cohort)), unused -> add(entry))
+                    ? kinds.computeIfAbsent(trial.requirementsOf(cohort.work()), unused -> add(entry))
                     : add(entry);
         }
         return kindsOfCohorts[cohort.number];

@@ -54,6 +54,18 @@ final class PeriodicDispatcherTest {
     }
 
     @Test
+    void aNewLeaderMakesUpForNoTimeBeforeTheLastChangeOfTheJob() {
+        dispatcher.start(world.view());
+        submit(true, false, 0);
+        assertEquals(List.of(MINUTE_MS), launches(MINUTE_MS));
+        submit(true, true, DAY_MS);
+
+        dispatcher.start(world.view());
+
+        assertEquals(List.of(), launches(DAY_MS + 1));
+    }
+
+    @Test
     void namesTheFirstOfTheLaunchesThatItSkips() {
         dispatcher.start(world.view());
         submit(true, false, 0);

@@ -15,6 +15,7 @@ import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.History.Transition;
+import dev.steppe.planner.Past;
 import dev.steppe.state.StateSamples;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -91,6 +92,24 @@ final class DrainProgressTest {
         assertEquals(List.of(), start(DrainSpec.atOnce()));
         assertEquals(300_000, drainer.nextDeadlineMs());
         assertEquals(List.of(FINISH), at(300_000));
+    }
+
+    @Test
+    void countsTheFiveMinutesFromTheStopAndNotFromThePlacement() {
+        History old = History.NONE.toBuilder()
+                .createTimeMs(1)
+                .modifyTimeMs(Past.RUN_MS)
+                .build();
+        rows.put(
+                1,
+                web,
+                "n1",
+                row -> row.status(NodeRows.stopped(ClientStatus.RUNNING)).history(old));
+        start(DrainSpec.atOnce());
+
+        rows.drain("n1", DrainSpec.atOnce());
+        assertEquals(List.of(), publish(Past.RUN_MS + 299_999));
+        assertEquals(List.of(FINISH), at(Past.RUN_MS + 301_000));
     }
 
     @ParameterizedTest
