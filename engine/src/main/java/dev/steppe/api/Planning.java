@@ -16,8 +16,10 @@ import dev.steppe.model.placement.PlannedWork;
 import dev.steppe.model.placement.RebalanceGoal;
 import dev.steppe.offline.BatchPlanner;
 import dev.steppe.offline.OfflineRegion;
+import dev.steppe.offline.PlanningSize;
 import dev.steppe.rank.Scorer;
 import dev.steppe.rebalance.Rebalancer;
+import dev.steppe.runtime.HeapRoom;
 import dev.steppe.search.fleet.FleetSearch.Defaults;
 import dev.steppe.search.fleet.OwnTerms;
 import dev.steppe.search.fleet.OwnTerms.Term;
@@ -33,6 +35,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The engine's planner as a function, for programs that keep their own records ({@code engine/docs/embed/planning.md}).
@@ -42,7 +46,8 @@ import java.util.function.Function;
  * <pre>{@code PlannedWork work = Planning.of(nodes, running).place(jobs);}</pre>
  *
  * <p>Input that an engine would refuse, and a term that throws or returns no number, cause an
- * {@link IllegalArgumentException} with the reason.
+ * {@link IllegalArgumentException} with the reason. So does a call that does not fit the heap; the message names the
+ * heap to give.
  */
 public final class Planning {
     /** About a second of search for hundreds of allocations, and less for few. */
@@ -65,15 +70,46 @@ public final class Planning {
         PluginChecks checks = new PluginChecks(from.checks);
         OwnTerms own = new OwnTerms(
                 from.loadCosts, from.placementCosts, from.arrangementCosts, from.rules, List.copyOf(from.transients));
-        planner = new BatchPlanner(List.copyOf(from.scorers), checks, own, new Defaults(from.seed, from.effort));
+        planner = new BatchPlanner(
+                List.copyOf(from.scorers), checks, own, new Defaults(from.seed, from.effort), HeapRoom::require);
         Defaults ofMoves = new Defaults(from.seed, from.effort == 0 ? DEFAULT_EFFORT : from.effort);
         rebalancer = new Rebalancer(checks, planner.scorers(), own, ofMoves);
     }
 
     private OfflineRegion newRegion(boolean mayOverfill) {
+        HeapRoom.require(PlanningSize.leastOfRegion(nodes.size(), running.size()));
         OfflineRegion region = new OfflineRegion(nodes, leaving, algorithm, limits);
         region.adopt(running, mayOverfill);
         return region;
+    }
+
+    private PlannedWork placeWithinHeap(List<Job> jobs, @Nullable RebalanceGoal goal) {
+        return withinHeap(jobs, () -> planner.place(newRegion(/* mayOverfill= */ false), jobs, goal));
+    }
+
+    /** {@code search} gets a region with the running work, all of which is its items. */
+    private <T> T searchWithinHeap(RebalanceGoal goal, Function<OfflineRegion, T> search) {
+        return withinHeap(Required.value("goal", goal).job().stream().toList(), () -> {
+            long liveCount =
+                    running.stream().filter(each -> !each.hasSucceeded()).count();
+            HeapRoom.require(PlanningSize.leastOfSearch(liveCount, 0)
+                    + PlanningSize.leastOfRegion(nodes.size(), running.size()));
+            return search.apply(newRegion(/* mayOverfill= */ true));
+        });
+    }
+
+    /** All that a call builds belongs to its thread, and so is garbage once the call has thrown. */
+    private <T> T withinHeap(List<Job> jobs, Supplier<T> call) {
+        try {
+            return call.get();
+        } catch (RuntimeException | Error fault) {
+            if (!HeapRoom.isLacking(fault)) {
+                throw fault;
+            }
+            PlanningSize size = PlanningSize.of(nodes, running, jobs);
+            throw new IllegalArgumentException("planning up to " + size.allocationCount() + " allocations on "
+                    + size.nodeCount() + " nodes " + HeapRoom.advice(size.ampleBytes()) + ", or plan less at once");
+        }
     }
 
     /** These nodes and the work that runs on them, with the defaults of the {@link Builder}. */
@@ -91,7 +127,7 @@ public final class Planning {
      * the order, and then searches for an arrangement that places more, or needs fewer nodes.
      */
     public PlannedWork place(List<Job> jobs) {
-        return planner.place(newRegion(/* mayOverfill= */ false), Required.list("jobs", jobs), null);
+        return placeWithinHeap(Required.list("jobs", jobs), null);
     }
 
     /**
@@ -106,12 +142,12 @@ public final class Planning {
             throw new IllegalArgumentException(
                     "placing moves nothing, so its goal has no room, repair, pool or namespace; leave that out");
         }
-        return planner.place(newRegion(/* mayOverfill= */ false), Required.list("jobs", jobs), goal);
+        return placeWithinHeap(Required.list("jobs", jobs), goal);
     }
 
     /** At most {@code movesMax} moves of running services towards the goal, to be made one after another. */
     public MovePlan rebalance(RebalanceGoal goal, int movesMax) {
-        return rebalancer.plan(newRegion(/* mayOverfill= */ true).view(), Required.value("goal", goal), movesMax);
+        return searchWithinHeap(goal, region -> rebalancer.plan(region.view(), goal, movesMax));
     }
 
     /**
@@ -119,7 +155,7 @@ public final class Planning {
      * valid, so it may be better: two full nodes can swap.
      */
     public List<Move> rearrange(RebalanceGoal goal, int movesMax) {
-        return rebalancer.arrange(newRegion(/* mayOverfill= */ true).view(), Required.value("goal", goal), movesMax);
+        return searchWithinHeap(goal, region -> rebalancer.arrange(region.view(), goal, movesMax));
     }
 
     /** Builds a planning. Used by one thread. */

@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -38,8 +39,11 @@ import org.jspecify.annotations.Nullable;
  * Places many jobs at once; see {@code engine/docs/embed/planning.md}. The planner places them one by one, the most
  * important and the largest first. A {@link FleetSearch} then improves on that, and the planner completes its result.
  * Immutable, any thread.
+ *
+ * @param heap gets the least number of bytes that the next stage needs, and throws if they cannot fit
  */
-public record BatchPlanner(List<Scorer> scorers, PluginChecks checks, OwnTerms own, FleetSearch.Defaults defaults) {
+public record BatchPlanner(
+        List<Scorer> scorers, PluginChecks checks, OwnTerms own, FleetSearch.Defaults defaults, LongConsumer heap) {
     private static final PlannerConfig WHOLE =
             new PlannerConfig(Shard.WHOLE, Integer.MAX_VALUE, PlannerConfig.DEFAULT.conditionSetsMax());
 
@@ -73,7 +77,7 @@ public record BatchPlanner(List<Scorer> scorers, PluginChecks checks, OwnTerms o
                                 ? RebalanceGoal.compact()
                                 : RebalanceGoal.builder().build())
                 .terms();
-        List<Wanted> wanted = Repacking.prepare(other, first, ordered);
+        List<Wanted> wanted = Repacking.prepare(other, first, ordered, heap);
         Mode mode = goal == null ? Mode.PACKING : Mode.PLACEMENT;
         FleetSearch.Request request =
                 new FleetSearch.Request(other.view(), mode, terms, wanted, checks, List.of(), own, node -> false);
@@ -138,6 +142,7 @@ public record BatchPlanner(List<Scorer> scorers, PluginChecks checks, OwnTerms o
             if (!ofJob.isEmpty()) {
                 failures.put(job.key(), ofJob);
             }
+            heap.accept(0);
         }
         return resultOf(region, jobs, before, failures);
     }

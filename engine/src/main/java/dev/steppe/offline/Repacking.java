@@ -19,6 +19,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.LongConsumer;
+import java.util.stream.IntStream;
 
 /**
  * Hands the planner's placements to a search, and stores its result. Jobs on every node and gangs with a topology stay
@@ -28,9 +30,15 @@ final class Repacking {
     private Repacking() {}
 
     /**
-     * Stores the work that stays, and returns the rest. {@code region} has the jobs, and nothing of {@code planned}.
+     * Stores the work that stays, and returns the rest. {@code region} has the jobs, and nothing of {@code planned}. Of
+     * each group, no more allocations are wanted than the fleet could take.
      */
-    static List<Wanted> prepare(OfflineRegion region, PlannedWork planned, List<Job> jobs) {
+    static List<Wanted> prepare(OfflineRegion region, PlannedWork planned, List<Job> jobs, LongConsumer heap) {
+        heap.accept(PlanningSize.leastOfSearch(
+                planned.assignments().stream()
+                        .filter(each -> !staysPut(each.job()))
+                        .count(),
+                0));
         Map<Allocation.Slot, String> nodeIds = new HashMap<>(); // look-up only
         for (Assignment each : planned.assignments()) {
             if (staysPut(each.job())) {
@@ -42,10 +50,18 @@ final class Repacking {
             }
         }
         region.commit();
+        StateView view = region.view();
+        FleetCapacity capacity = FleetCapacity.of(IntStream.range(0, view.nodeCount())
+                .mapToObj(node -> view.nodeAt(node).node())
+                .toList());
+        long liveCount = IntStream.range(0, view.nodeCount())
+                .mapToLong(view::liveCountOn)
+                .sum();
         List<Wanted> wanted = new ArrayList<>();
         for (Job job : jobs.stream().filter(job -> !staysPut(job)).toList()) {
-            JobVersion version = Objects.requireNonNull(region.view().job(job.key()));
-            job.groups().forEach(group -> addGroup(new Work(version, group, 0), region.view(), nodeIds, wanted));
+            JobVersion version = Objects.requireNonNull(view.job(job.key()));
+            job.groups().forEach(group -> addGroup(new Work(version, group, 0), view, capacity, nodeIds, wanted));
+            heap.accept(PlanningSize.leastOfSearch(liveCount + wanted.size(), nodeIds.size()));
         }
         return wanted;
     }
@@ -55,7 +71,11 @@ final class Repacking {
     }
 
     private static void addGroup(
-            Work sample, StateView view, Map<Allocation.Slot, String> nodeIds, List<Wanted> wanted) {
+            Work sample,
+            StateView view,
+            FleetCapacity capacity,
+            Map<Allocation.Slot, String> nodeIds,
+            List<Wanted> wanted) {
         Job job = sample.version().spec();
         TaskGroup group = sample.group();
         BitSet taken = new BitSet(); // by work that runs or has succeeded
@@ -67,13 +87,18 @@ final class Repacking {
         // The search does not count limits.
         boolean mayGrow = (job.allAtOnce() ? job.groups() : List.of(group))
                 .stream().allMatch(each -> each.limits().isEmpty());
+        // A gang is wanted whole or not at all. Its members that have succeeded take no room.
+        int doneMax = view.allocationCountOf(job.key());
+        boolean mayBeWhole = !job.allAtOnce()
+                || job.groups().stream().allMatch(each -> each.count() - doneMax <= capacity.countMax(each));
+        int end = wanted.size() + (!mayBeWhole ? 0 : job.allAtOnce() ? group.count() : capacity.countMax(group));
         for (int ordinal = taken.nextClearBit(0); ordinal < group.count(); ordinal = taken.nextClearBit(ordinal + 1)) {
             Work work = new Work(sample.version(), group, ordinal);
             String nodeId = nodeIds.get(work.slot());
             if (nodeId != null) {
                 wanted.add(new Wanted(
                         work, Objects.requireNonNull(view.node(nodeId)).ordinal(), null));
-            } else if (mayGrow) {
+            } else if (mayGrow && wanted.size() < end) {
                 wanted.add(new Wanted(work, PlacementTrial.NO_NODE, null));
             }
         }

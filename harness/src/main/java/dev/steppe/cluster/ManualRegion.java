@@ -4,11 +4,13 @@ import dev.steppe.api.AllocationReport;
 import dev.steppe.api.Engine;
 import dev.steppe.api.EngineAnswer;
 import dev.steppe.api.EngineConfig;
+import dev.steppe.api.EngineFault;
 import dev.steppe.api.EngineThreads;
 import dev.steppe.api.EngineView;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.retention.Retention;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
@@ -21,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An embedded engine in memory, on a clock that the caller moves, with workers that take no time. They start each
@@ -46,6 +49,7 @@ public final class ManualRegion implements AutoCloseable {
     private final List<CompletableFuture<EngineAnswer>> openReports = new ArrayList<>();
     private long nowMs;
     private long engineCpuNs;
+    private @Nullable EngineFault fault;
 
     /** Learns what the workers do. Must not call the region. */
     public interface Listener {
@@ -56,6 +60,15 @@ public final class ManualRegion implements AutoCloseable {
         void onEnd(Allocation allocation);
     }
 
+    /** The state has used up its budget, which is a part of the heap. */
+    public static final class StateFull extends OperatingFault {
+        private static final long serialVersionUID = 1;
+
+        private StateFull(String message) {
+            super(message);
+        }
+    }
+
     /** Opens a region without nodes, which has the settings of a new region. */
     public ManualRegion(Retention retention, Listener listener) throws OperatingFault {
         this.listener = listener;
@@ -63,6 +76,7 @@ public final class ManualRegion implements AutoCloseable {
                 .inMemory()
                 .threads(EngineThreads.INVOKED)
                 .retention(retention)
+                .onFault(met -> fault = met)
                 .clock(() -> Instant.ofEpochMilli(EPOCH_MS + nowMs))
                 .build());
         Consumer<Allocation> note = allocation -> changed.put(allocation.id(), allocation);
@@ -125,7 +139,9 @@ public final class ManualRegion implements AutoCloseable {
 
     /** Fails with the reason of any other answer than an acceptance. */
     public static void requireAccepted(EngineAnswer answer) throws OperatingFault {
-        if (!(answer instanceof EngineAnswer.Accepted)) {
+        if (answer instanceof EngineAnswer.Refused refused && refused.code() == RefusalCode.STATE_FULL) {
+            throw new StateFull("the engine has not accepted a request: " + refused.sentence());
+        } else if (!(answer instanceof EngineAnswer.Accepted)) {
             throw new OperatingFault("the engine has not accepted a request: "
                     + (answer instanceof EngineAnswer.Refused refused ? refused.sentence() : answer));
         }
@@ -180,17 +196,20 @@ public final class ManualRegion implements AutoCloseable {
         return wasRunning;
     }
 
-    private void report(Allocation allocation, AllocationReport report) {
+    private void report(Allocation allocation, AllocationReport report) throws OperatingFault {
         openReports.add(engine.report(allocation.nodeId(), List.of(report)));
         if (openReports.size() % OPEN_REPORTS_MAX == 0) {
             work();
         }
     }
 
-    private void work() {
+    private void work() throws OperatingFault {
         long startNs = THREADS.getCurrentThreadCpuTime();
         engine.runUntilIdle();
         engineCpuNs += THREADS.getCurrentThreadCpuTime() - startNs;
+        if (fault != null) {
+            throw new OperatingFault(fault.sentence(), fault.cause());
+        }
     }
 
     @Override

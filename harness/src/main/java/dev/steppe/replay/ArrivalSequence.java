@@ -12,7 +12,8 @@ import java.util.List;
 final class ArrivalSequence implements AutoCloseable {
     private final List<ArrivalReader> readers;
     private int current;
-    private boolean isFirst = true;
+    private long count;
+    private boolean isOver;
 
     private ArrivalSequence(List<ArrivalReader> readers) {
         this.readers = readers;
@@ -40,8 +41,21 @@ final class ArrivalSequence implements AutoCloseable {
 
     /** Advances to the next arrival; false if there is none. */
     boolean next() throws IOException, OperatingFault {
-        if (isFirst || readers.get(current).next()) {
-            isFirst = false;
+        isOver = isOver || !advance();
+        count += isOver ? 0 : 1;
+        return !isOver;
+    }
+
+    /** Reads on until an arrival is at {@code endS} or later; returns how many there were since the first. */
+    long countUntil(long endS) throws IOException, OperatingFault {
+        while (next() && timeS() < endS) {
+            // Only the count is of interest.
+        }
+        return isOver ? count : count - 1;
+    }
+
+    private boolean advance() throws IOException, OperatingFault {
+        if (count == 0 || readers.get(current).next()) {
             return true;
         }
         if (current + 1 == readers.size()) {

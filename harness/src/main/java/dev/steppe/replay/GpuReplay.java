@@ -7,6 +7,7 @@ import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.raft.api.RaftStatus.Durability;
 import dev.steppe.runtime.HaltSwitch;
+import dev.steppe.runtime.HeapRoom;
 import dev.steppe.server.SteppedRegion;
 import dev.steppe.state.StateView;
 import java.nio.file.Path;
@@ -19,6 +20,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Submits pods to a region one after the other, each as a job of its own. Stateless. */
 public final class GpuReplay {
+    /** The heap of a pod's job, before and after its submission. */
+    static final long POD_LEAST_BYTES = 500;
+
+    private static final long POD_AMPLE_BYTES = 5_000;
+    private static final long GPUS_AMPLE_BYTES = 4_000;
+
     /** Each pod must see the placements of earlier ones; a planner knows its own without waiting for their commits. */
     private static final int JOBS_PER_PLANNER = 32;
 
@@ -43,6 +50,26 @@ public final class GpuReplay {
 
     /** Submits {@code arrivals} to a new region with the nodes of {@code trace}. */
     public static ReplayReport run(GpuTrace trace, List<GpuTrace.Pod> arrivals, Setup setup) throws OperatingFault {
+        try {
+            HeapRoom.require(ReplayHeap.NODE_LEAST_BYTES * trace.machines().size() + POD_LEAST_BYTES * arrivals.size());
+            return play(trace, arrivals, setup);
+        } catch (RuntimeException | Error fault) {
+            if (!HeapRoom.isLacking(fault)) {
+                throw fault;
+            }
+            throw tooLarge(arrivals.size(), trace.machines().size());
+        }
+    }
+
+    static OperatingFault tooLarge(long podCount, long nodeCount) {
+        return ReplayHeap.refusal(podCount + " pods", nodeCount, ampleBytes(podCount, nodeCount), "lower --arrived");
+    }
+
+    static long ampleBytes(long podCount, long nodeCount) {
+        return POD_AMPLE_BYTES * podCount + GPUS_AMPLE_BYTES * nodeCount;
+    }
+
+    private static ReplayReport play(GpuTrace trace, List<GpuTrace.Pod> arrivals, Setup setup) throws OperatingFault {
         // Created in advance, so that converting the trace is not measured.
         List<Job> jobs = new ArrayList<>();
         Map<String, GpuTrace.Pod> podOfJob = new HashMap<>(); // looked up, never iterated
@@ -81,8 +108,13 @@ public final class GpuReplay {
     }
 
     private static ReplayScheduler open(Setup setup) throws OperatingFault {
+        HaltSwitch halt = (exitCode, message, cause) -> {
+            if (!HeapRoom.isLacking(cause)) {
+                setup.halt().halt(exitCode, message, cause);
+            }
+        };
         SteppedRegion.Builder builder =
-                SteppedRegion.builder().racingPlanners(setup.planners()).haltSwitch(setup.halt());
+                SteppedRegion.builder().racingPlanners(setup.planners()).haltSwitch(halt);
         Path directory = setup.directory();
         ReplayScheduler scheduler = new ReplayScheduler(directory == null ? builder : builder.directory(directory));
         scheduler.write(List.of(new Command.SetSchedulerConfig(

@@ -1,10 +1,13 @@
 package dev.steppe.replay;
 
 import dev.steppe.base.OperatingFault;
+import dev.steppe.runtime.HeapRoom;
 import dev.steppe.text.table.Column;
+import dev.steppe.text.table.LineReader;
 import dev.steppe.text.table.TableOptions;
 import dev.steppe.text.table.TableReader;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -16,6 +19,9 @@ public record GpuTrace(List<Machine> machines, List<Pod> pods) {
     static final int WHOLE = 1_000;
 
     private static final int GPUS_MAX = 64; // of one node or pod
+    private static final long ROW_AMPLE_BYTES = 300;
+    /** About so many pods of the published tables arrive for a node of eight GPUs. */
+    private static final long PODS_PER_NODE = 15;
 
     private static final Column SN = Column.text("sn");
     private static final Column CPU = Column.number("cpu_milli");
@@ -68,6 +74,32 @@ public record GpuTrace(List<Machine> machines, List<Pod> pods) {
     /** As above, with options for reading the tables. */
     public static GpuTrace read(Path machineTable, Path podTable, TableOptions options)
             throws OperatingFault, IOException {
+        try {
+            return readTables(machineTable, podTable, options);
+        } catch (HeapRoom.Lacking | OutOfMemoryError lack) {
+            long nodeCount = lineCountOf(machineTable);
+            long podCount = lineCountOf(podTable);
+            long bytes = ROW_AMPLE_BYTES * podCount + GpuReplay.ampleBytes(PODS_PER_NODE * nodeCount, nodeCount);
+            throw ReplayHeap.refusal("a table of " + podCount + " pods", nodeCount, bytes, "name smaller tables");
+        }
+    }
+
+    /** Without the line of the columns' names; 0 for a pipe, which cannot be read again. */
+    private static long lineCountOf(Path table) throws OperatingFault, IOException {
+        if (!Files.isRegularFile(table)) {
+            return 0;
+        }
+        long count = 0;
+        try (LineReader lines = LineReader.open(table)) {
+            while (lines.next() != null) {
+                count++;
+            }
+        }
+        return Math.max(0, count - 1);
+    }
+
+    private static GpuTrace readTables(Path machineTable, Path podTable, TableOptions options)
+            throws OperatingFault, IOException {
         Set<String> names = new HashSet<>(); // looked up, never iterated
         List<Machine> machines = TableReader.all(
                 machineTable, List.of(SN, CPU, MEMORY, GPUS, MODEL), options, row -> machine(row, names));
@@ -90,6 +122,7 @@ public record GpuTrace(List<Machine> machines, List<Pod> pods) {
     }
 
     private static Machine machine(TableReader row, Set<String> names) throws OperatingFault {
+        HeapRoom.require(0);
         Machine machine = new Machine(
                 row.text(SN),
                 (int) row.whole(CPU, 1, Integer.MAX_VALUE),
@@ -103,6 +136,7 @@ public record GpuTrace(List<Machine> machines, List<Pod> pods) {
     }
 
     private static Pod pod(TableReader row) throws OperatingFault {
+        HeapRoom.require(0);
         int gpuCount = (int) row.whole(NUM_GPU, 0, GPUS_MAX);
         String models = row.text(GPU_SPEC);
         return new Pod(

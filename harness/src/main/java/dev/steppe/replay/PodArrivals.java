@@ -1,5 +1,7 @@
 package dev.steppe.replay;
 
+import dev.steppe.base.OperatingFault;
+import dev.steppe.runtime.HeapRoom;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -15,13 +17,26 @@ public final class PodArrivals {
     private PodArrivals() {}
 
     /** The pods of {@code trace} in the order given by {@code seed}, up to {@code arrivedPct} of all GPUs. */
-    public static List<GpuTrace.Pod> of(GpuTrace trace, int arrivedPct, long seed) {
+    public static List<GpuTrace.Pod> of(GpuTrace trace, int arrivedPct, long seed) throws OperatingFault {
+        long wantedMilli = trace.totalMilli() * arrivedPct / 100;
+        try {
+            return draw(trace, wantedMilli, seed);
+        } catch (HeapRoom.Lacking | OutOfMemoryError lack) {
+            double meanMilli = trace.pods().stream()
+                    .mapToLong(GpuTrace.Pod::wantedMilli)
+                    .average()
+                    .orElseThrow();
+            throw GpuReplay.tooLarge(
+                    (long) (wantedMilli / meanMilli), trace.machines().size());
+        }
+    }
+
+    private static List<GpuTrace.Pod> draw(GpuTrace trace, long wantedMilli, long seed) {
         List<GpuTrace.Pod> sorted = new ArrayList<>(trace.pods());
         sorted.sort(Comparator.comparing(GpuTrace.Pod::name));
         List<GpuTrace.Pod> order = new ArrayList<>(sorted);
         Random random = new Random(seed);
         Collections.shuffle(order, random);
-        long wantedMilli = trace.totalMilli() * arrivedPct / 100;
         long requestedMilli =
                 order.stream().mapToLong(GpuTrace.Pod::wantedMilli).sum();
         while (requestedMilli > wantedMilli) {
@@ -30,6 +45,9 @@ public final class PodArrivals {
         while (requestedMilli < wantedMilli) {
             GpuTrace.Pod again = sorted.get(random.nextInt(sorted.size()));
             order.add(again);
+            if (order.size() % ReplayHeap.ROWS_PER_CHECK == 0) {
+                HeapRoom.require(GpuReplay.POD_LEAST_BYTES * order.size());
+            }
             requestedMilli += again.wantedMilli();
         }
         return order;

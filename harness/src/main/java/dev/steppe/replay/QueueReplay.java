@@ -12,6 +12,7 @@ import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
+import dev.steppe.runtime.HeapRoom;
 import dev.steppe.server.SteppedRegion;
 import dev.steppe.state.StateView;
 import java.io.IOException;
@@ -34,6 +35,8 @@ public final class QueueReplay {
     private static final int STEP_S = 300;
 
     private static final long MS_PER_S = 1_000;
+    /** Enough heap for a machine that waits. */
+    private static final long MACHINE_AMPLE_BYTES = 4_000;
 
     private final Setup setup;
     private final List<Flavor> flavors;
@@ -85,12 +88,32 @@ public final class QueueReplay {
         List<Flavor> flavors = Flavor.read(trace.flavors(), trace.tables());
         try (ArrivalSequence arrivals =
                 ArrivalSequence.open(trace.arrivals(), flavors, trace.lifetimes(), trace.tables())) {
-            QueueReplay replay = new QueueReplay(setup, flavors);
+            long endS = arrivals.timeS() + setup.lengthS();
             try {
-                return replay.replay(arrivals, reservation);
-            } finally {
-                replay.scheduler.close();
+                return run(setup, flavors, arrivals, reservation);
+            } catch (RuntimeException | Error fault) {
+                if (!HeapRoom.isLacking(fault)) {
+                    throw fault;
+                }
+                long count = arrivals.countUntil(endS);
+                throw ReplayHeap.refusal(
+                        "up to " + count + " machines",
+                        trace.nodeCount(),
+                        MACHINE_AMPLE_BYTES * count,
+                        "lower --hours");
             }
+        }
+    }
+
+    private static Report run(
+            Setup setup, List<Flavor> flavors, ArrivalSequence arrivals, ReservationConfig reservation)
+            throws OperatingFault, IOException {
+        HeapRoom.require(ReplayHeap.NODE_LEAST_BYTES * setup.trace().nodeCount());
+        QueueReplay replay = new QueueReplay(setup, flavors);
+        try {
+            return replay.replay(arrivals, reservation);
+        } finally {
+            replay.scheduler.close();
         }
     }
 

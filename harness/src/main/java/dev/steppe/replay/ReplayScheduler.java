@@ -11,6 +11,7 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.runtime.HeapRoom;
 import dev.steppe.server.SteppedRegion;
 import dev.steppe.server.planning.ServerWatch;
 import dev.steppe.state.StateView;
@@ -53,6 +54,7 @@ final class ReplayScheduler implements ServerWatch, AutoCloseable {
 
     /** Writes commands that the region must accept, and lets it schedule. */
     StateView write(List<? extends Command> commands) throws OperatingFault {
+        HeapRoom.require(0);
         for (CommandOutcome outcome : region.write(commands)) {
             if (outcome instanceof CommandOutcome.Refused refused) {
                 throw new OperatingFault("the region refuses a part of the trace: " + refused.sentence());

@@ -82,7 +82,7 @@ public record SwfLog(
         }
     }
 
-    /** Reads the whole file. Refuses a bad line with its number, and a selection without jobs. */
+    /** Reads the whole file. Refuses a bad line with its number, and a selection without jobs or beyond the heap. */
     public static SwfLog read(Path file, Selection selection) throws OperatingFault, IOException {
         return new SwfReader(file, selection).read();
     }

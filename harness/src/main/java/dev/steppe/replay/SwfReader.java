@@ -5,12 +5,14 @@ import dev.steppe.model.job.JobRules;
 import dev.steppe.replay.SwfLog.BatchJob;
 import dev.steppe.replay.SwfLog.Omission;
 import dev.steppe.replay.SwfLog.Omitted;
+import dev.steppe.replay.SwfWindow.Row;
+import dev.steppe.runtime.HeapRoom;
 import dev.steppe.text.table.LineReader;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +26,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads the Standard Workload Format: a line of 18 numbers for each job, where a negative number is unknown, and
  * comments that begin with a semicolon. Some of the comments describe the machine. Used once, by one thread.
+ *
+ * <p>Every line is checked and counted, but only the selected jobs are kept. Which jobs are usable depends on the
+ * fleet, which is fixed after the first {@link #EARLY_MAX} jobs. A log whose header comes later is read a second time.
+ * A pipe cannot be, so it keeps all jobs for as long as the heap has room.
  */
 final class SwfReader {
     private static final List<String> FIELDS = List.of(
@@ -65,8 +71,13 @@ final class SwfReader {
 
     private static final long TIME_MAX_S = TimeUnit.MILLISECONDS.toSeconds(JobRules.TIME_MAX_MS);
     private static final int JOBS_MAX = 20_000_000;
+    private static final int EARLY_MAX = 32_768;
+    /** The record of a job that is played, and its start. */
+    private static final long JOB_LEAST_BYTES = 56;
+
     private static final int NUMBER_MAX_CHARS = 40;
 
+    private static final int WHOLE_MAX_CHARS = 18;
     private static final Pattern NUMBER = Pattern.compile("[-+]?(\\d++\\.?+\\d*+|\\.\\d++)([eE][-+]?\\d++)?");
     private static final Pattern MACHINE = Pattern.compile(
             "[\\W_]*+Max(Nodes|Procs)\\h*+:\\h*+(\\d++(?:[.,'_]\\d++|\\h\\d{3}\\b)*+)", Pattern.CASE_INSENSITIVE);
@@ -75,7 +86,9 @@ final class SwfReader {
 
     private final Path file;
     private final SwfLog.Selection selection;
-    private final List<Row> rows = new ArrayList<>();
+    /** The jobs that were read before the {@link #fleet} was fixed. */
+    private final List<Row> early = new ArrayList<>();
+
     private final Map<Omission, Omitted> leftOut = new EnumMap<>(Omission.class);
     private final Matcher numberMatcher = NUMBER.matcher("");
     private long line;
@@ -87,14 +100,46 @@ final class SwfReader {
     private long headerNodeCount;
     private long headerProcessorCount;
 
-    private record Row(long line, long number, long submitS, long runS, long limitS, long processorCount, long user) {}
+    private @Nullable Fleet fleet;
+    /** Null once the heap has had no room for it. The rest of the log is then only counted. */
+    private @Nullable SwfWindow window;
 
+    private int jobCount;
+    private int usableCount;
+
+    /** {@code nodeCount} is 0 if neither options nor header give it. */
+    private record Fleet(long nodeCount, int perNode) {}
+
+    /** A pipe cannot be read again, so nothing is guessed about its order. */
     SwfReader(Path file, SwfLog.Selection selection) {
+        this(file, selection, null, Files.isRegularFile(file));
+    }
+
+    private SwfReader(Path file, SwfLog.Selection selection, @Nullable Fleet fleet, boolean mayGuess) {
         this.file = file;
         this.selection = selection;
+        this.fleet = fleet;
+        window = new SwfWindow(selection.skipCount(), selection.jobCountMax(), mayGuess);
     }
 
     SwfLog read() throws OperatingFault, IOException {
+        readLines();
+        if (jobCount == 0) {
+            throw withoutJobs();
+        }
+        Fleet last = checked(fleetSoFar());
+        boolean isSameFleet = last.equals(fixFleet());
+        if (isSameFleet && (window == null || window.isExact())) {
+            return select(last);
+        } else if (!Files.isRegularFile(file)) {
+            throw new OperatingFault(file + " describes its machine only after many jobs, and cannot be read twice:"
+                    + " give --nodes and --processors-per-node");
+        }
+        window = null;
+        return new SwfReader(file, selection, last, /* mayGuess= */ !isSameFleet).read();
+    }
+
+    private void readLines() throws OperatingFault, IOException {
         try (LineReader lines = LineReader.open(file)) {
             for (String text = lines.next(); text != null; text = lines.next()) {
                 line = lines.number();
@@ -108,10 +153,6 @@ final class SwfReader {
                 }
             }
         }
-        if (rows.isEmpty()) {
-            throw withoutJobs();
-        }
-        return select();
     }
 
     /** The words before a comment. */
@@ -177,7 +218,19 @@ final class SwfReader {
     }
 
     private boolean isNumber(String text) {
-        return text.length() <= NUMBER_MAX_CHARS && numberMatcher.reset(text).matches();
+        return isWhole(text)
+                || (text.length() <= NUMBER_MAX_CHARS
+                        && numberMatcher.reset(text).matches());
+    }
+
+    /** Whether it is a few digits, perhaps after a minus. Nearly all fields are, and need no regular expression. */
+    private static boolean isWhole(String text) {
+        int first = text.startsWith("-") ? 1 : 0;
+        boolean isWhole = text.length() > first && text.length() <= WHOLE_MAX_CHARS;
+        for (int i = first; isWhole && i < text.length(); i++) {
+            isWhole = text.charAt(i) >= '0' && text.charAt(i) <= '9';
+        }
+        return isWhole;
     }
 
     private void readJob(List<String> fields) throws OperatingFault {
@@ -198,10 +251,45 @@ final class SwfReader {
         Omission omission = omissionOf(row, runS, value(fields, STATUS, VALUE_MAX));
         if (omission != null) {
             omit(omission, line);
-        } else if (rows.size() == JOBS_MAX) {
+        } else if (jobCount++ == JOBS_MAX) {
             throw badLine("the log has more than " + JOBS_MAX + " jobs; split it");
+        } else if (fleet != null) {
+            add(row, fleet);
         } else {
-            rows.add(row);
+            early.add(row);
+        }
+        if (!early.isEmpty() && early.size() % EARLY_MAX == 0 && !mayKeepEarlyJobs()) {
+            fixFleet();
+        }
+    }
+
+    private boolean mayKeepEarlyJobs() {
+        return !Files.isRegularFile(file) && HeapRoom.has(JOB_LEAST_BYTES * (early.size() + EARLY_MAX));
+    }
+
+    private Fleet fixFleet() {
+        Fleet fixed = fleet == null ? fleetSoFar() : fleet;
+        fleet = fixed;
+        early.forEach(row -> add(row, fixed));
+        early.clear();
+        return fixed;
+    }
+
+    private void add(Row row, Fleet on) {
+        long width = nodesFor(row.processorCount(), on.perNode);
+        if (width > Math.min(on.nodeCount, JobRules.ALL_AT_ONCE_MAX)) {
+            omit(width > on.nodeCount ? Omission.WIDER_THAN_FLEET : Omission.WIDER_THAN_GANG, row.line());
+            return;
+        }
+        boolean isCheckDue = ++usableCount % ReplayHeap.ROWS_PER_CHECK == 0;
+        if (window != null && isCheckDue && !HeapRoom.has(JOB_LEAST_BYTES * window.selectedCount())) {
+            window = null;
+        } else if (window != null) {
+            try {
+                window.add(row);
+            } catch (OutOfMemoryError lack) { // Its list grows in leaps.
+                window = null;
+            }
         }
     }
 
@@ -243,7 +331,8 @@ final class SwfReader {
 
     /** Without its fraction; -1 = unknown. */
     private long value(List<String> fields, int field, long max) throws OperatingFault {
-        double value = Double.parseDouble(fields.get(field));
+        String text = fields.get(field);
+        double value = isWhole(text) ? (double) Long.parseLong(text) : Double.parseDouble(text);
         if (value > (double) max) {
             throw badField(fields, field, "it may be at most " + max + ", and times are in seconds");
         }
@@ -279,30 +368,29 @@ final class SwfReader {
                         : "all jobs of " + file + " are left out; " + causes);
     }
 
-    private SwfLog select() throws OperatingFault {
-        long ofHeader = headerNodeCount == 0 ? 1 : Math.max(1, headerProcessorCount / headerNodeCount);
-        int perNode =
-                Objects.requireNonNullElse(selection.processorsPerNode(), (int) Math.min(ofHeader, Integer.MAX_VALUE));
-        int nodeCount = nodeCount(perNode);
-        List<Row> usable = new ArrayList<>();
-        for (Row row : rows) {
-            long width = nodesFor(row.processorCount(), perNode);
-            if (width > Math.min(nodeCount, JobRules.ALL_AT_ONCE_MAX)) {
-                omit(width > nodeCount ? Omission.WIDER_THAN_FLEET : Omission.WIDER_THAN_GANG, row.line());
-            } else {
-                usable.add(row);
+    private SwfLog select(Fleet on) throws OperatingFault {
+        if (usableCount == 0) {
+            throw withoutJobs();
+        } else if (selection.skipCount() >= usableCount) {
+            throw new OperatingFault(file + " has only " + usableCount + " usable jobs: lower --first");
+        }
+        if (window != null) {
+            try {
+                List<BatchJob> jobs = jobsOf(window.selected(), on.perNode);
+                return new SwfLog(
+                        (int) on.nodeCount, on.perNode, jobs, usableCount, Collections.unmodifiableMap(leftOut));
+            } catch (OutOfMemoryError lack) {
+                window = null;
             }
         }
-        if (usable.isEmpty()) {
-            throw withoutJobs();
-        } else if (selection.skipCount() >= usable.size()) {
-            throw new OperatingFault(file + " has only " + usable.size() + " usable jobs: lower --first");
-        }
-        usable.sort(Comparator.comparingLong(Row::submitS).thenComparingLong(Row::number));
-        long zeroS = usable.get(selection.skipCount()).submitS();
-        List<BatchJob> jobs = usable.stream()
-                .skip(selection.skipCount())
-                .limit(selection.jobCountMax())
+        int selectedCount = Math.min(usableCount - selection.skipCount(), selection.jobCountMax());
+        long keptCount = Math.min(usableCount, (long) selection.skipCount() + selectedCount);
+        throw SwfHeap.tooLarge(selectedCount, on.nodeCount, SwfHeap.JOB_AMPLE_BYTES * keptCount);
+    }
+
+    private static List<BatchJob> jobsOf(List<Row> rows, int perNode) {
+        long zeroS = rows.get(0).submitS();
+        return rows.stream()
                 .map(row -> new BatchJob(
                         row.line(),
                         row.submitS() - zeroS,
@@ -311,22 +399,25 @@ final class SwfReader {
                         (int) nodesFor(row.processorCount(), perNode),
                         row.user()))
                 .toList();
-        return new SwfLog(nodeCount, perNode, jobs, usable.size(), Collections.unmodifiableMap(leftOut));
     }
 
-    private int nodeCount(int perNode) throws OperatingFault {
+    private Fleet fleetSoFar() {
+        long ofHeader = headerNodeCount == 0 ? 1 : Math.max(1, headerProcessorCount / headerNodeCount);
+        int perNode =
+                Objects.requireNonNullElse(selection.processorsPerNode(), (int) Math.min(ofHeader, Integer.MAX_VALUE));
         Integer given = selection.nodeCount();
-        if (given != null) {
-            return given;
-        }
         long count = headerProcessorCount == 0 ? headerNodeCount : nodesFor(headerProcessorCount, perNode);
-        if (count == 0) {
+        return new Fleet(given == null ? count : given, perNode);
+    }
+
+    private Fleet checked(Fleet last) throws OperatingFault {
+        if (last.nodeCount == 0) {
             throw new OperatingFault(file + " has neither MaxNodes nor MaxProcs in its header: give --nodes");
-        } else if (count > SwfLog.NODES_MAX) {
+        } else if (last.nodeCount > SwfLog.NODES_MAX) {
             throw new OperatingFault("the header of " + file + " describes more than " + SwfLog.NODES_MAX
                     + " nodes: give --nodes, or raise --processors-per-node");
         }
-        return (int) count;
+        return last;
     }
 
     private static long nodesFor(long processorCount, int perNode) {

@@ -15,6 +15,7 @@ import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.retention.Retention;
 import dev.steppe.replay.SwfLog.BatchJob;
+import dev.steppe.runtime.HeapRoom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -102,14 +103,27 @@ public final class SwfReplay implements ManualRegion.Listener {
 
     /** Plays the log in a new region until all jobs have ended; {@code progress} gets the number of submitted jobs. */
     public static Result run(SwfLog log, Setup setup, IntConsumer progress) throws OperatingFault {
-        SwfReplay replay = new SwfReplay(log, setup);
-        try (ManualRegion region = replay.region) {
-            replay.configure(log.nodeCount());
+        try {
+            HeapRoom.require(ReplayHeap.NODE_LEAST_BYTES * log.nodeCount());
+            return new SwfReplay(log, setup).run(log, progress);
+        } catch (ManualRegion.StateFull full) {
+            throw SwfHeap.tooLarge(log);
+        } catch (OperatingFault | RuntimeException | Error fault) {
+            if (!HeapRoom.isLacking(fault)) {
+                throw fault;
+            }
+            throw SwfHeap.tooLarge(log);
+        }
+    }
+
+    private Result run(SwfLog log, IntConsumer progress) throws OperatingFault {
+        try (region) {
+            configure(log.nodeCount());
             long cpuNs = region.engineCpuNs();
             long index = region.engine().view().index();
-            replay.play(progress);
+            play(progress);
             return new Result(
-                    new BatchWaits(log, replay.startsS),
+                    new BatchWaits(log, startsS),
                     region.engineCpuNs() - cpuNs,
                     region.engine().view().index() - index);
         }
@@ -155,6 +169,7 @@ public final class SwfReplay implements ManualRegion.Listener {
                 region.complete(ending);
             }
             while (submittedCount < jobs.size() && jobs.get(submittedCount).submitS() <= nowS) {
+                HeapRoom.require(0);
                 submit(submittedCount++);
                 progress.accept(submittedCount);
             }

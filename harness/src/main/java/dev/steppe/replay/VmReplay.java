@@ -10,6 +10,7 @@ import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
+import dev.steppe.runtime.HeapRoom;
 import dev.steppe.server.SteppedRegion;
 import dev.steppe.state.StateView;
 import dev.steppe.text.table.TableOptions;
@@ -29,6 +30,8 @@ import java.util.TreeMap;
  */
 public final class VmReplay {
     private static final int JOBS_PER_PLANNER = 64;
+    /** Enough heap for a machine that is an order of its own. */
+    private static final long MACHINE_AMPLE_BYTES = 1_500;
 
     private final List<Flavor> flavors;
     private final ReplayScheduler scheduler;
@@ -77,9 +80,25 @@ public final class VmReplay {
         long startNs = System.nanoTime();
         List<Flavor> flavors = Flavor.read(setup.flavors(), setup.tables());
         Lifetimes lifetimes = setup.lifetimes();
-        try (ArrivalSequence arrivals = ArrivalSequence.open(setup.arrivals(), flavors, lifetimes, setup.tables());
-                ReplayScheduler scheduler =
-                        new ReplayScheduler(SteppedRegion.builder().racingPlanners(setup.planners()))) {
+        try (ArrivalSequence arrivals = ArrivalSequence.open(setup.arrivals(), flavors, lifetimes, setup.tables())) {
+            try {
+                return run(setup, flavors, arrivals, startNs);
+            } catch (RuntimeException | Error fault) {
+                if (!HeapRoom.isLacking(fault)) {
+                    throw fault;
+                }
+                long count = arrivals.countUntil(Long.MAX_VALUE);
+                throw ReplayHeap.refusal(
+                        count + " machines", setup.nodeCount(), MACHINE_AMPLE_BYTES * count, "name fewer arrivals");
+            }
+        }
+    }
+
+    private static VmReplayReport run(Setup setup, List<Flavor> flavors, ArrivalSequence arrivals, long startNs)
+            throws OperatingFault, IOException {
+        HeapRoom.require(ReplayHeap.NODE_LEAST_BYTES * setup.nodeCount());
+        try (ReplayScheduler scheduler =
+                new ReplayScheduler(SteppedRegion.builder().racingPlanners(setup.planners()))) {
             List<Node> nodes = VmWorkload.nodes(setup.nodeCount(), setup.seed());
             scheduler.start(nodes, ReservationConfig.OFF);
             long cpuMhz =

@@ -223,4 +223,21 @@ final class SwfLogTest {
         String message = refusal(Arrays.copyOf(whole, whole.length / 2));
         assertTrue(message.matches("log cannot be unpacked after line \\d+; fetch it anew"), message);
     }
+
+    @Test
+    void readsALongLogAgainIfItsHeaderComesLateAndItsJobsAreInReverse() throws IOException, OperatingFault {
+        int count = 110_000;
+        StringBuilder text = new StringBuilder(line(0, 0, 1, 9, 1, 1));
+        for (int number = count; number > 0; number--) {
+            text.append(line(number, number, number, 1, number, 1));
+        }
+
+        SwfLog log = read(text + "; MaxProcs: 8\n", new Selection(null, null, 70_000, 2, false));
+
+        assertEquals(
+                List.of(70_001L, 70_002L),
+                log.jobs().stream().map(SwfLog.BatchJob::runS).toList());
+        assertEquals(count, log.usableCount());
+        assertEquals(Map.of(SwfLog.Omission.WIDER_THAN_FLEET, new SwfLog.Omitted(1, 1)), log.leftOut());
+    }
 }

@@ -115,4 +115,16 @@ final class SwfReplayTest {
         assertTrue(waits.meanWideWaitS().isEmpty());
         assertTrue(waits.usedPct().isEmpty());
     }
+
+    @Test
+    void theHeapOfTheEngineFollowsTheLongestQueueAndNotTheLog() {
+        long ofOne = SwfHeap.peakBytes(log(1, job(0, 1, 10, 10)));
+        BatchJob[] apart =
+                IntStream.range(0, 50).mapToObj(i -> job(10L * i, 1, 10, 10)).toArray(BatchJob[]::new);
+        BatchJob[] together =
+                IntStream.range(0, 50).mapToObj(i -> job(0, 1, 10, 10)).toArray(BatchJob[]::new);
+
+        assertEquals(ofOne, SwfHeap.peakBytes(log(1, apart)));
+        assertEquals(50 * ofOne, SwfHeap.peakBytes(log(1, together)));
+    }
 }

@@ -12,6 +12,7 @@ import dev.steppe.replay.BatchWaits;
 import dev.steppe.replay.EasyBackfilling;
 import dev.steppe.replay.SwfLog;
 import dev.steppe.replay.SwfReplay;
+import dev.steppe.runtime.HeapRoom;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -24,6 +25,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.logging.Logger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +51,7 @@ final class ReplaySwfCommand implements Callable<Integer> {
     private static final String MARKDOWN = "report.md";
     private static final String DOCUMENT = "report.json";
     private static final int PROGRESS_JOBS = 5_000;
+    private static final Logger ENGINE_LOG = Logger.getLogger("dev.steppe");
     private static final Pattern WEIGHT = Pattern.compile("(\\d{1,10})=(\\d{1,9})");
 
     @Spec
@@ -136,6 +139,8 @@ final class ReplaySwfCommand implements Callable<Integer> {
             checkUsers(log, weights);
         }
         checkWritable();
+        // An engine logs the fault that ends it. A lack of memory gets one refusal instead.
+        ENGINE_LOG.setFilter(record -> !HeapRoom.isLacking(record.getThrown()));
         SwfDocument document = new SwfDocument(String.valueOf(file.getFileName()), log, selection, weights);
         for (QueueSetting setting : played) {
             SwfReplay.Setup setup = new SwfReplay.Setup(setting.reservation(), setting.policy(), weights);
