@@ -67,7 +67,10 @@ public interface EngineView {
         throw notSupported();
     }
 
-    /** The last {@linkplain AllocationReport#message() message} that was reported for the allocation. */
+    /**
+     * The last {@linkplain AllocationReport#message() message} that was reported for the allocation. A state that is
+     * short of room has only its beginning, or a note in its place.
+     */
     default Optional<String> message(AllocationId id) {
         throw notSupported();
     }

@@ -273,7 +273,12 @@ public final class AgentWiring implements RoleListener {
                 new LeaderAgent.Parts(raft, signal, inbox, views, published, proposals, federation, tasks, handler));
         leader.enforce(new FederationState.Acls(leader.replication()::hasAclsIn, environment.wallClock()::time));
         BudgetAdmission admission = tasks.admission();
-        environment.meter().addBudget(() -> admission.budget().usage(published.get()), admission::refusedCount);
+        environment
+                .meter()
+                .addBudget(
+                        () -> admission.budget().usage(published.get()),
+                        admission::refusedCount,
+                        admission.trimmer()::trimCount);
         environment.meter().addBacklog("requests", leader::requestCount);
         environment.meter().addBacklog("proposals", proposals::backlogCount);
         environment.meter().addBacklog("plans", applier::waitingCount);

@@ -1,8 +1,10 @@
 package dev.steppe.leader;
 
+import dev.steppe.command.Command;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.leader.retention.Growth;
+import dev.steppe.leader.retention.ReportTrimmer;
 import dev.steppe.leader.retention.StateBudget;
 import dev.steppe.metrics.StateUsage;
 import dev.steppe.model.refusal.Refusal;
@@ -18,13 +20,17 @@ import org.jspecify.annotations.Nullable;
  * rows, it counts what admitted work is about to add: the commands in flight, and for each evaluation that awaits a
  * planner the row that it leaves if no node is found. Owned by the leader agent.
  *
- * <p>{@code RowSize} and {@code JobSizes} estimate the rows, {@code Growth} classifies a command, and
+ * <p>{@code RowSize} and {@code JobSizes} estimate the rows, {@code GrowthTable} the commands, and
  * {@code EarlyCollection} frees room.
  */
 final class BudgetAdmission {
     private final StateBudget budget;
     private final IntSupplier unplannedCount;
+    private final ReportTrimmer trimmer = new ReportTrimmer();
     private long inFlightBytes;
+    /** The part of {@link #inFlightBytes} that reports bring. */
+    private long reportedBytes;
+
     private volatile long refusedCount;
 
     BudgetAdmission(StateBudget budget, IntSupplier unplannedCount) {
@@ -34,6 +40,15 @@ final class BudgetAdmission {
 
     StateBudget budget() {
         return budget;
+    }
+
+    ReportTrimmer trimmer() {
+        return trimmer;
+    }
+
+    /** A report with those of its texts that have room; any other command as it is. Call it before {@link #admit}. */
+    Command fitted(Command command, StateView view) {
+        return trimmer.fit(command, view, inFlightBytes, reportedBytes, budget.bytes());
     }
 
     /** How many commands were refused. Any thread. */
@@ -54,7 +69,7 @@ final class BudgetAdmission {
         long unplannedBytes = unplannedCount.getAsInt()
                 * (RowSize.QUEUED_BYTES
                         + (long) RowSize.CLASS_VERDICT_BYTES * view.content().nodeClassCount());
-        if (inFlightBytes + (growth.isNewWork() ? unplannedBytes : 0) > roomBytes) {
+        if (inFlightBytes + (growth.limit() == Growth.Limit.NEW_WORK ? unplannedBytes : 0) > roomBytes) {
             // With this much room, only the backlog is in the way.
             boolean isTransient =
                     roomBytes > budget.bytes() / 8 && !view.config().pausesPlanning();
@@ -76,14 +91,18 @@ final class BudgetAdmission {
     /** Counts an admitted command as in flight, until the result is run. */
     Runnable reserve(Growth growth) {
         long reservedBytes = growth.bytes();
+        long ofReportBytes = growth.limit() == Growth.Limit.NEVER_REFUSED ? reservedBytes : 0;
         inFlightBytes += reservedBytes;
-        return () -> inFlightBytes -= reservedBytes;
+        reportedBytes += ofReportBytes;
+        return () -> {
+            inFlightBytes -= reservedBytes;
+            reportedBytes -= ofReportBytes;
+        };
     }
 
     /** The room that would be left after {@code growth}; may be negative. */
     private long roomBytes(Growth growth, StateView view) {
-        long limitBytes = growth.isNewWork() ? StateUsage.admissionMarkOf(budget.bytes()) : budget.bytes();
-        return limitBytes - view.sizeBytes() - growth.bytes();
+        return budget.markOf(growth.limit(), view) - view.sizeBytes() - growth.bytes();
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // The owner is the only writer.

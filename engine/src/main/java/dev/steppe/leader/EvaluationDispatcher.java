@@ -9,8 +9,11 @@ import dev.steppe.leader.broker.BrokerConfig;
 import dev.steppe.leader.broker.BrokerOutput;
 import dev.steppe.leader.broker.EvalBroker;
 import dev.steppe.leader.broker.Lease;
+import dev.steppe.leader.retention.Growth;
+import dev.steppe.leader.retention.StateBudget;
 import dev.steppe.metrics.ServerMeter;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.planner.Shortfall;
@@ -39,6 +42,8 @@ final class EvaluationDispatcher {
     private static final int DRAIN_MAX = 512;
     /** Conclusions, or new evaluations, in one entry. */
     private static final int ROWS_MAX = 256;
+
+    private static final long WARNING_PERIOD_MS = 600_000;
 
     private final Proposals proposals;
     private final ViewSink<AppendedView> views;
@@ -72,6 +77,8 @@ final class EvaluationDispatcher {
     private PlannerScaling scaling = new PlannerScaling(0, 0);
     private @Nullable QueueView plannersQueue;
     private volatile @Nullable QueueView committedQueue;
+    private @Nullable StateBudget budget;
+    private long nextWarningMs;
     private long term;
     private long nowMs;
 
@@ -95,6 +102,11 @@ final class EvaluationDispatcher {
         broker = new EvalBroker(BrokerConfig.DEFAULT, new Requests(), meter.clock(), checks);
         meter.addBacklog("evaluations", readyCount::getOpaque);
         meter.addBacklog("leases", leaseCount::getOpaque);
+    }
+
+    /** Sets the budget of the state. Call it before the agent runs. */
+    void limitBy(StateBudget newBudget) {
+        budget = newBudget;
     }
 
     /** Those of the planners. */
@@ -304,7 +316,12 @@ final class EvaluationDispatcher {
         boolean isPaused = current.uncommitted().config().pausesPlanning();
         boolean hasGrown = scale(current.uncommitted(), isPaused);
         PlannerAgent planner = isPaused ? null : leases.next();
+        StateView state = current.uncommitted();
+        boolean isOverfull = budget != null && state.sizeBytes() > budget.markOf(Growth.Limit.LAST, state);
         while (planner != null) {
+            if (isOverfull) {
+                broker.setAside(evaluation -> addsHistory(evaluation, state), nowMs);
+            }
             Lease lease = broker.lease(nowMs);
             if (lease == null && (hasGrown || leases.isIdle(planner))) {
                 lease = leases.reclaimFor(planner);
@@ -326,6 +343,24 @@ final class EvaluationDispatcher {
             planner = leases.next();
         }
         return leasedCount;
+    }
+
+    /**
+     * A job that runs to completion keeps every attempt until it ends, so it can outgrow what admission has counted.
+     * The ended allocations of other jobs are collected.
+     */
+    private boolean addsHistory(Evaluation evaluation, StateView state) {
+        JobVersion job = state.job(evaluation.job());
+        boolean addsHistory = job != null && !job.stopped() && job.spec().type().runsToCompletion();
+        if (addsHistory && nowMs >= nextWarningMs) {
+            nextWarningMs = nowMs + WARNING_PERIOD_MS;
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "job " + job.key() + " and other batch jobs are not planned, since the state takes "
+                            + (state.sizeBytes() >> 20)
+                            + " MiB, far above its budget: purge jobs, or give the servers a larger heap (-Xmx)");
+        }
+        return addsHistory;
     }
 
     /** Passes up to {@code limitCount} messages of each planner to {@code handler}; returns how many. */

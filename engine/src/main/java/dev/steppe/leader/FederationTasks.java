@@ -12,6 +12,7 @@ import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Refused;
 import dev.steppe.gateway.GatewayMessage.Unknown;
 import dev.steppe.leader.retention.Growth;
+import dev.steppe.leader.retention.GrowthTable;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
@@ -409,7 +410,7 @@ public final class FederationTasks {
         Runnable release = () -> {};
         if (leaderTasks != null) {
             StateView view = published.get();
-            Growth growth = Growth.of(command, view);
+            Growth growth = GrowthTable.of(command, view);
             Refusal refusal = leaderTasks.admission().refusal(growth, view);
             if (refusal != null) {
                 proposals.refuse(

@@ -11,7 +11,7 @@ import dev.steppe.leader.job.TimeLimitWatcher;
 import dev.steppe.leader.node.HeartbeatMonitor;
 import dev.steppe.leader.node.NodeDrainer;
 import dev.steppe.leader.retention.GarbageCollector;
-import dev.steppe.leader.retention.Growth;
+import dev.steppe.leader.retention.GrowthTable;
 import dev.steppe.leader.retention.StateBudget;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.refusal.Refusal;
@@ -65,11 +65,13 @@ final class LeaderTasks {
         garbageCollector = new GarbageCollector(retention, budget::bytes);
         admission = new BudgetAdmission(budget, dispatcher::unplannedCount);
         this.dispatcher = dispatcher;
+        dispatcher.limitBy(budget);
         moves = new MoveRunner(dispatcher.checks(), dispatcher::reservationsOn);
     }
 
     void lead(long term, StateView newView, long newNowMs) {
         nowMs = newNowMs;
+        admission.budget().lead(newView);
         dispatcher.lead(term, nowMs);
         pipelines.lead(nowMs);
         if (heartbeats != null) {
@@ -265,7 +267,7 @@ final class LeaderTasks {
         @Override
         public @Nullable Refusal refusal(Command.LaunchPeriodic launch, StateView current) {
             Refusal refusal = CommandRules.levelOf(launch, current, current.level());
-            return refusal != null ? refusal : admission.refusal(Growth.of(launch, current), current);
+            return refusal != null ? refusal : admission.refusal(GrowthTable.of(launch, current), current);
         }
 
         @Override

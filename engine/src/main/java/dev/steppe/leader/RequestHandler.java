@@ -20,6 +20,8 @@ import dev.steppe.leader.node.ClonedNodes;
 import dev.steppe.leader.node.EphemeralDisks;
 import dev.steppe.leader.node.PendingRegistrations;
 import dev.steppe.leader.retention.Growth;
+import dev.steppe.leader.retention.GrowthTable;
+import dev.steppe.leader.retention.JobGrowth;
 import dev.steppe.model.acl.Rights;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Dependency;
@@ -254,7 +256,7 @@ final class RequestHandler {
             onResponse.accept(new Refused(submit.requestId(), refusal));
             return;
         }
-        Growth growth = Growth.of(submit.job(), submit.source(), view);
+        Growth growth = JobGrowth.of(submit.job(), submit.source(), view);
         Consumer<Answer> admitted = tasks.admission().admit(growth, view, submit.requestId(), onResponse);
         if (admitted == null) {
             return;
@@ -326,8 +328,9 @@ final class RequestHandler {
             onResponse.accept(new Refused(propose.requestId(), refusal));
             return;
         }
+        Command fitted = tasks.admission().fitted(translated(command, view, level), view);
         Consumer<Answer> admitted =
-                tasks.admission().admit(Growth.of(command, view), view, propose.requestId(), onResponse);
+                tasks.admission().admit(GrowthTable.of(fitted, view), view, propose.requestId(), onResponse);
         if (admitted == null) {
             return;
         }
@@ -345,7 +348,7 @@ final class RequestHandler {
             Consumer<Answer> joined = NodeParts.joining(parts.size(), admitted);
             parts.forEach(part -> enqueue(propose.requestId(), part, level, joined));
         } else {
-            enqueue(propose.requestId(), translated(command, view, level), level, admitted);
+            enqueue(propose.requestId(), fitted, level, admitted);
         }
     }
 

@@ -32,6 +32,7 @@ public final class ServerMeter {
     private final SortedMap<String, IntSupplier> backlogs = new TreeMap<>();
     private Supplier<StateUsage> stateUsage = () -> new StateUsage(0, Long.MAX_VALUE, 0);
     private LongSupplier budgetRefusalCount = () -> 0;
+    private LongSupplier budgetTrimCount = () -> 0;
 
     /** What became of a plan; see {@link PlanAnswer}. */
     public enum Outcome {
@@ -60,8 +61,9 @@ public final class ServerMeter {
     }
 
     /** Connects the budget of the state, which any thread may read. Call it before the server runs. */
-    public void addBudget(Supplier<StateUsage> usage, LongSupplier refusalCount) {
+    public void addBudget(Supplier<StateUsage> usage, LongSupplier refusalCount, LongSupplier trimCount) {
         stateUsage = usage;
+        budgetTrimCount = trimCount;
         budgetRefusalCount = refusalCount;
     }
 
@@ -73,6 +75,11 @@ public final class ServerMeter {
     /** How many requests and launches this server has refused for lack of room in the state. */
     public long budgetRefusalCount() {
         return budgetRefusalCount.getAsLong();
+    }
+
+    /** How many messages and task states this server has cut or dropped for lack of room in the state. */
+    public long budgetTrimCount() {
+        return budgetTrimCount.getAsLong();
     }
 
     /** Entries up to {@code lastIndex} are written. On the log agent. */

@@ -74,6 +74,7 @@ public final class RegionGauges {
         add("steppe_state_budget_bytes", Map.of(), (double) usage.budgetBytes());
         add("steppe_state_headroom_bytes", Map.of(), (double) usage.headroomBytes());
         add("steppe_state_refusals_total", Map.of(), (double) meter.budgetRefusalCount());
+        add("steppe_state_trimmed_reports_total", Map.of(), (double) meter.budgetTrimCount());
         meter.backlogs().forEach((queue, depth) -> add("steppe_backlog", Map.of("queue", queue), depth.getAsInt()));
         return this;
     }

@@ -8,6 +8,7 @@ import dev.steppe.model.retention.Past;
 import dev.steppe.model.time.LogShift;
 import dev.steppe.model.volume.Volume;
 import dev.steppe.state.table.CanonicalHash;
+import dev.steppe.state.table.RowSize;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -26,6 +27,7 @@ final class Settings {
     private int level;
     private long operatorHashSum;
     private long internalHashSum;
+    private long sizeBytes;
 
     /** The order of volumes: by namespace, then id. */
     record VolumeKey(String namespace, String id) implements Comparable<VolumeKey> {
@@ -51,6 +53,7 @@ final class Settings {
         level = from.level;
         operatorHashSum = from.operatorHashSum;
         internalHashSum = from.internalHashSum;
+        sizeBytes = from.sizeBytes;
     }
 
     Settings copy() {
@@ -69,6 +72,11 @@ final class Settings {
 
     SortedMap<VolumeKey, Volume> volumes() {
         return volumes;
+    }
+
+    /** The estimated heap of the pools and volumes. */
+    long sizeBytes() {
+        return sizeBytes;
     }
 
     /** Sum of the hashes of all settings; 0 if none is set. */
@@ -116,16 +124,19 @@ final class Settings {
 
     void put(NodePool pool) {
         NodePool before = pools.put(pool.name(), pool);
+        sizeBytes += RowSize.of(pool) - (before == null ? 0 : RowSize.of(before));
         operatorHashSum += hashOf(pool) - (before == null ? 0 : hashOf(before));
     }
 
     void dropPool(String name) {
         NodePool before = pools.remove(name);
+        sizeBytes -= before == null ? 0 : RowSize.of(before);
         operatorHashSum -= before == null ? 0 : hashOf(before);
     }
 
     void put(Volume volume) {
         Volume before = volumes.put(new VolumeKey(volume.namespace(), volume.id()), volume);
+        sizeBytes += RowSize.of(volume) - (before == null ? 0 : RowSize.of(before));
         if (before != null && ApplyRule.HASHES_CLAIMS.holdsAt(level)) {
             operatorHashSum +=
                     hashOfFields(volume).value() - hashOfFields(before).value();
@@ -155,6 +166,7 @@ final class Settings {
 
     void dropVolume(String namespace, String id) {
         Volume before = volumes.remove(new VolumeKey(namespace, id));
+        sizeBytes -= before == null ? 0 : RowSize.of(before);
         operatorHashSum -= before == null ? 0 : hashOf(before, level);
     }
 

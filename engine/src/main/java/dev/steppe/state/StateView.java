@@ -1,5 +1,6 @@
 package dev.steppe.state;
 
+import dev.steppe.base.Internal;
 import dev.steppe.model.field.Fields;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -51,6 +52,7 @@ public final class StateView extends StateReads {
     private final int taskStateKeyCount;
     private final SparseColumn<Fields> allocationFieldColumn;
     private final int allocationFieldCount;
+    private final long allocationFieldBytes;
     private final QuotaAccounts quotaAccounts;
     private final NamedAmounts limitUsage;
     private final boolean hasGates;
@@ -83,10 +85,17 @@ public final class StateView extends StateReads {
         taskStateKeyCount = tx.taskStateKeyCount();
         allocationFieldColumn = tx.allocationFieldColumn();
         allocationFieldCount = tx.allocationFieldCount();
+        allocationFieldBytes = tx.allocationFieldBytes();
         quotaAccounts = tx.quotas.publish(tx);
         limitUsage = tx.limitUsage();
         hasGates = tx.hasGates();
         hasMoves = tx.hasMoves();
+    }
+
+    /** The part of {@link #sizeBytes} that the optional fields of allocations take, which are mostly messages. */
+    @Internal
+    public long allocationFieldBytes() {
+        return allocationFieldBytes;
     }
 
     /** Last entry contained; 0 = empty. */

@@ -9,6 +9,7 @@ import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Busy;
 import dev.steppe.gateway.GatewayMessage.Refused;
 import dev.steppe.leader.retention.Growth;
+import dev.steppe.leader.retention.Growth.Limit;
 import dev.steppe.leader.retention.StateBudget;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
@@ -42,8 +43,8 @@ final class BudgetAdmissionTest {
     void leavesTheLastEighthToRunningWork(boolean isNewWork) {
         long roomBytes = (isNewWork ? MARK_BYTES : BUDGET_BYTES) - log.view().sizeBytes();
 
-        assertNull(admission.refusal(new Growth(roomBytes, isNewWork), log.view()));
-        assertEquals(full(0, 80), admission.refusal(new Growth(roomBytes + 1, isNewWork), log.view()));
+        assertNull(admission.refusal(new Growth(roomBytes, limitOf(isNewWork)), log.view()));
+        assertEquals(full(0, 80), admission.refusal(new Growth(roomBytes + 1, limitOf(isNewWork)), log.view()));
         assertNull(admit(roomBytes + 1, isNewWork));
         assertNotNull(admit(roomBytes, isNewWork));
 
@@ -55,7 +56,7 @@ final class BudgetAdmissionTest {
     void passesWhatAddsNothingEvenBeyondTheBudget() {
         budget.limit(1);
 
-        assertNull(admission.refusal(new Growth(0, true), log.view()));
+        assertNull(admission.refusal(new Growth(0, Limit.NEW_WORK), log.view()));
         assertNotNull(admit(0, true));
     }
 
@@ -63,7 +64,7 @@ final class BudgetAdmissionTest {
     void countsACommandUntilItsResponse() {
         Consumer<Answer> first = admit(40 << 20, true);
         assertNull(admit(40 << 20, true));
-        assertNotNull(admission.refusal(new Growth(40 << 20, true), log.view()));
+        assertNotNull(admission.refusal(new Growth(40 << 20, Limit.NEW_WORK), log.view()));
 
         first.accept(new Accepted(6, 1, -1));
 
@@ -95,11 +96,15 @@ final class BudgetAdmissionTest {
         assertEquals(List.of(new Busy(7), new Refused(7, full(0, 80)), new Refused(7, full(0, 80))), responses);
     }
 
+    private static Limit limitOf(boolean isNewWork) {
+        return isNewWork ? Limit.NEW_WORK : Limit.CHANGE;
+    }
+
     private static Refusal full(long sizeMiB, long budgetMiB) {
         return Refusal.of(RefusalCode.STATE_FULL, sizeMiB, budgetMiB, 1);
     }
 
     private Consumer<Answer> admit(long bytes, boolean isNewWork) {
-        return admission.admit(new Growth(bytes, isNewWork), log.view(), 7, responses::add);
+        return admission.admit(new Growth(bytes, limitOf(isNewWork)), log.view(), 7, responses::add);
     }
 }

@@ -16,7 +16,7 @@ import dev.steppe.gateway.GatewayMessage.Rollout;
 import dev.steppe.gateway.GatewayMessage.StopEverywhere;
 import dev.steppe.gateway.GatewayMessage.Submit;
 import dev.steppe.gateway.GatewayMessage.Unknown;
-import dev.steppe.leader.retention.Growth;
+import dev.steppe.leader.retention.GrowthTable;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.OnFailure;
@@ -380,7 +380,7 @@ final class FederationTasksTest {
     }
 
     private void leaveRoomForOneVersion() {
-        long bytes = Growth.of(stage(JobKey.of("new")), log.view()).bytes();
+        long bytes = GrowthTable.of(stage(JobKey.of("new")), log.view()).bytes();
         server.leader.limitState((log.view().sizeBytes() + 3 * bytes / 2) * 8 / 7);
     }
 

@@ -3,6 +3,7 @@ package dev.steppe.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,9 +12,12 @@ import dev.steppe.api.AllocationReport;
 import dev.steppe.api.Engine;
 import dev.steppe.api.EngineAnswer;
 import dev.steppe.api.EngineConfig;
+import dev.steppe.api.WorkerRequest;
+import dev.steppe.api.WorkerResponse;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.command.ReportItem;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.keyvalue.NamespacedName;
 import dev.steppe.keyvalue.Tables;
@@ -29,12 +33,19 @@ import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.Reschedule;
 import dev.steppe.model.job.policy.Update;
+import dev.steppe.model.node.DrainSpec;
 import dev.steppe.model.node.Node;
+import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.PackedTaskStates;
+import dev.steppe.model.placement.TaskStatesPacker;
+import dev.steppe.model.volume.Volume;
 import dev.steppe.raft.api.RaftConfig;
 import dev.steppe.runtime.ThreadLayout;
+import dev.steppe.state.table.RowSize;
 import dev.steppe.waiting.Eventually;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
@@ -42,8 +53,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -332,6 +346,200 @@ final class StateBudgetTest {
             System.gc();
             return first.refersTo(null);
         });
+    }
+
+    @Test
+    void keepsMessagesWholeThenCutThenDroppedAndStoresEveryStatus() {
+        Job job = Job.batch("render", group(3_000, "x").withReschedule(Reschedule.NEVER));
+        accepted(engine.submit(job));
+        String trace = "at example.Frame.render(Frame.java:12)\n".repeat(100);
+        List<Allocation> rows = running(job.key());
+        long sizeBytes = server.view().sizeBytes();
+
+        // All at once, so that no view shows the earlier reports yet.
+        List<CompletableFuture<EngineAnswer>> responses = new ArrayList<>();
+        for (int from = 0; from < rows.size(); from += 50) {
+            responses.add(engine.report("n1", failures(rows.subList(from, from + 50), trace)));
+        }
+        responses.forEach(this::accepted);
+
+        assertEquals(
+                List.of(trace, trace.substring(0, 160) + " [cut to save memory]", "[dropped to save memory]"),
+                rows.stream()
+                        .map(row -> engine.view().message(row.id()).orElseThrow())
+                        .distinct()
+                        .toList());
+        assertEquals(List.of(), running(job.key()));
+        assertTrue(server.view().sizeBytes() - sizeBytes < BUDGET_BYTES * 2 / 3);
+        assertTrue(gauge("steppe_state_trimmed_reports_total") > 2_900);
+        accepted(engine.submit(batch("next", SCRIPT_BYTES)));
+    }
+
+    @Test
+    void writesNoEntryForTheMessageOfAWorkerThatIsStoredCut() {
+        accepted(engine.setEligibility("n1", NodeRow.Eligibility.INELIGIBLE));
+        WorkerRequest request = WorkerRequest.first(node("n2"), "session");
+        request = request.after(drive(engine.sync(request)), List.of());
+        request = request.after(drive(engine.sync(request)), List.of());
+        accepted(engine.submit(service(1, "v1")));
+        AllocationId id = running(JobKey.of("web")).get(0).id();
+        WorkerResponse started = drive(engine.sync(request));
+        server.limitState(server.view().sizeBytes() + 2_000);
+        List<AllocationReport> reports = List.of(AllocationReport.running(id).withMessage("x".repeat(4_000)));
+        request = request.after(started, reports);
+        request = request.after(drive(engine.sync(request)), reports);
+        assertTrue(engine.view().message(id).orElseThrow().endsWith("[cut to save memory]"));
+        long trimCount = (long) gauge("steppe_state_trimmed_reports_total");
+
+        drive(engine.sync(request));
+
+        assertEquals(trimCount, gauge("steppe_state_trimmed_reports_total"));
+    }
+
+    @Test
+    void keepsTaskStatesWholeThenCutThenNotAtAll() {
+        accepted(engine.submit(service(1_000, "v1")));
+        TaskStatesPacker packer = new TaskStatesPacker()
+                .task("t", TaskStatesPacker.Phase.RUNNING, false, 0)
+                .times(0, 5, 0);
+        for (int event = 0; event < 10; event++) {
+            packer.event("Driver Failure", event, "x".repeat(2_000), Map.of());
+        }
+        PackedTaskStates whole = packer.pack();
+        List<Allocation> rows = running(JobKey.of("web"));
+
+        for (Allocation row : rows) {
+            Command report = Command.Report.of(
+                    "n1",
+                    List.of(new ReportItem(row.id(), ClientStatus.RUNNING, Health.UNKNOWN).withTaskStates(whole)));
+            assertInstanceOf(
+                    GatewayMessage.Accepted.class, drive(server.request(id -> new GatewayMessage.Propose(id, report))));
+        }
+
+        assertEquals(whole, server.view().taskStates(rows.get(0).id()).states());
+        String cut = server.view().taskStates(rows.get(100).id()).states().text();
+        assertEquals(whole.text().replace("x".repeat(2_000), "x".repeat(160) + " [cut to save memory]"), cut);
+        assertNull(server.view().taskStates(rows.get(999).id()));
+        assertEquals(
+                ClientStatus.RUNNING,
+                server.view().allocation(rows.get(999).id()).status().client());
+        assertTrue(server.view().sizeBytes() < 2 * BUDGET_BYTES + 10_000);
+    }
+
+    @Test
+    void refusesNodesBeyondTheBudgetButLetsAKnownOneRegisterAgain() {
+        accepted(engine.register(node("n1").withMeta("unique.free", "9")));
+        for (int size : new int[] {4_000, 0}) {
+            fillWith(number -> engine.register(node(size + "-" + number).withMeta("note", "x".repeat(size))));
+        }
+        assertTrue(server.view().sizeBytes() > BUDGET_BYTES && server.view().sizeBytes() <= 2 * BUDGET_BYTES);
+
+        refused(engine.register(node("n1").withMeta("unique.free", "x".repeat(4_000))));
+        refused(engine.drain("n1", new DrainSpec(0, false, new TreeMap<>(Map.of("why", "x".repeat(2_000))))));
+        accepted(engine.register(node("n1").withMeta("unique.free", "10")));
+        accepted(engine.register(node("n1").withMeta("rack", "b")));
+        accepted(engine.drain("n1", DrainSpec.withoutDeadline()));
+    }
+
+    @Test
+    void countsTheClassesAndTheDrainsThatNodesLeave() {
+        long sizeBytes = server.view().sizeBytes();
+        accepted(engine.register(node("n1").withMeta("rack", "b")));
+        accepted(engine.register(node("n1")));
+        assertEquals(RowSize.NODE_CLASS_BYTES, server.view().sizeBytes() - sizeBytes);
+
+        accepted(engine.drain("n1", new DrainSpec(0, false, new TreeMap<>(Map.of("why", "x".repeat(2_000))))));
+        pass(5_000);
+
+        assertTrue(server.view().sizeBytes() - sizeBytes > 2_000);
+    }
+
+    @Test
+    void countsTheLongPartsOfVolumes() {
+        List<SortedMap<String, String>> topologies = List.of(new TreeMap<>(Map.of("zone", "x".repeat(SCRIPT_BYTES))));
+
+        int count = fillWith(number -> engine.putVolume(new Volume(
+                "default",
+                "v" + number,
+                Volume.Kind.CSI,
+                "v",
+                "plugin",
+                true,
+                true,
+                true,
+                List.of(),
+                topologies,
+                List.of())));
+
+        assertTrue(count > 45 && count < 53, "volumes: " + count);
+        accepted(engine.deleteVolume("default", "v0"));
+        assertTrue(server.view().sizeBytes() < BUDGET_BYTES - SCRIPT_BYTES);
+    }
+
+    @Test
+    void plansNoBatchJobThatHasOutgrownTheBudgetUntilItIsStoppedButGoesOnWithServices() {
+        accepted(engine.submit(service(1, "v1")));
+        Reschedule always = new Reschedule(0, 0, 5_000, Reschedule.Growth.CONSTANT, 0, true);
+        Job job = Job.batch("render", group(1_000, "x").withReschedule(always));
+        accepted(engine.submit(job));
+        int roundCount = 0;
+        for (List<Allocation> rows = running(job.key()); !rows.isEmpty(); rows = live(job.key())) {
+            assertTrue(++roundCount < 20, "it grows without end");
+            accepted(engine.report("n1", failures(rows, "")));
+            pass(7_000);
+        }
+        assertTrue(server.view().sizeBytes() > 3 * BUDGET_BYTES, "rounds: " + roundCount);
+
+        Allocation web = live(JobKey.of("web")).get(0);
+        accepted(engine.report("n1", List.of(AllocationReport.ended(web.id(), Allocation.Outcome.LOST))));
+        assertNotEquals(web.id(), running(JobKey.of("web")).get(0).id());
+
+        server.limitState(8 * BUDGET_BYTES);
+        pass(7_000);
+        assertEquals(1_000, live(job.key()).size());
+        for (List<Allocation> rows = live(job.key()); rows.size() > 1; rows = live(job.key())) {
+            assertTrue(++roundCount < 40, "it grows without end");
+            accepted(engine.report("n1", failures(rows.subList(1, rows.size()), "")));
+            pass(7_000);
+        }
+        accepted(engine.stop(job.key()));
+        pass(2_000);
+        assertEquals(List.of(), live(job.key()));
+    }
+
+    @Test
+    void leavesALittleRoomForUpkeepInAStateThatIsFoundFarAboveItsBudget() {
+        server.limitState(8 * BUDGET_BYTES);
+        accepted(engine.submit(service(2, "v1")));
+        fill(200_000);
+        long foundBytes = server.view().sizeBytes();
+        server.limitState(BUDGET_BYTES);
+
+        accepted(engine.scale(JobKey.of("web"), "g", 1));
+        fillWith(number -> engine.register(node("new-" + number).withMeta("note", "x".repeat(4_000))));
+        accepted(engine.scale(JobKey.of("web"), "g", 0));
+
+        assertTrue(server.view().sizeBytes() < foundBytes + BUDGET_BYTES);
+    }
+
+    /** Sends requests until one is refused for the budget; returns the number of the others. */
+    private int fillWith(IntFunction<CompletableFuture<EngineAnswer>> request) {
+        int count = 0;
+        while (drive(request.apply(count)) instanceof EngineAnswer.Accepted) {
+            assertTrue(++count < 1_000, "nothing is refused");
+        }
+        refused(request.apply(count));
+        return count;
+    }
+
+    private List<Allocation> live(JobKey job) {
+        return server.view().cursorOfJob(job).liveRecords();
+    }
+
+    private static List<AllocationReport> failures(List<Allocation> rows, String message) {
+        return rows.stream()
+                .map(row -> AllocationReport.failed(row.id(), message))
+                .toList();
     }
 
     private static Node node(String id) {

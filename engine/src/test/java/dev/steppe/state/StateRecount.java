@@ -81,8 +81,9 @@ public final class StateRecount {
                 + state.keyValues("", "", Integer.MAX_VALUE).stream()
                         .mapToLong(row -> RowSize.of(row.key(), row.value()))
                         .sum()
-                + RowSize.ofSettings(
-                        state.settings().pools().size() + state.volumes().size());
+                + state.pools().stream().mapToLong(RowSize::of).sum()
+                + state.volumes().stream().mapToLong(RowSize::of).sum()
+                + (long) RowSize.NODE_CLASS_BYTES * state.nodeRows().classCount();
     }
 
     /**

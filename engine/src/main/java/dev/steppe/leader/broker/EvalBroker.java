@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +47,8 @@ import org.jspecify.annotations.Nullable;
  * delivery does not count if the log declines its plan, as during a leadership transfer.
  */
 public final class EvalBroker {
+    private static final long ASIDE_MS = 1_000;
+
     private final BrokerConfig config;
     private final BrokerOutput output;
     private final NanoClock clock;
@@ -206,6 +209,19 @@ public final class EvalBroker {
         }
         arm(leased, nowMs + config.leaseMs());
         return true;
+    }
+
+    /**
+     * Sets the ready evaluations aside for a second that pass {@code mustWait}, up to the first that does not. No
+     * delivery is counted against them. Call it before {@link #lease}.
+     */
+    public void setAside(Predicate<Evaluation> mustWait, long nowMs) {
+        while (!ready.isEmpty() && mustWait.test(ready.first().row())) {
+            TrackedEvaluation waiter = ready.first();
+            ready.remove(waiter);
+            waiter.phase = Phase.REDELIVERY;
+            arm(waiter, nowMs + ASIDE_MS);
+        }
     }
 
     /** Leases the next evaluation from {@code nowMs} on; null if none is ready. */

@@ -27,10 +27,19 @@ public final class StateBudget {
     static final long UNLIMITED = Long.MAX_VALUE;
 
     private static final long PERIOD_MS = 250;
+    /** The part of the budget by which upkeep may enlarge a state that was found full. */
+    private static final int FOUND_ROOM_SHARE = 64;
+
+    private static final long FOUND_ROOM_MIN_BYTES = 512 << 10;
 
     private final RaftServer<?> raft;
     private volatile long ownBytes = UNLIMITED;
     private long smallestOtherBytes = UNLIMITED;
+    /** The smallest size of the state since it was taken over, restored, or given a lower budget. */
+    private long foundBytes;
+
+    private long foundBudgetBytes = UNLIMITED;
+    private long foundShiftIndex;
     private boolean isRequesting;
     private long nextCheckMs = Long.MIN_VALUE;
 
@@ -46,6 +55,35 @@ public final class StateBudget {
     /** The budget of the region, as of the last check. */
     public long bytes() {
         return Math.min(ownBytes, smallestOtherBytes);
+    }
+
+    /** This server leads from now on, and takes over the state of {@code view}. */
+    public void lead(StateView view) {
+        foundBudgetBytes = UNLIMITED;
+        follow(view);
+    }
+
+    /**
+     * The size up to which commands of this limit pass. A state may be found far above its budget, after an upgrade, a
+     * restore or with a smaller heap. It still gets a little room, so that its operator can revert and scale down.
+     */
+    public long markOf(Growth.Limit limit, StateView view) {
+        follow(view);
+        long markBytes = limit.markOf(foundBudgetBytes);
+        long roomBytes = Math.max(foundBudgetBytes / FOUND_ROOM_SHARE, FOUND_ROOM_MIN_BYTES);
+        return switch (limit) {
+            case UPKEEP -> Math.max(markBytes, foundBytes + roomBytes);
+            case LAST -> Math.max(markBytes, foundBytes + 2 * roomBytes);
+            case NEW_WORK, CHANGE, NEVER_REFUSED -> markBytes;
+        };
+    }
+
+    private void follow(StateView view) {
+        long budgetBytes = bytes();
+        boolean isFound = budgetBytes < foundBudgetBytes || view.shift().index() > foundShiftIndex;
+        foundBytes = isFound ? view.sizeBytes() : Math.min(foundBytes, view.sizeBytes());
+        foundBudgetBytes = budgetBytes;
+        foundShiftIndex = Math.max(foundShiftIndex, view.shift().index());
     }
 
     /** Any thread. */

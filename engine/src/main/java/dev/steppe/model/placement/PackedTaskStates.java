@@ -4,6 +4,7 @@ import dev.steppe.base.Internal;
 import dev.steppe.model.job.Opaque;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,8 +51,14 @@ public final class PackedTaskStates {
 
     /** Compact if the compact form reproduces the text byte for byte, as for that of every released client. */
     public static PackedTaskStates ofJson(Opaque json) {
-        PackedTaskStates compact = TaskStatesParser.parse(json.text());
+        PackedTaskStates compact = TaskStatesParser.parse(json.text(), UnaryOperator.identity());
         return compact != null && compact.json().equals(json) ? compact : verbatim(json);
+    }
+
+    /** These states with the long texts of their events {@linkplain ReportMessages#shortened shortened}. Decodes. */
+    public PackedTaskStates shortened() {
+        PackedTaskStates shorter = isNone() ? null : TaskStatesParser.parse(text(), ReportMessages::shortened);
+        return shorter != null && shorter.lengthBytes() < lengthBytes() ? shorter : this;
     }
 
     /** The undecoded bytes. No copy: the caller must not change them. */

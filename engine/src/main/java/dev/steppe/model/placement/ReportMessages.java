@@ -12,9 +12,9 @@ public final class ReportMessages {
     public static final String KEY_PREFIX = "report-message/";
 
     /** Stands for a message for which the state had no room. */
-    public static final String DROPPED = "[dropped: the state is full]";
+    public static final String DROPPED = "[dropped to save memory]";
 
-    private static final String CUT = " [cut: the state is nearly full]";
+    private static final String CUT = " [cut to save memory]";
     private static final int KEPT_CHARS = 160;
 
     private ReportMessages() {}

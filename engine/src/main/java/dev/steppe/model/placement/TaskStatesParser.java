@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,17 +22,19 @@ final class TaskStatesParser {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     private final String text;
+    private final UnaryOperator<String> eventTexts;
     private final TaskStatesPacker packer = new TaskStatesPacker();
     private int position;
 
-    private TaskStatesParser(String text) {
+    private TaskStatesParser(String text, UnaryOperator<String> eventTexts) {
         this.text = text;
+        this.eventTexts = eventTexts;
     }
 
-    /** Null if the text has another form. */
-    static @Nullable PackedTaskStates parse(String text) {
+    /** Null if the text has another form. {@code eventTexts} maps the message and the details of each event. */
+    static @Nullable PackedTaskStates parse(String text, UnaryOperator<String> eventTexts) {
         try {
-            return new TaskStatesParser(text).tasks();
+            return new TaskStatesParser(text, eventTexts).tasks();
         } catch (IllegalArgumentException | IndexOutOfBoundsException | DateTimeException | ArithmeticException other) {
             return null;
         }
@@ -69,11 +72,11 @@ final class TaskStatesParser {
     private void event() {
         String type = expect("{\"Type\":").string();
         long timeMs = expect(",\"Time\":").number() / NANOS_PER_MILLI;
-        String message = expect(",\"DisplayMessage\":").string();
+        String message = eventTexts.apply(expect(",\"DisplayMessage\":").string());
         Map<String, String> details = new LinkedHashMap<>();
         expect(",\"Details\":{");
         while (continuesBefore("}")) {
-            details.put(string(), expect(":").string());
+            details.put(string(), eventTexts.apply(expect(":").string()));
         }
         expect("}");
         packer.event(type, timeMs, message, details);

@@ -35,6 +35,11 @@ public record NodeClass(String name) {
         return new NodeClass("v1:" + HexFormat.of().toHexDigits(hash.value()));
     }
 
+    /** Whether two nodes have the same class. */
+    public static boolean isSame(Node left, Node right) {
+        return areAlike(left, right) || of(left).equals(of(right));
+    }
+
     /** Whether two nodes agree in everything that the class depends on, so that it need not be computed again. */
     static boolean areAlike(Node left, Node right) {
         return left.datacenter().equals(right.datacenter())

@@ -112,6 +112,7 @@ public final class NodeTable {
             throw Invariant.broken("a class has two numbers: second", number);
         }
         rows = rows.withClass(traits);
+        sizeBytes += RowSize.NODE_CLASS_BYTES;
         return number;
     }
 
@@ -128,8 +129,7 @@ public final class NodeTable {
         int place = Page.placeOf(ordinal);
         hashSum += hash - page.hash(place);
         limitingCount += limitingCountOf(row) - (isNew ? 0 : limitingCountOf(page.row(place)));
-        sizeBytes +=
-                RowSize.of(row.node()) - (isNew ? 0 : RowSize.of(page.row(place).node()));
+        sizeBytes += RowSize.of(row) - (isNew ? 0 : RowSize.of(page.row(place)));
         page.put(place, row, nodeClass, hash);
         rowWriteCount++;
         rows = rows.with(pages.tree(), isNew ? rows.ordinals().with(row.node().id(), ordinal) : rows.ordinals());
@@ -158,7 +158,7 @@ public final class NodeTable {
             throw Invariant.broken("a node was removed under its allocations: ordinal", ordinal);
         }
         hashSum -= page.hash(place);
-        sizeBytes -= RowSize.of(page.row(place).node());
+        sizeBytes -= RowSize.of(page.row(place));
         limitingCount -= limitingCountOf(page.row(place));
         NameIndex<String> ordinals =
                 rows.ordinals().without(page.row(place).node().id());

@@ -1,16 +1,21 @@
 package dev.steppe.state.table;
 
+import dev.steppe.model.config.NodePool;
 import dev.steppe.model.field.Fields;
 import dev.steppe.model.job.HeapSize;
 import dev.steppe.model.job.Opaque;
+import dev.steppe.model.node.Drains;
 import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.Node;
+import dev.steppe.model.node.NodeNetwork;
+import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.PackedTaskStates;
 import dev.steppe.model.rollout.Deployment;
+import dev.steppe.model.volume.Volume;
 
 /**
  * Estimates the heap that a server needs for a row, in bytes: its columns, its objects, and what indexes and the leader
@@ -25,6 +30,10 @@ public final class RowSize {
     /** An evaluation in the leader's broker and queue. */
     public static final int QUEUED_BYTES = 1_024;
 
+    /** A computed class of nodes, which stays when its last node has gone. */
+    public static final int NODE_CLASS_BYTES = 160;
+
+    private static final int NUMBER_BYTES = 24;
     private static final int SHAPE_BYTES = 144;
     private static final int EVALUATION_BYTES = 40;
     private static final int TASK_STATES_BYTES = 56;
@@ -80,9 +89,38 @@ public final class RowSize {
                                 + (long) ITEM_BYTES * group.canaries().placed().size());
     }
 
-    static long of(Node node) {
+    static long of(NodeRow row) {
+        Drains drains = row.drains();
+        return of(row.node())
+                + (drains.current() == null
+                        ? 0
+                        : HeapSize.of(drains.current().spec().meta()))
+                + (drains.last() == null ? 0 : HeapSize.of(drains.last().meta()));
+    }
+
+    /** The row of a node that was never drained. */
+    public static long of(Node node) {
         Equipment equipment = node.equipment();
+        long pluginBytes = 0;
+        for (Equipment.Plugin plugin : equipment.plugins().values()) {
+            pluginBytes += ITEM_BYTES + HeapSize.of(plugin.topology());
+        }
+        long volumeBytes = 0;
+        for (Equipment.HostVolume volume : equipment.volumes().values()) {
+            volumeBytes += HeapSize.of(volume.volumeId());
+        }
         return NODE_BYTES
+                + node.id().length()
+                + node.name().length()
+                + node.datacenter().length()
+                + node.nodeClass().length()
+                + node.nodePool().length()
+                + (long) NUMBER_BYTES
+                        * (equipment.cores().ids().size()
+                                + equipment.ports().reserved().size())
+                + HeapSize.of(equipment.plugins())
+                + pluginBytes
+                + volumeBytes
                 + HeapSize.of(node.attributes())
                 + HeapSize.ofSettings(node.settings())
                 + HeapSize.of(node.amounts())
@@ -90,11 +128,23 @@ public final class RowSize {
                 + HeapSize.of(equipment.volumes())
                 + HeapSize.of(
                         equipment.networks(),
-                        network -> (long) RECORD_BYTES * network.addresses().size())
+                        network -> network.mode().length()
+                                + network.device().length()
+                                + HeapSize.of(network.addresses(), RowSize::ofAddress))
                 + HeapSize.of(
                         equipment.devices(),
-                        device -> HeapSize.of(device.attributes())
+                        device -> HeapSize.of(device.vendor())
+                                + HeapSize.of(device.type())
+                                + HeapSize.of(device.name())
+                                + HeapSize.of(device.attributes())
                                 + HeapSize.of(device.instances(), instance -> HeapSize.of(instance.id())));
+    }
+
+    private static long ofAddress(NodeNetwork.Address address) {
+        return 2 * ITEM_BYTES
+                + address.alias().length()
+                + address.address().length()
+                + (long) NUMBER_BYTES * address.reserved().size();
     }
 
     /** The task states of an allocation, with their two objects and their place in the column. */
@@ -112,8 +162,20 @@ public final class RowSize {
         return ITEM_BYTES + HeapSize.of(key) + HeapSize.of(value);
     }
 
-    /** So many node pools and volumes; their long fields are key-value rows. */
-    public static long ofSettings(int count) {
-        return 4L * RECORD_BYTES * count;
+    public static long of(NodePool pool) {
+        return 4L * RECORD_BYTES + HeapSize.of(pool.name()) + HeapSize.of(pool.description());
+    }
+
+    public static long of(Volume volume) {
+        return withoutClaims(volume) + (long) RECORD_BYTES * volume.claims().size();
+    }
+
+    public static long withoutClaims(Volume volume) {
+        return 4L * RECORD_BYTES
+                + HeapSize.of(volume.id())
+                + HeapSize.of(volume.name())
+                + HeapSize.of(volume.where())
+                + HeapSize.of(volume.modes(), mode -> HeapSize.of(mode.access()) + HeapSize.of(mode.attachment()))
+                + HeapSize.of(volume.topologies(), HeapSize::of);
     }
 }

@@ -6,17 +6,22 @@ import dev.steppe.command.ChildRequest;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.command.Submission;
+import dev.steppe.keyvalue.Receipts;
 import dev.steppe.keyvalue.Tables;
 import dev.steppe.keyvalue.VariableLock;
+import dev.steppe.leader.retention.Growth.Limit;
 import dev.steppe.model.config.NodePool;
+import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.HeapSize;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.TaskStateKeys;
 import dev.steppe.planner.EngineWorld;
+import dev.steppe.server.ServerFixture;
 import dev.steppe.state.table.RowSize;
 import java.util.List;
 import java.util.Map;
@@ -41,19 +46,29 @@ final class CommandGrowthTest {
         var launch = new Command.LaunchPeriodic(WEB.key(), 0);
         long childBytes = 512 + HeapSize.withoutGroups(WEB) + 3 * RowSize.ALLOCATION_BYTES;
         long ownBytes = HeapSize.of(dispatch.items().get(0).meta()) + HeapSize.of(TEXT) * 4 / 3;
-        Growth dispatched = new Growth(childBytes + ownBytes, true);
+        Growth dispatched = new Growth(childBytes + ownBytes, Limit.NEW_WORK);
         long rowBytes = RowSize.of("a", TEXT);
         long variableBytes = RowSize.of(VARIABLE, TEXT);
         var pool = new Command.PutNodePool(NodePool.of("gpu"));
+        long poolBytes = 512 + HeapSize.of("gpu");
         String lock = VariableLock.TABLE.prefix() + "default/a";
         return Stream.of(
                 Arguments.of(submit(WEB), Growth.NONE),
-                Arguments.of(submit(job("web", 1, 1)), Growth.NONE),
-                Arguments.of(submit(WEB.withPriority(60)), new Growth(versionBytes(WEB, Opaque.NONE, 0), false)),
-                Arguments.of(submit(job("web", 1, 4)), new Growth(versionBytes(WEB, Opaque.NONE, 2), true)),
+                Arguments.of(submit(job("web", 1, 1)), new Growth(versionBytes(WEB, Opaque.NONE, 0), Limit.LAST)),
+                Arguments.of(
+                        new Command.ScaleGroup(WEB.key(), "b", 1, Command.ANY_INDEX, 0).withEvent(TEXT),
+                        new Growth(versionBytes(WEB, TEXT, 0), Limit.UPKEEP)),
+                Arguments.of(
+                        new Command.TagVersion(WEB.key(), 0, "good"), new Growth(HeapSize.of("good"), Limit.UPKEEP)),
+                Arguments.of(new Command.TagVersion(WEB.key(), 0, ""), Growth.NONE),
+                Arguments.of(
+                        put(Receipts.TABLE.prefix() + "a"),
+                        new Growth(RowSize.of(Receipts.TABLE.prefix() + "a", TEXT), Limit.LAST)),
+                Arguments.of(submit(WEB.withPriority(60)), new Growth(versionBytes(WEB, Opaque.NONE, 0), Limit.CHANGE)),
+                Arguments.of(submit(job("web", 1, 4)), new Growth(versionBytes(WEB, Opaque.NONE, 2), Limit.NEW_WORK)),
                 Arguments.of(
                         new Command.Submit(submit(other).items().get(0).with(Submission.SOURCE, TEXT)),
-                        new Growth(versionBytes(other, TEXT, 5), true)),
+                        new Growth(versionBytes(other, TEXT, 5), Limit.NEW_WORK)),
                 Arguments.of(dispatch, dispatched),
                 Arguments.of(new Command.Dispatch(dispatch.items().get(0).named("new")), dispatched),
                 Arguments.of(
@@ -64,25 +79,31 @@ final class CommandGrowthTest {
                 Arguments.of(
                         new Command.Dispatch(
                                 JobKey.of("later"), dispatch.items().get(0).meta(), TEXT, 0),
-                        new Growth(512 + ownBytes, true)),
-                Arguments.of(launch, new Growth(childBytes, true)),
-                Arguments.of(launch.forced(), new Growth(childBytes, true)),
+                        new Growth(512 + ownBytes, Limit.NEW_WORK)),
+                Arguments.of(launch, new Growth(childBytes, Limit.NEW_WORK)),
+                Arguments.of(launch.forced(), new Growth(childBytes, Limit.NEW_WORK)),
                 Arguments.of(
-                        new Command.RecordScalingEvent(WEB.key(), "a", TEXT), new Growth(HeapSize.of(TEXT), false)),
-                Arguments.of(pool, new Growth(512, false)),
-                Arguments.of(new Command.WithKeyValues(pool, put("a")), new Growth(512 + rowBytes, false)),
-                Arguments.of(new Command.WithKeyValues(pool, put(VARIABLE)), new Growth(512 + variableBytes, true)),
+                        new Command.RecordScalingEvent(WEB.key(), "a", TEXT),
+                        new Growth(HeapSize.of(TEXT), Limit.CHANGE)),
+                Arguments.of(pool, new Growth(poolBytes, Limit.CHANGE)),
+                Arguments.of(new Command.WithKeyValues(pool, put("a")), new Growth(poolBytes + rowBytes, Limit.CHANGE)),
+                Arguments.of(
+                        new Command.WithKeyValues(pool, put(VARIABLE)),
+                        new Growth(poolBytes + variableBytes, Limit.NEW_WORK)),
                 Arguments.of(
                         new Command.WithKeyValues(new Command.DeregisterJob(WEB.key(), false, 0, false), put("a")),
                         Growth.NONE),
-                Arguments.of(put("a", "b"), new Growth(2 * rowBytes, false)),
-                Arguments.of(put(VARIABLE, lock), new Growth(variableBytes, false)),
-                Arguments.of(put("operator/a", TaskStateKeys.PREFIX + "a"), Growth.NONE),
+                Arguments.of(put("a", "b"), new Growth(2 * rowBytes, Limit.CHANGE)),
+                Arguments.of(put(VARIABLE, lock), new Growth(variableBytes, Limit.CHANGE)),
+                Arguments.of(put("operator/a"), Growth.NONE),
+                Arguments.of(
+                        put(TaskStateKeys.PREFIX + "a"),
+                        new Growth(RowSize.of(TaskStateKeys.PREFIX + "a", TEXT), Limit.UPKEEP)),
                 Arguments.of(new Command.WriteKeyValues(List.of(Write.delete("a", 1))), Growth.NONE),
                 Arguments.of(
                         new Command.ChangeVariable(
                                 VARIABLE, Command.ChangeVariable.Operation.ACQUIRE, TEXT, 0, "", TEXT),
-                        new Growth(variableBytes, false)),
+                        new Growth(variableBytes, Limit.CHANGE)),
                 Arguments.of(new Command.StopJob(WEB.key()), Growth.NONE));
     }
 
@@ -92,7 +113,56 @@ final class CommandGrowthTest {
         world.submit(WEB);
         world.submit(job("web/dispatch-old", 1, 1));
 
-        assertEquals(expected, Growth.of(command, world.view()));
+        assertEquals(expected, GrowthTable.of(command, world.view()));
+    }
+
+    @Test
+    void everyCommandStatesItsGrowth() {
+        assertEquals(
+                List.of(),
+                recordsOf(Command.class)
+                        .filter(type -> !GrowthTable.hasRow(type))
+                        .toList(),
+                "add a row to GrowthTable");
+    }
+
+    private static Stream<Class<?>> recordsOf(Class<?> type) {
+        return type.isSealed()
+                ? Stream.of(type.getPermittedSubclasses()).flatMap(CommandGrowthTest::recordsOf)
+                : Stream.of(type);
+    }
+
+    @Test
+    void countsTheSourceAndTheAddedAllocationsOfAKeptVersion() {
+        world.submit(WEB);
+        world.submit(job("web", 1, 0));
+
+        assertEquals(new Growth(versionBytes(WEB, TEXT, 2), Limit.UPKEEP), JobGrowth.of(WEB, TEXT, world.view()));
+    }
+
+    @Test
+    void countsEvaluationsOnlyWhilePlanningIsPaused() {
+        world.submit(WEB);
+        Command evaluate = new Command.EvaluateJob(WEB.key(), false);
+        assertEquals(Growth.NONE, GrowthTable.of(evaluate, world.view()));
+        SchedulerConfig usual = SchedulerConfig.DEFAULT;
+
+        world.apply(new Command.SetSchedulerConfig(
+                new SchedulerConfig(usual.algorithm(), usual.preemption(), false, false, true)));
+
+        Growth queued = new Growth(RowSize.QUEUED_BYTES, Limit.UPKEEP);
+        assertEquals(queued, GrowthTable.of(evaluate, world.view()));
+        assertEquals(queued, GrowthTable.of(submit(WEB), world.view()));
+    }
+
+    @Test
+    void countsAnAllocationOfASystemJobForEachNode() {
+        world.apply(new Command.RegisterNodes(List.of(ServerFixture.node("n1"), ServerFixture.node("n2"))));
+        Job system = job("logs", 1, 1).withType(JobType.SYSTEM);
+
+        assertEquals(
+                versionBytes(system, Opaque.NONE, 4),
+                GrowthTable.of(submit(system), world.view()).bytes());
     }
 
     @Test
@@ -101,8 +171,8 @@ final class CommandGrowthTest {
         world.apply(new Command.StopJob(WEB.key()));
 
         assertEquals(
-                new Growth(versionBytes(WEB, Opaque.NONE, 3), true),
-                Growth.of(submit(WEB.withPriority(60)), world.view()));
+                new Growth(versionBytes(WEB, Opaque.NONE, 3), Limit.NEW_WORK),
+                GrowthTable.of(submit(WEB.withPriority(60)), world.view()));
     }
 
     private static long versionBytes(Job job, Opaque source, long addedCount) {

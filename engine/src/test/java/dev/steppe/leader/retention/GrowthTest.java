@@ -1,13 +1,13 @@
 package dev.steppe.leader.retention;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ChangeVariable.Operation;
 import dev.steppe.command.Submission;
 import dev.steppe.keyvalue.Tables;
+import dev.steppe.leader.retention.Growth.Limit;
 import dev.steppe.model.job.HeapSize;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
@@ -30,8 +30,8 @@ final class GrowthTest {
 
     @Test
     void aNewVariableIsNewWorkUnlessItIsLocked() {
-        assertTrue(ofVariable(Operation.PUT, 100).isNewWork());
-        assertFalse(ofVariable(Operation.ACQUIRE_AND_PUT, 100).isNewWork());
+        assertEquals(Limit.NEW_WORK, ofVariable(Operation.PUT, 100).limit());
+        assertEquals(Limit.CHANGE, ofVariable(Operation.ACQUIRE_AND_PUT, 100).limit());
     }
 
     @Test
@@ -39,7 +39,7 @@ final class GrowthTest {
         store.tx().putKeyValue(KEY, Opaque.of("x".repeat(800)), 1);
         store.commit(1, 1);
 
-        assertEquals(new Growth(800, false), ofVariable(Operation.PUT, 1_600));
+        assertEquals(new Growth(800, Limit.CHANGE), ofVariable(Operation.PUT, 1_600));
         assertEquals(Growth.NONE, ofVariable(Operation.PUT, 800));
         assertEquals(Growth.NONE, ofVariable(Operation.ACQUIRE, 1_600));
         assertEquals(Growth.NONE, ofVariable(Operation.RENEW, 0));
@@ -51,8 +51,8 @@ final class GrowthTest {
         store.tx().putJob(new JobVersion(job(1), 0, 0, 0, false, false, 0, new JobVersion.Indexes(1, 1, 1, 0)));
         store.commit(1, 1);
 
-        assertFalse(ofSubmission(new Preservation(true, false)).isNewWork());
-        assertTrue(ofSubmission(new Preservation(false, true)).isNewWork());
+        assertEquals(Growth.NONE, ofSubmission(new Preservation(true, false)));
+        assertEquals(Limit.NEW_WORK, ofSubmission(new Preservation(false, true)).limit());
     }
 
     @Test
@@ -60,7 +60,7 @@ final class GrowthTest {
         String[] ids = IntStream.range(0, 100).mapToObj(i -> "job-" + i).toArray(String[]::new);
         Job waiting = job(1).afterSuccessOf(ids);
         long beforeBytes = store.view().sizeBytes();
-        long estimateBytes = Growth.of(waiting, Opaque.NONE, store.view()).bytes();
+        long estimateBytes = JobGrowth.of(waiting, Opaque.NONE, store.view()).bytes();
 
         for (String id : ids) {
             for (Role role : List.of(Role.FOLLOWS, Role.FOLLOWED_BY)) {
@@ -75,13 +75,13 @@ final class GrowthTest {
 
     private Growth ofVariable(Operation operation, int valueBytes) {
         Opaque value = Opaque.of("x".repeat(valueBytes));
-        return Growth.of(
+        return GrowthTable.of(
                 new Command.ChangeVariable(KEY, operation, value, Command.ANY_INDEX, "", Opaque.NONE), store.view());
     }
 
     private Growth ofSubmission(Preservation preservation) {
         var submission = new Command.Submit(new Submission(job(9), Command.ANY_INDEX, 1));
-        return Growth.of(
+        return GrowthTable.of(
                 new Command.Submit(submission.items().get(0).with(Submission.PRESERVATION, preservation)),
                 store.view());
     }

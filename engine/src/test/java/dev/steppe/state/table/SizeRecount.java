@@ -21,7 +21,7 @@ public final class SizeRecount {
         shapes.forEach(shape -> sizes.add(RowSize.of(shape)));
         evaluations.forEachOrdinal(ordinal -> sizes.add(RowSize.ofEvaluation(evaluations.at(ordinal))));
         for (int i = 0; i < state.nodeCount(); i++) {
-            sizes.add(RowSize.of(state.nodeAt(i).node()));
+            sizes.add(RowSize.of(state.nodeAt(i)));
         }
         return sizes.build().sum()
                 + jobSizes.sizeBytes()

@@ -40,7 +40,9 @@ final class StateHealth {
         }
         String budget = " its budget of " + (usage.budgetBytes() >> 20) + " MiB, so ";
         String effect;
-        if (usage.sizeBytes() > usage.budgetBytes()) {
+        if (usage.sizeBytes() > StateUsage.lastMarkOf(usage.budgetBytes())) {
+            effect = "far exceeds" + budget + "new and changed jobs are refused, and batch jobs may not be planned";
+        } else if (usage.sizeBytes() > usage.budgetBytes()) {
             effect = "exceeds" + budget + "new and changed jobs, dispatches and periodic launches are refused";
         } else {
             effect = (usage.headroomBytes() == 0 ? "fills" : "nearly fills") + budget
