@@ -13,11 +13,50 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 
-/** Encodes and decodes {@link Collect}: ids in columns, then names. Stateless. */
+/**
+ * Encodes and decodes {@link Collect}. Without fields it is an SBE message, with ids in columns and then names. With
+ * fields it is a {@code RareCommand}. Stateless.
+ */
 final class CollectCodec {
     private static final ValueCodec<List<JobKey>> JOBS = BasicCodecs.JOB_KEY.rows();
 
+    private static final ValueCodec<List<AllocationId>> ALLOCATIONS = BasicCodecs.ALLOCATION_ID.rows();
+
+    private static final ValueCodec<List<Long>> IDS =
+            ValueCodec.<Long>of((id, out) -> out.var(id), WireReader::var).rows();
+
+    private static final FieldsCodec FIELDS = FieldsCodec.of(Collect.FIELDS);
+
+    static final int WITH_FIELDS_CODE = 112;
+
     private CollectCodec() {}
+
+    static void putWithFields(Collect command, ValueWriter out) {
+        Cutoffs cutoffs = command.cutoffs();
+        out.var(cutoffs.evaluationIndex()).var(cutoffs.batchIndex()).var(cutoffs.jobIndex());
+        out.var(cutoffs.deploymentIndex()).var(cutoffs.nodeIndex());
+        JOBS.put(command.jobs(), out);
+        ALLOCATIONS.put(command.allocations(), out);
+        IDS.put(command.evaluations(), out);
+        IDS.put(command.deployments(), out);
+        BasicCodecs.TEXTS.put(command.nodes(), out);
+        FIELDS.put(command.fields(), out);
+    }
+
+    static Collect takeWithFields(WireReader in) throws MalformedBytes {
+        Collect command = new Collect(
+                new Cutoffs(in.var(), in.var(), in.var(), in.var(), in.var()),
+                JOBS.take(in),
+                ALLOCATIONS.take(in),
+                IDS.take(in),
+                IDS.take(in),
+                BasicCodecs.TEXTS.take(in),
+                FIELDS.take(in));
+        if (command.fields().isEmpty()) {
+            throw new MalformedBytes("a collection without fields has the form for fields");
+        }
+        return command;
+    }
 
     /** Returns the end of the message. */
     static int encode(Collect command, MutableDirectBuffer buffer, int offset) {

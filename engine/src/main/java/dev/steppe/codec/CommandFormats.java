@@ -397,6 +397,7 @@ public final class CommandFormats {
             format(Command.SyncSession.class, ReportCodec::encodeSync);
 
     static {
+        read(CollectCodec.WITH_FIELDS_CODE, CollectCodec::takeWithFields);
         read(ReportCodec.REPORT_CODE, ReportCodec.REPORT::take);
         read(ReportCodec.SYNC_CODE, ReportCodec.SYNC::take);
         read(OldReportForms.NODES_CODE, OldReportForms::takeNodes);

@@ -105,7 +105,9 @@ final class CommandWriter {
     }
 
     int collect(Collect command, MutableDirectBuffer buffer, int offset) {
-        return CollectCodec.encode(command, buffer, offset);
+        return command.fields().isEmpty()
+                ? CollectCodec.encode(command, buffer, offset)
+                : rare(CollectCodec.WITH_FIELDS_CODE, CollectCodec::putWithFields, command, buffer, offset);
     }
 
     int rare(Command command, MutableDirectBuffer buffer, int offset) {

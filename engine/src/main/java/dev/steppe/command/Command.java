@@ -252,8 +252,7 @@ public sealed interface Command {
      * @param isBatch whether the leader has collected requests, so that they cost one entry. A request has one node.
      */
     record Report(List<NodeReport> nodes, boolean isBatch, Fields fields) implements OfClient {
-        /** The fields of this command and of {@link SyncSession}. */
-        public static final FieldSet FIELDS = new FieldSet("a report");
+        public static final FieldSet FIELDS = DecisionFields.OF_REPORTS;
 
         /** Takes an ordered copy. */
         public Report {
@@ -607,10 +606,11 @@ public sealed interface Command {
     record PauseDeployment(long deploymentId, boolean paused) implements OfClient {}
 
     /**
-     * Removes rows that nothing depends on any more. Each row is checked again when the entry is applied, and stays if
-     * it is still needed. The entry records its time, so that later ones can compute the age of rows.
+     * Removes rows that nothing depends on any more. From level 5 on, the fields carry the leader's decision, and a row
+     * stays if it has lost a race; before, apply checks each row again. The entry records its time, so that later ones
+     * can compute the age of rows.
      *
-     * @param cutoffs which rows count as old
+     * @param cutoffs which rows count as old; from level 5 on, they only tell readers of the log why the rows went
      * @param jobs removed with all of their versions
      */
     record Collect(
@@ -619,8 +619,37 @@ public sealed interface Command {
             List<AllocationId> allocations,
             List<Long> evaluations,
             List<Long> deployments,
-            List<String> nodes)
+            List<String> nodes,
+            Fields fields)
             implements Command {
+        public static final FieldSet FIELDS = DecisionFields.OF_COLLECTIONS;
+
+        /** Without a decision. */
+        public Collect(
+                Cutoffs cutoffs,
+                List<JobKey> jobs,
+                List<AllocationId> allocations,
+                List<Long> evaluations,
+                List<Long> deployments,
+                List<String> nodes) {
+            this(cutoffs, jobs, allocations, evaluations, deployments, nodes, Fields.NONE);
+        }
+
+        /**
+         * This collection as the leader's decision.
+         *
+         * @param viewIndex see {@link DecisionFields#COLLECT_VIEW_INDEX}
+         * @param silent those of its allocations that are not removed, but {@linkplain DecisionFields#SILENT ended}
+         */
+        public Collect decidedAt(long viewIndex, List<AllocationId> silent) {
+            Set<AllocationId> ended = new HashSet<>(silent); // look-up only
+            List<AllocationId> removed =
+                    allocations.stream().filter(id -> !ended.contains(id)).toList();
+            Fields decision = fields.with(DecisionFields.COLLECT_VIEW_INDEX, viewIndex)
+                    .with(DecisionFields.SILENT, List.copyOf(silent));
+            return new Collect(cutoffs, jobs, removed, evaluations, deployments, nodes, decision);
+        }
+
         /** Takes ordered copies. */
         public Collect {
             jobs = List.copyOf(jobs);
@@ -855,7 +884,7 @@ public sealed interface Command {
     @Internal
     record SyncSession(String session, long seenIndex, NodeReport reported, List<AllocationId> claimed, Fields fields)
             implements OfOperator {
-        public static final FieldSet FIELDS = Report.FIELDS;
+        public static final FieldSet FIELDS = DecisionFields.OF_REPORTS;
 
         /** Without optional fields. */
         public SyncSession(String session, long seenIndex, NodeReport reported, List<AllocationId> claimed) {

@@ -2,6 +2,7 @@ package dev.steppe.fsm;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.command.DecisionFields;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -25,7 +26,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Garbage collection. Every proposed row is checked again here, and skipped if it must stay. */
+/** Garbage collection. A named row is skipped unless it passes the {@link CollectionChecks} of the level. */
 final class CollectionCommands {
     private final HistorySink history;
 
@@ -36,7 +37,7 @@ final class CollectionCommands {
     CommandOutcome collect(EntryTx entry, Command.Collect command) {
         StateTx state = entry.state();
         // Jobs first, so that the rows of a collected job can be collected in the same entry.
-        GarbageCollectionRules jobs = rules(entry, command);
+        CollectionChecks jobs = rules(entry, command);
         for (JobKey key : new TreeSet<>(command.jobs())) {
             JobVersion current = state.job(key);
             if (current != null && jobs.isCollectable(current)) {
@@ -44,13 +45,16 @@ final class CollectionCommands {
                 state.purgeJob(key);
             }
         }
-        for (AllocationId id : command.allocations()) {
+        List<AllocationId> silent = state.follows(ApplyRule.LEADERS_DECIDE)
+                ? command.fields().get(DecisionFields.SILENT)
+                : command.allocations();
+        for (AllocationId id : silent) {
             AllocationEdit row = state.editAllocation(id);
             if (row != null && row.isShuttingDown() && jobs.hasEndedInSilence(row.record())) {
                 AllocationRows.endShutdown(entry, row, ClientStatus.COMPLETE);
             }
         }
-        GarbageCollectionRules rules = rules(entry, command);
+        CollectionChecks rules = rules(entry, command);
         List<Allocation> allocations = chosen(command.allocations(), state::allocation, rules::isCollectable);
         List<CollectedAllocation> collected = withDetails(state, allocations);
         state.removeAllocations(allocations);
@@ -93,8 +97,10 @@ final class CollectionCommands {
         return collected;
     }
 
-    private static GarbageCollectionRules rules(EntryTx entry, Command.Collect command) {
-        return new GarbageCollectionRules(entry.state(), command.cutoffs(), entry.nowMs());
+    private static CollectionChecks rules(EntryTx entry, Command.Collect command) {
+        return entry.state().follows(ApplyRule.LEADERS_DECIDE)
+                ? new CollectionDecision(entry.state(), command.fields().get(DecisionFields.COLLECT_VIEW_INDEX))
+                : new OldCollectionPolicy(entry.state(), command.cutoffs(), entry.nowMs());
     }
 
     /** Checks all rows before any is removed. */

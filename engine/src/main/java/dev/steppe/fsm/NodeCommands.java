@@ -138,13 +138,19 @@ final class NodeCommands {
             return entry.refused(RefusalCode.NODE_HAS_ALLOCATIONS, command.nodeId());
         }
         for (Volume volume : entry.state().volumes()) {
-            if (GarbageCollectionRules.isOn(volume, node)) {
+            if (isOn(volume, node)) {
                 return entry.refused(RefusalCode.NODE_HAS_VOLUME, command.nodeId(), volume.id());
             }
         }
         loseShutdowns(entry, List.of(node), NodeStatus.DOWN);
         remove(entry, node);
         return entry.done();
+    }
+
+    /** Whether the volume is registered on the node. */
+    static boolean isOn(Volume volume, NodeRow node) {
+        return volume.kind() == Volume.Kind.HOST
+                && volume.where().equals(node.node().id());
     }
 
     /** The node's session goes with it, and then no longer keeps out the late calls of earlier workers. */

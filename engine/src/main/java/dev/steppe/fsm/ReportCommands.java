@@ -6,15 +6,13 @@ import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.command.NodeReport;
 import dev.steppe.command.ReportItem;
-import dev.steppe.feasible.PlacementConstraints;
 import dev.steppe.keyvalue.Tables;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.field.Fields;
 import dev.steppe.model.job.JobKey;
-import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.node.NodeRow;
-import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.DesiredStatus;
@@ -43,31 +41,35 @@ import org.jspecify.annotations.Nullable;
  * Client reports and requested transitions of allocations. A client status only moves forward (pending, running,
  * terminal); a terminal or lost allocation stays so, because it may have been replaced. A terminal allocation is
  * unhealthy unless it completed and its job runs to completion. For a stopped allocation the status is stored and the
- * health ignored. A job gets one evaluation if a desired allocation ended or one reconnected
+ * health ignored. The {@link ReportTriggers} tell which reports evaluate their job
  * ({@code engine/docs/reference/allocations.md#client-reports}).
  *
  * <p>A time-out is stored as a failure with its cause, and so is the interruption of work that runs to completion. Both
  * use the reschedule policy. An allocation that its worker no longer has is stopped as lost.
  *
  * <p>Only the region sets lost and unknown. Health stays until the next report. If the node of a stopped allocation was
- * removed and has registered again, only its end is recorded. The end of an outdated allocation also evaluates the job.
+ * removed and has registered again, only its end is recorded.
  */
 final class ReportCommands {
     private final EntryTx entry;
+    private final ReportTriggers policy;
     private final DeploymentDeltas deltas = new DeploymentDeltas();
     private final TreeMap<JobKey, Trigger> triggers = new TreeMap<>();
     /** By job and follow-up evaluation, how many allocations name it. Filled on demand; look-up only. */
     private Map<JobKey, Map<Long, Integer>> followerCounts = Map.of();
 
-    private ReportCommands(EntryTx entry) {
+    private ReportCommands(EntryTx entry, Fields fields) {
         this.entry = entry;
+        policy = entry.state().follows(ApplyRule.LEADERS_DECIDE)
+                ? new ReportDecision(entry.state(), fields)
+                : new OldReportPolicy(entry.state());
     }
 
     static CommandOutcome report(EntryTx entry, Command.Report command) {
         if (!entry.state().follows(ApplyRule.TASK_STATES_ARE_A_COLUMN) && needsLevel4(command)) {
             return entry.refused(RefusalCode.LEVEL_TOO_LOW, ReportItem.TASK_STATES.action());
         }
-        ReportCommands reports = new ReportCommands(entry);
+        ReportCommands reports = new ReportCommands(entry, command.fields());
         Set<String> unknownNodeIds = new HashSet<>(); // never iterated here
         for (NodeReport report : command.nodes()) {
             NodeRow node = entry.state().node(report.nodeId());
@@ -139,7 +141,7 @@ final class ReportCommands {
             boolean isForClients = item.client() != ClientStatus.LOST && item.client() != ClientStatus.UNKNOWN;
             AllocationEdit row = isForClients ? entry.state().editAllocation(item.id()) : null;
             if (row != null && row.nodeId().equals(report.nodeId()) && !isTooLate(row, item, node)) {
-                apply(row, item, node.status());
+                apply(row, item, node);
             }
         }
     }
@@ -154,7 +156,7 @@ final class ReportCommands {
 
     /** Transitions accumulate: a request never cancels an earlier one. */
     static CommandOutcome mark(EntryTx entry, Command.MarkAllocations command) {
-        ReportCommands marks = new ReportCommands(entry);
+        ReportCommands marks = new ReportCommands(entry, Fields.NONE);
         for (AllocationId id : DrainCommands.spared(entry, command)) {
             AllocationEdit row = entry.state().editAllocation(id);
             if (row != null) {
@@ -175,12 +177,14 @@ final class ReportCommands {
         });
     }
 
-    private void apply(AllocationEdit row, ReportItem report, NodeStatus nodeStatus) {
+    private void apply(AllocationEdit row, ReportItem report, NodeRow node) {
+        long beforeIndex = row.modifyIndex();
         Allocation.Status before = row.status();
         boolean wasLive = !row.isTerminal();
         Outcome ending = entry.state().follows(ApplyRule.ALLOCATIONS_HAVE_OUTCOMES) ? report.ending() : null;
         if (wasLive && ending == Outcome.LOST) {
             abandon(row);
+            noteTrigger(row, policy.triggerOf(row, before, beforeIndex, node));
             return;
         } else if (report.client().isTerminal() && row.isOverdue()) {
             TimeLimits.end(entry, row);
@@ -215,66 +219,17 @@ final class ReportCommands {
         AllocationRows.write(entry, row);
         if (before.client() == ClientStatus.UNKNOWN) {
             cancelFollowUp(row);
-            triggers.put(row.job(), Trigger.RECONNECT);
-        } else if (wasLive && client.isTerminal() && !isLeftToFollowUp(row) && !isDone(row)) {
-            JobVersion job = entry.state().job(row.job());
-            boolean isOnEveryNode = job != null && job.spec().type().isOnEveryNode();
-            triggers.putIfAbsent(row.job(), isOnEveryNode ? Trigger.NODE_UPDATE : Trigger.ALLOC_FAILURE);
-        } else if (before.client() == ClientStatus.PENDING
-                && client != ClientStatus.PENDING
-                && isStartAwaited(row, nodeStatus)) {
-            triggers.putIfAbsent(row.job(), Trigger.NODE_UPDATE);
-        } else if (isDecisive(row, before)) {
-            triggers.putIfAbsent(row.job(), Trigger.NODE_UPDATE);
         }
+        noteTrigger(row, policy.triggerOf(row, before, beforeIndex, node));
     }
 
-    /** Whether the report changes what a planner would choose, although nothing has to be replaced. */
-    private boolean isDecisive(AllocationCursor row, Allocation.Status before) {
-        return entry.state().follows(ApplyRule.DECISIVE_REPORTS_ARE_EVALUATED)
-                && (before.desired() == DesiredStatus.RUN
-                        ? settlesOldSuccessor(row, before) || lowersSystemGoal(row, before)
-                        : followsSystemStop(row));
-    }
-
-    /** An update takes a successor first only while the successor is not healthy. */
-    private boolean settlesOldSuccessor(AllocationCursor row, Allocation.Status before) {
-        boolean hasSettled = before.health() != Health.HEALTHY
-                && row.status().health() == Health.HEALTHY
-                && !row.isTerminal()
-                && row.previous() != null;
-        JobVersion job = hasSettled ? entry.state().job(row.job()) : null;
-        return job != null && !row.origin().isOf(job);
-    }
-
-    /** The deployment of a system job awaits no allocation on a closed node. */
-    private boolean lowersSystemGoal(AllocationCursor row, Allocation.Status before) {
-        boolean hasEndedOnClosedNode = !before.client().isTerminal()
-                && row.isTerminal()
-                && row.origin().deploymentId() != 0
-                && !isOnOpenNode(row);
-        JobVersion job = hasEndedOnClosedNode ? systemJobOf(row) : null;
-        return job != null && entry.state().activeDeployment(job) != null;
-    }
-
-    /** A system job replaces what an operator has stopped only after an event that is newer than the row. */
-    private boolean followsSystemStop(AllocationCursor row) {
-        return row.transition().migrate() && isOnOpenNode(row) && systemJobOf(row) != null;
-    }
-
-    private @Nullable JobVersion systemJobOf(AllocationCursor row) {
-        JobVersion job = entry.state().job(row.job());
-        return job != null && job.spec().type() == JobType.SYSTEM ? job : null;
-    }
-
-    /** False during a drain, which marks allocations as an operator does. */
-    private boolean isOnOpenNode(AllocationCursor row) {
-        NodeRow node = entry.state().node(row.nodeId());
-        return node != null && node.isReady();
-    }
-
-    private boolean isLeftToFollowUp(AllocationEdit row) {
-        return row.followUpEvalId() != 0 && !entry.state().follows(ApplyRule.RETURNED_ENDS_ARE_EVALUATED);
+    /** A job gets one evaluation, and a reconnection goes before every other trigger. */
+    private void noteTrigger(AllocationCursor row, @Nullable Trigger trigger) {
+        if (trigger == Trigger.RECONNECT) {
+            triggers.put(row.job(), trigger);
+        } else if (trigger != null) {
+            triggers.putIfAbsent(row.job(), trigger);
+        }
     }
 
     private void abandon(AllocationEdit row) {
@@ -283,55 +238,12 @@ final class ReportCommands {
         }
         deltas.health(row, Health.UNKNOWN);
         AllocationRows.abandon(entry, row);
-        triggers.putIfAbsent(row.job(), Trigger.NODE_UPDATE);
     }
 
     /** Whether the job does not run to completion, so that a complete allocation is not taken for finished work. */
     private boolean isService(AllocationCursor row) {
         JobVersion job = entry.state().job(row.job());
         return job != null && !job.spec().type().runsToCompletion();
-    }
-
-    /**
-     * Whether a planner has to learn of the first report: of a stopped allocation on a node that is down, of a live one
-     * on a disconnected node, or of one whose start ends its turn in a system job's update without a deployment.
-     */
-    private boolean isStartAwaited(AllocationCursor row, NodeStatus nodeStatus) {
-        if (!entry.state().follows(ApplyRule.LEADERS_SWEEP_JOBS)) {
-            return false;
-        }
-        if (row.isServerTerminal()) {
-            return row.isShuttingDown() && nodeStatus == NodeStatus.DOWN;
-        } else if (nodeStatus == NodeStatus.DISCONNECTED) {
-            return true;
-        }
-        JobVersion job = row.previous() == null || row.origin().deploymentId() != 0
-                ? null
-                : entry.state().job(row.job());
-        return job != null
-                && job.spec().type() == JobType.SYSTEM
-                && job.spec()
-                        .group(row.group())
-                        .filter(group -> !group.update().isNone())
-                        .isPresent();
-    }
-
-    /**
-     * Whether no evaluation is needed: the allocation completed as intended, or its job runs on every node and does not
-     * reschedule.
-     */
-    private boolean isDone(AllocationCursor row) {
-        JobVersion job = entry.state().job(row.job());
-        return job != null
-                && (!affectsOthers(row, job) || !entry.state().follows(ApplyRule.LEADERS_SWEEP_JOBS))
-                && (job.spec().type().isOnEveryNode()
-                        || (row.hasSucceeded() && job.spec().type().runsToCompletion()));
-    }
-
-    /** Whether its end changes an update that is held up, or lets a system job run where it could not. */
-    private static boolean affectsOthers(AllocationCursor row, JobVersion job) {
-        return !row.origin().isOf(job)
-                || (job.spec().type() == JobType.SYSTEM && PlacementConstraints.linksNodes(job.spec()));
     }
 
     /** Cancels the evaluation for the disconnect timeout, unless other allocations still need it. */

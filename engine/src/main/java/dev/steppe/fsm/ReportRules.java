@@ -1,8 +1,10 @@
 package dev.steppe.fsm;
 
 import dev.steppe.command.Command;
+import dev.steppe.command.DecisionFields;
 import dev.steppe.command.NodeReport;
 import dev.steppe.command.ReportItem;
+import dev.steppe.model.field.Fields;
 import dev.steppe.model.placement.PackedTaskStates;
 import dev.steppe.model.placement.TaskStateKeys;
 import dev.steppe.model.refusal.Refusal;
@@ -16,11 +18,11 @@ final class ReportRules {
     static @Nullable Refusal report(Command.Report command, ValidationContext context) {
         return command.isBatch()
                 ? Refusal.of(RefusalCode.COMMAND_UNREADABLE, "only the leader collects reports; send one for each node")
-                : ofNode(command.nodes().get(0));
+                : ofRequest(command.nodes().get(0), command.fields());
     }
 
     static @Nullable Refusal sync(Command.SyncSession command, ValidationContext context) {
-        return ofNode(command.reported());
+        return ofRequest(command.reported(), command.fields());
     }
 
     static @Nullable Refusal ownNode(Command.Report command, NodeScope scope) {
@@ -31,7 +33,10 @@ final class ReportRules {
         return refusal;
     }
 
-    private static @Nullable Refusal ofNode(NodeReport report) {
+    private static @Nullable Refusal ofRequest(NodeReport report, Fields fields) {
+        if (fields.has(DecisionFields.REPORT_VIEW_INDEX) || fields.has(DecisionFields.EVALUATED)) {
+            return Refusal.of(RefusalCode.COMMAND_UNREADABLE, "only the leader decides on evaluations; leave that out");
+        }
         int statusCount = 0;
         int statesCount = 0;
         Refusal refusal = CommandRules.name("node id", report.nodeId());

@@ -53,8 +53,9 @@ final class EvaluationDeletion {
         return cancelled.isEmpty() ? null : new Command.ConcludeEvaluations(term, cancelled);
     }
 
-    /** Removes them once they have ended. */
-    static Command removal(List<Long> ids) {
-        return new Command.Collect(ANY_AGE, List.of(), List.of(), ids, List.of(), List.of());
+    /** Removes them, once {@code view} shows that they have ended. */
+    static Command removal(List<Long> ids, StateView view) {
+        Command all = new Command.Collect(ANY_AGE, List.of(), List.of(), ids, List.of(), List.of());
+        return Decisions.of(all, view, view.index(), view.logTimeMs());
     }
 }

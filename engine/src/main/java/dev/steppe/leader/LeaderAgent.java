@@ -417,7 +417,7 @@ public final class LeaderAgent implements WakeableAgent {
                 group.change(change, onResponse);
             }
         } else if (message instanceof GatewayMessage.DeleteEvaluations delete) {
-            handler.delete(delete, term, published.get(), onResponse);
+            handler.delete(delete, term, published::get, onResponse);
         } else if (message instanceof GatewayMessage.DescribeMembers) {
             onResponse.accept(group.members(requestId));
         } else if (message instanceof GatewayMessage.Collect) {
@@ -515,7 +515,7 @@ public final class LeaderAgent implements WakeableAgent {
         int workCount;
         do {
             workCount = inbox.drain(delivery, DRAIN_MAX) + requests.drain(delivery, DRAIN_MAX);
-            workCount += handler.doWork(levelUpgrade.level()) + proposals.doWork();
+            workCount += handler.doWork(published.get(), levelUpgrade.level()) + proposals.doWork();
         } while (workCount > 0);
     }
 
@@ -587,7 +587,7 @@ public final class LeaderAgent implements WakeableAgent {
         }
         long nowMs = raft.entryTimeMs();
         boolean isDue = !leading || cadence.isDue(seen, nowMs, sharesForce);
-        int proposedCount = isDue ? handler.doWork(levelUpgrade.level()) : 0;
+        int proposedCount = isDue ? handler.doWork(published.get(), levelUpgrade.level()) : 0;
         if (handler.waitingReportCount() == 0) {
             cadence.onDrained(nowMs);
         }

@@ -11,6 +11,7 @@ import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.placement.PackedTaskStates;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.state.StateView;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,15 +83,16 @@ final class ReportQueue {
     /**
      * Proposes what waits, unless earlier reports are on their way; returns the number of reports.
      *
+     * @param view the newest, on which the evaluations of the reports are decided
      * @param level at which a command that is proposed now will be applied
      */
-    int doWork(int level) {
+    int doWork(StateView view, int level) {
         int proposedCount = 0;
         while (!waiting.isEmpty() && !isProposed) {
             isProposed = ApplyRule.REPORTS_SHARE_ENTRIES.holdsAt(level);
             List<Waiting> batch = next(level);
             proposedCount += batch.size();
-            propose(batch);
+            propose(batch, view, level);
         }
         return proposedCount;
     }
@@ -118,13 +120,16 @@ final class ReportQueue {
                         && !waiter.report().has(ReportItem.MESSAGE));
     }
 
-    private void propose(List<Waiting> batch) {
+    private void propose(List<Waiting> batch, StateView view, int level) {
         List<NodeReport> reports = batch.stream().map(Waiting::report).toList();
         for (NodeReport report : reports) {
             tasks.beforeReport(report);
         }
         Command.Report command =
                 reports.size() == 1 ? Command.Report.of(reports.get(0)) : Command.Report.batch(reports);
+        if (ApplyRule.LEADERS_DECIDE.holdsAt(level)) {
+            command = ReportPolicy.decided(command, view, view.index());
+        }
         proposals.propose(command, new BatchHandler(batch));
         for (NodeReport report : reports) {
             if (!report.hasOnlyStates()) { // A node that returns is awaited until it has reported a status.

@@ -40,6 +40,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
@@ -187,8 +188,8 @@ final class RequestHandler {
     }
 
     /** Proposes the jobs and the reports of clients that came since the last call; returns their number. */
-    int doWork(int level) {
-        return submissions.doWork() + taskStates.doWork() + reports.doWork(level);
+    int doWork(StateView view, int level) {
+        return submissions.doWork() + taskStates.doWork() + reports.doWork(view, level);
     }
 
     /** The same for the jobs alone. */
@@ -201,23 +202,27 @@ final class RequestHandler {
         return taskStates.waitingCount() + reports.waitingCount();
     }
 
-    /** Deletes evaluations; {@code term} is that of this leader. */
-    void delete(GatewayMessage.DeleteEvaluations delete, long term, StateView view, Consumer<Answer> onResponse) {
+    /** Deletes evaluations; {@code term} is that of this leader, and {@code views} gives the newest view. */
+    void delete(
+            GatewayMessage.DeleteEvaluations delete,
+            long term,
+            Supplier<StateView> views,
+            Consumer<Answer> onResponse) {
+        StateView view = views.get();
         Refusal refusal = EvaluationDeletion.refusal(delete.evaluations(), view);
         if (refusal != null) {
             onResponse.accept(new Refused(delete.requestId(), refusal));
             return;
         }
-        Command removal = EvaluationDeletion.removal(delete.evaluations());
         Command cancellation = EvaluationDeletion.cancellation(delete.evaluations(), term, view);
         if (cancellation == null) {
-            propose(delete.requestId(), removal, onResponse);
+            propose(delete.requestId(), EvaluationDeletion.removal(delete.evaluations(), view), onResponse);
             return;
         }
         // Whoever follows evaluations must see that they have ended, in a view before the one without them.
         propose(delete.requestId(), cancellation, response -> {
             if (response instanceof Accepted) {
-                propose(delete.requestId(), removal, onResponse);
+                propose(delete.requestId(), EvaluationDeletion.removal(delete.evaluations(), views.get()), onResponse);
             } else {
                 onResponse.accept(response);
             }
@@ -346,9 +351,9 @@ final class RequestHandler {
         } else if (hasParts && NodeParts.isForNodes(command)) {
             List<Command> parts = NodeParts.of(command, view);
             Consumer<Answer> joined = NodeParts.joining(parts.size(), admitted);
-            parts.forEach(part -> enqueue(propose.requestId(), part, level, joined));
+            parts.forEach(part -> enqueue(propose.requestId(), part, view, level, joined));
         } else {
-            enqueue(propose.requestId(), fitted, level, admitted);
+            enqueue(propose.requestId(), fitted, view, level, admitted);
         }
     }
 
@@ -369,13 +374,13 @@ final class RequestHandler {
     }
 
     /** Proposes the command that was validated last, alone or with others of its kind. */
-    private void enqueue(long requestId, Command command, int level, Consumer<Answer> onResponse) {
+    private void enqueue(long requestId, Command command, StateView view, int level, Consumer<Answer> onResponse) {
         if (command instanceof Command.RegisterNodes register) {
             register(requestId, register, onResponse);
         } else if (command instanceof Command.Report report) {
             reports.add(requestId, report.nodes().get(0), onResponse);
         } else if (command instanceof Command.SyncSession sync) {
-            proposeSync(requestId, sync, level, onResponse);
+            proposeSync(requestId, sync, view, level, onResponse);
         } else if (command instanceof Command.WriteKeyValues write && TaskStateQueue.accepts(write)) {
             taskStates.add(requestId, write, onResponse);
         } else if (ApplyRule.DISPATCHES_SHARE_ENTRIES.holdsAt(level)
@@ -388,10 +393,12 @@ final class RequestHandler {
     }
 
     /** Proposes the call of a worker, after the reports that came before. */
-    private void proposeSync(long requestId, Command.SyncSession sync, int level, Consumer<Answer> onResponse) {
-        reports.doWork(level);
+    private void proposeSync(
+            long requestId, Command.SyncSession sync, StateView view, int level, Consumer<Answer> onResponse) {
+        reports.doWork(view, level);
         tasks.beforeReport(sync.reported());
-        propose(requestId, sync, onResponse);
+        boolean decides = ApplyRule.LEADERS_DECIDE.holdsAt(level);
+        propose(requestId, decides ? ReportPolicy.decided(sync, view, view.index()) : sync, onResponse);
         tasks.afterReport(sync.reported().nodeId());
     }
 

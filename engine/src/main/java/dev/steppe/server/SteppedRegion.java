@@ -12,6 +12,7 @@ import dev.steppe.command.CommandOutcome;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
+import dev.steppe.leader.Decisions;
 import dev.steppe.leader.node.HeartbeatConfig;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
@@ -255,7 +256,10 @@ public final class SteppedRegion implements AutoCloseable {
         return write(List.of(command)).get(0);
     }
 
-    /** Appends any commands to the log, past the leader's checks of requests, and steps until they are applied. */
+    /**
+     * Appends any commands to the log, past the leader's checks of requests but with its {@link Decisions}, and steps
+     * until they are applied.
+     */
     public List<CommandOutcome> write(List<? extends Command> commands) {
         Outcomes outcomes = new Outcomes();
         commands.forEach(command -> append(command, outcomes));
@@ -269,7 +273,8 @@ public final class SteppedRegion implements AutoCloseable {
     }
 
     private void append(Command command, Outcomes outcomes) {
-        int lengthBytes = codec.encode(command, view().level(), buffer, 0);
+        StateView view = view();
+        int lengthBytes = codec.encode(Decisions.of(command, view, view.index(), nowMs()), view.level(), buffer, 0);
         stepUntil(() -> isAppended(lengthBytes, outcomes));
     }
 

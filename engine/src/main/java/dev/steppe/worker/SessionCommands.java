@@ -3,6 +3,7 @@ package dev.steppe.worker;
 import dev.steppe.apply.ApplyTx;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.command.NodeReport;
 import dev.steppe.command.ReportItem;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.keyvalue.KeyValue;
@@ -81,6 +82,6 @@ public final class SessionCommands {
                 reports.add(new ReportItem(id, ClientStatus.RUNNING, Health.UNKNOWN, started));
             }
         }
-        return reporter.report(Command.Report.of(nodeId, reports));
+        return reporter.report(new Command.Report(List.of(new NodeReport(nodeId, reports)), false, command.fields()));
     }
 }

@@ -7,6 +7,7 @@ import dev.steppe.command.Command;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.fsm.EngineFsm;
+import dev.steppe.leader.Decisions;
 import dev.steppe.leader.broker.BrokerConfig;
 import dev.steppe.leader.broker.BrokerOutput;
 import dev.steppe.leader.broker.EvalBroker;
@@ -190,8 +191,9 @@ final class LoadRegion implements ApplierOutput, BrokerOutput {
             return false;
         }
         index++;
-        history.add(new Applied(index, entry.term(), nowMs, entry.command()));
-        CommandOutcome outcome = fsm.apply(at.at(index, entry.term(), nowMs), entry.command());
+        Command decided = Decisions.of(entry.command(), published, published.index(), nowMs);
+        history.add(new Applied(index, entry.term(), nowMs, decided));
+        CommandOutcome outcome = fsm.apply(at.at(index, entry.term(), nowMs), decided);
         lastOutcome = outcome;
         if (entry.command() instanceof Command.CommitPlans plans) {
             outcomes.add(new Judged(plans, outcome));

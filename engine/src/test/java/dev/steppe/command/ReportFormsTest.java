@@ -9,13 +9,17 @@ import dev.steppe.codec.MalformedBytes;
 import dev.steppe.command.Command.Report;
 import dev.steppe.command.Command.SyncSession;
 import dev.steppe.command.NodeReport.States;
+import dev.steppe.model.field.Fields;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.Allocation.Outcome;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.PackedTaskStates;
 import dev.steppe.model.placement.TaskStatesPacker;
+import dev.steppe.model.retention.Cutoffs;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -31,7 +35,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The bytes of reports at each level, in {@code command/<form>.hex}. */
+/** The bytes of reports at each level, and of the decisions of a leader, in {@code command/<form>.hex}. */
 final class ReportFormsTest {
     static final List<Class<?>> TYPES = List.of(Report.class, SyncSession.class);
 
@@ -52,6 +56,16 @@ final class ReportFormsTest {
                 RUNNING,
                 ReportItem.ended(ID, Outcome.TIMED_OUT).withMessage("late").withTaskStates(STATES),
                 ReportItem.ofTaskStates(ID, PackedTaskStates.NONE));
+        Fields decision = Fields.NONE
+                .with(DecisionFields.REPORT_VIEW_INDEX, 990L)
+                .with(DecisionFields.EVALUATED, List.of(new DecisionFields.Evaluated(ID, Trigger.ALLOC_FAILURE)));
+        Command.Collect collection = new Command.Collect(
+                new Cutoffs(900, 800, 850, 901, 700),
+                List.of(JobKey.of("shop")),
+                List.of(ID, id(2)),
+                List.of(90L),
+                List.of(91L),
+                List.of("node-1"));
         return Stream.of(
                 Arguments.of("ReportAllocations", 0, Report.of(node(RUNNING))),
                 Arguments.of("ReportAllocations", 4, Report.of(node(RUNNING))),
@@ -62,7 +76,9 @@ final class ReportFormsTest {
                 Arguments.of("SyncSession", 4, sync),
                 Arguments.of("Report-5", 5, Report.of(everything)),
                 Arguments.of("Report-batch-5", 5, plain),
-                Arguments.of("SyncSession-5", 5, sync));
+                Arguments.of("SyncSession-5", 5, sync),
+                Arguments.of("Report-decided-5", 5, new Report(List.of(node(FAILED)), false, decision)),
+                Arguments.of("Collect-5", 5, collection.decidedAt(990, List.of(ID))));
     }
 
     @ParameterizedTest

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.leader.retention.CollectionPolicy;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.field.Fields;
 import dev.steppe.model.job.Job;
@@ -186,8 +187,7 @@ final class CollectionTest {
         Allocation row = StateSamples.stopped(StateSamples.allocation(AllocationId.of(1, 1, 0), WEB, 0, "n0", 1), 2);
 
         for (long cutoff : List.of(1L, 2L)) {
-            GarbageCollectionRules rules =
-                    new GarbageCollectionRules(world.state(), new Cutoffs(cutoff, 0, 0, cutoff, cutoff), 0);
+            CollectionPolicy rules = new CollectionPolicy(world.state(), new Cutoffs(cutoff, 0, 0, cutoff, cutoff), 0);
             assertEquals(
                     Collections.nCopies(4, cutoff == 2),
                     List.of(
@@ -224,8 +224,8 @@ final class CollectionTest {
         return row;
     }
 
-    private GarbageCollectionRules rules() {
-        return new GarbageCollectionRules(world.state(), ALL, world.logTimeMs());
+    private CollectionPolicy rules() {
+        return new CollectionPolicy(world.state(), ALL, world.logTimeMs());
     }
 
     private void collect(Allocation row) {

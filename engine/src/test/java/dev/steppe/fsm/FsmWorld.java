@@ -7,6 +7,7 @@ import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.command.ReportItem;
+import dev.steppe.leader.Decisions;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -78,7 +79,16 @@ final class FsmWorld {
         return world;
     }
 
+    /** Applies the command with what a leader would decide now. */
     CommandOutcome apply(Command command) {
+        return applyAsItIs(decided(command));
+    }
+
+    Command decided(Command command) {
+        return Decisions.of(command, store.tx(), index + store.tx().shift().index(), logTimeMs() + 10);
+    }
+
+    CommandOutcome applyAsItIs(Command command) {
         index++;
         return fsm.apply(at.at(index, TERM, index * 10), command);
     }

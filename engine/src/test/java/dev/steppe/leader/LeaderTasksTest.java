@@ -120,12 +120,14 @@ final class LeaderTasksTest {
         var item = new ReportItem(row.id(), Allocation.ClientStatus.RUNNING, Allocation.Health.UNKNOWN);
         Command command = Command.Report.of("n1", List.of(item.withMessage(hasMessages ? "up" : "")));
 
+        Command decided = Decisions.of(command, log.view(), log.view().index(), 0);
+
         server.propose(command);
 
         assertEquals(
                 List.of(
                         new Command.SetNodeStatus(List.of("n1"), NodeStatus.INITIALIZING),
-                        command,
+                        decided,
                         new Command.SetNodeStatus(List.of("n1"), NodeStatus.READY)),
                 log.takeCommitted().subList(0, 3));
     }

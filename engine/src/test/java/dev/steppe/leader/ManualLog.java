@@ -164,8 +164,12 @@ final class ManualLog implements RaftServer<CommandOutcome> {
         return published.get();
     }
 
-    /** Applies a command that somebody else has proposed. */
+    /** Applies a command that another leader has decided and proposed. */
     CommandOutcome write(Command command) {
+        return apply(Decisions.of(command, view(), view().index(), nowMs));
+    }
+
+    private CommandOutcome apply(Command command) {
         lastIndex++;
         CommandOutcome outcome = fsm.apply(new EntryPosition().at(lastIndex, term, nowMs), command);
         fsm.applied(lastIndex, nowMs);
@@ -246,7 +250,7 @@ final class ManualLog implements RaftServer<CommandOutcome> {
     void commitFirst() {
         Entry entry = open.removeFirst();
         committed.add(entry.command());
-        CommandOutcome outcome = write(entry.command());
+        CommandOutcome outcome = apply(entry.command());
         entry.listener().onApplied(lastIndex, term, outcome);
         deliver();
     }

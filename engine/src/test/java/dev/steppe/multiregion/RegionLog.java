@@ -3,6 +3,7 @@ package dev.steppe.multiregion;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.fsm.EngineFsm;
+import dev.steppe.leader.Decisions;
 import dev.steppe.raft.api.machine.EntryPosition;
 import dev.steppe.state.StateStore;
 import dev.steppe.state.StateView;
@@ -32,7 +33,8 @@ final class RegionLog {
 
     CommandOutcome apply(Command command, long term, long logTimeMs) {
         index++;
-        CommandOutcome outcome = fsm.apply(at.at(index, term, logTimeMs), command);
+        CommandOutcome outcome =
+                fsm.apply(at.at(index, term, logTimeMs), Decisions.of(command, view(), index - 1, logTimeMs));
         fsm.applied(index, logTimeMs);
         published.subList(0, published.size() - 1).clear();
         return outcome;

@@ -9,6 +9,7 @@ import dev.steppe.base.OperatingFault;
 import dev.steppe.command.Command;
 import dev.steppe.effort.Effort;
 import dev.steppe.fsm.EngineFsm;
+import dev.steppe.leader.Decisions;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
@@ -215,7 +216,9 @@ final class CollectionSilenceTest {
         EngineFsm fsm = new EngineFsm(copy::set);
         fsm.restore(ImageBytes.source(ImageBytes.of(new StateImage(view)), 1 << 16));
         long index = view.index() + 1;
-        fsm.apply(new EntryPosition().at(index, RegionHistory.TERM, view.logTimeMs()), everything(view, false));
+        fsm.apply(
+                new EntryPosition().at(index, RegionHistory.TERM, view.logTimeMs()),
+                Decisions.of(everything(view, false), view, view.index(), view.logTimeMs()));
         fsm.applied(index, view.logTimeMs());
         return Objects.requireNonNull(copy.get());
     }

@@ -6,6 +6,7 @@ import dev.steppe.command.CommandOutcome;
 import dev.steppe.command.ReportItem;
 import dev.steppe.fsm.EngineFsm;
 import dev.steppe.fsm.HistorySink;
+import dev.steppe.leader.Decisions;
 import dev.steppe.model.config.NodePool;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.Job;
@@ -102,8 +103,9 @@ final class RegionHistory {
     /** The next entry of the log. */
     CommandOutcome apply(Command command) {
         index++;
-        log.add(new Entry(command, nowMs));
-        CommandOutcome outcome = fsm.apply(at.at(index, TERM, nowMs), command);
+        Command decided = Decisions.of(command, view, view.index(), nowMs);
+        log.add(new Entry(decided, nowMs));
+        CommandOutcome outcome = fsm.apply(at.at(index, TERM, nowMs), decided);
         fsm.applied(index, nowMs);
         return outcome;
     }

@@ -7,6 +7,7 @@ import dev.steppe.command.CommandOutcome;
 import dev.steppe.command.ReportItem;
 import dev.steppe.fsm.EngineFsm;
 import dev.steppe.fsm.HistorySink;
+import dev.steppe.leader.Decisions;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Resources;
@@ -88,7 +89,8 @@ public final class EngineWorld {
     /** Applies one command in the next entry, ten milliseconds later, and publishes the view. */
     public CommandOutcome apply(Command command) {
         index++;
-        CommandOutcome outcome = fsm.apply(at.at(index, TERM, nowMs()), command);
+        CommandOutcome outcome =
+                fsm.apply(at.at(index, TERM, nowMs()), Decisions.of(command, view, view.index(), nowMs()));
         fsm.applied(index, nowMs());
         return outcome;
     }

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ChangeMoves;
 import dev.steppe.feasible.PluginChecks;
-import dev.steppe.fsm.GarbageCollectionRules;
+import dev.steppe.leader.retention.CollectionPolicy;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Task;
@@ -256,7 +256,7 @@ final class MoveRunnerTest {
 
     private boolean isCollectable(Allocation row) {
         long index = world.view().index();
-        return new GarbageCollectionRules(world.view(), new Cutoffs(index, index, index, index, index), world.nowMs())
+        return new CollectionPolicy(world.view(), new Cutoffs(index, index, index, index, index), world.nowMs())
                 .isCollectable(Objects.requireNonNull(world.view().allocation(row.id())));
     }
 

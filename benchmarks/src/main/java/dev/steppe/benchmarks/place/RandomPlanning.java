@@ -7,6 +7,7 @@ import dev.steppe.bench.place.Fleet;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.fsm.EngineFsm;
+import dev.steppe.leader.Decisions;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.Job;
@@ -95,7 +96,9 @@ final class RandomPlanning {
         long index = view.index();
         logTimeMs++;
         for (Command command : commands) {
-            outcomes.add(fsm.apply(new EntryPosition().at(++index, TERM, logTimeMs), command));
+            outcomes.add(fsm.apply(
+                    new EntryPosition().at(++index, TERM, logTimeMs),
+                    Decisions.of(command, view, view.index(), logTimeMs)));
         }
         fsm.applied(index, logTimeMs);
         return outcomes;

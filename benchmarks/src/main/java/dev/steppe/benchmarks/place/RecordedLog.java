@@ -9,6 +9,7 @@ import dev.steppe.command.CommandOutcome;
 import dev.steppe.command.ReportItem;
 import dev.steppe.command.Submission;
 import dev.steppe.fsm.EngineFsm;
+import dev.steppe.leader.Decisions;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Task;
@@ -189,7 +190,7 @@ final class RecordedLog {
 
     private CommandOutcome append(Command command) {
         ExpandableArrayBuffer bytes = new ExpandableArrayBuffer();
-        int lengthBytes = codec.encode(command, bytes, 0);
+        int lengthBytes = codec.encode(Decisions.of(command, view, view.index(), appliedCount + 1L), bytes, 0);
         entries.add(new UnsafeBuffer(Arrays.copyOf(bytes.byteArray(), lengthBytes)));
         return applyNext();
     }

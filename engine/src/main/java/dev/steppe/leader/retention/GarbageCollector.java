@@ -4,7 +4,6 @@ import dev.steppe.base.Invariant;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.fsm.AllTables;
-import dev.steppe.fsm.GarbageCollectionRules;
 import dev.steppe.keyvalue.AclTables;
 import dev.steppe.keyvalue.Receipts;
 import dev.steppe.leader.node.EphemeralDisks;
@@ -102,12 +101,17 @@ public final class GarbageCollector {
     /** The rows that the next command names. */
     private static final class Batch {
         private final List<AllocationId> allocations = new ArrayList<>();
+        /** Those of the allocations that have ended in silence. */
+        private final List<AllocationId> silent = new ArrayList<>();
+
         private final List<Long> evaluations = new ArrayList<>();
         private final List<Long> deployments = new ArrayList<>();
         private final List<JobKey> jobs = new ArrayList<>();
         private final List<String> nodes = new ArrayList<>();
         /** The dependencies of the jobs, whose rows may go with them. */
         private int dependencyCount;
+        /** The index of the view on which the first row was chosen. */
+        private long viewIndex;
 
         int rowCount() {
             return allocations.size()
@@ -119,7 +123,7 @@ public final class GarbageCollector {
         }
 
         void clear() {
-            List.of(allocations, evaluations, deployments, jobs, nodes).forEach(List::clear);
+            List.of(allocations, silent, evaluations, deployments, jobs, nodes).forEach(List::clear);
             dependencyCount = 0;
         }
     }
@@ -260,8 +264,10 @@ public final class GarbageCollector {
 
     /** Every command records the time of its entry. */
     private void propose(StateView current, long nowMs, Consumer<Command> proposals) {
-        proposals.accept(new Command.Collect(
-                cutoffs, batch.jobs, batch.allocations, batch.evaluations, batch.deployments, batch.nodes));
+        Command.Collect command = new Command.Collect(
+                cutoffs, batch.jobs, batch.allocations, batch.evaluations, batch.deployments, batch.nodes);
+        boolean decides = current.follows(ApplyRule.LEADERS_DECIDE) && batch.rowCount() > 0;
+        proposals.accept(decides ? command.decidedAt(batch.viewIndex, batch.silent) : command);
         batch.clear();
         awaitMark(current, nowMs);
     }
@@ -304,7 +310,8 @@ public final class GarbageCollector {
 
     /** Scans the next rows of the table; returns whether it is finished. */
     private boolean scan(StateView current, long nowMs) {
-        GarbageCollectionRules rules = new GarbageCollectionRules(current, cutoffs, nowMs);
+        CollectionPolicy rules = new CollectionPolicy(current, cutoffs, nowMs);
+        batch.viewIndex = batch.rowCount() == 0 ? current.index() : batch.viewIndex;
         StateContent rows = current.content();
         int ordinal = nextOrdinal;
         for (int i = 0; i < LOOKS_MAX_COUNT && batch.rowCount() < BATCH_MAX_COUNT; i++) {
@@ -378,7 +385,7 @@ public final class GarbageCollector {
         };
     }
 
-    private void scan(StateView current, StateContent rows, int ordinal, GarbageCollectionRules rules) {
+    private void scan(StateView current, StateContent rows, int ordinal, CollectionPolicy rules) {
         switch (stage) {
             case RESTING, KEY_VALUES -> throw Invariant.broken("a row is scanned between two passes: ordinal", ordinal);
             case DEPENDENCIES ->
@@ -400,13 +407,13 @@ public final class GarbageCollector {
                     return;
                 }
                 Allocation row = stored.record();
-                if ((rules.isCollectable(row)
-                                && !isKeptForResuming(row, current)
-                                && !rules.isCountedFailure(row)
-                                && !rules.awaitsFollowUp(row)
-                                && !EphemeralDisks.isAwaited(row, current))
-                        || rules.hasEndedInSilence(row)) {
+                if (rules.isCollectable(row)
+                        && !isKeptForResuming(row, current)
+                        && !EphemeralDisks.isAwaited(row, current)) {
                     batch.allocations.add(row.id());
+                } else if (rules.hasEndedInSilence(row)) {
+                    batch.allocations.add(row.id());
+                    batch.silent.add(row.id());
                 }
             }
             case EVALUATIONS -> {

@@ -451,7 +451,12 @@ public enum ApplyRule {
      */
     ENTRIES_ARE_BOUNDED(5),
     /** Moves and outcomes store their reasons as codes with arguments. Before, they stored English sentences. */
-    REASONS_ARE_CODES(5);
+    REASONS_ARE_CODES(5),
+    /**
+     * The leader decides which reports evaluate their job and which rows are collected, and apply checks only what has
+     * changed since its view. Before, apply decides both.
+     */
+    LEADERS_DECIDE(5);
 
     /** The newest level that this build supports; its leader raises the region to it. */
     public static final int NEWEST_LEVEL = 5;

@@ -20,6 +20,7 @@ import dev.steppe.keyvalue.ScalingHistory;
 import dev.steppe.keyvalue.Tables;
 import dev.steppe.keyvalue.VariableLock;
 import dev.steppe.keyvalue.VolumeDetails;
+import dev.steppe.leader.Decisions;
 import dev.steppe.model.acl.AclToken;
 import dev.steppe.model.acl.Secrets;
 import dev.steppe.model.config.NodePool;
@@ -397,7 +398,9 @@ final class GarbageCollectorTest {
 
     private void apply(Command command) {
         index++;
-        CommandOutcome outcome = fsm.apply(at.at(index, TERM, nowMs), command);
+        Command decided =
+                command instanceof Command.Report ? Decisions.of(command, view, view.index(), nowMs) : command;
+        CommandOutcome outcome = fsm.apply(at.at(index, TERM, nowMs), decided);
         assertFalse(outcome instanceof CommandOutcome.Refused, outcome::toString);
         fsm.applied(index, nowMs);
         keysMax = Math.max(keysMax, view.journal().keys().size());

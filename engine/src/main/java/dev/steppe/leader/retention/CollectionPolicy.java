@@ -1,5 +1,6 @@
-package dev.steppe.fsm;
+package dev.steppe.leader.retention;
 
+import dev.steppe.command.Command;
 import dev.steppe.feasible.StartOrder;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
@@ -28,16 +29,20 @@ import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.EvaluationView;
 import dev.steppe.state.StateReads;
 import dev.steppe.worker.WorkerSessions;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a row may be collected; shared by the leader's garbage collector and apply. Created for one state and
- * used by one thread. Collecting rows that it approved does not change its other answers.
+ * Decides for the leader whether a row may be collected. From level 5 on apply follows the choice, so a change here
+ * needs no apply level; below, apply also keeps what its own, fixed policy keeps. Created for one state and used by one
+ * thread. Collecting rows that it approved does not change its other answers.
  *
  * <p>Follows {@code engine/docs/operate/garbage-collection.md#what-may-go}, and keeps more rows where a planner would
  * decide differently without them. While a job is not stopped, it keeps the last allocation of each name, allocations
@@ -48,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  * attempts left; and a batch job's allocations of the current version and the successful ones of its run, which would
  * otherwise be repeated.
  */
-public final class GarbageCollectionRules {
+public final class CollectionPolicy {
     /** How long the end of an allocation is waited for after the kill timeout of its tasks. */
     private static final long SILENCE_MAX_MS = 86_400_000;
 
@@ -63,14 +68,38 @@ public final class GarbageCollectionRules {
     private @Nullable Set<JobKey> awaited; // the same
 
     /** Rules for {@code state} at log time {@code nowMs}. */
-    public GarbageCollectionRules(StateReads state, Cutoffs cutoffs, long nowMs) {
+    public CollectionPolicy(StateReads state, Cutoffs cutoffs, long nowMs) {
         this.state = state;
         this.cutoffs = cutoffs;
         this.nowMs = nowMs;
     }
 
+    /** The decision to collect those of the {@code named} rows that may go in {@code view}. */
+    public static Command.Collect decided(Command.Collect named, StateReads view, long viewIndex, long nowMs) {
+        CollectionPolicy policy = new CollectionPolicy(view, named.cutoffs(), nowMs);
+        return new Command.Collect(
+                        named.cutoffs(),
+                        chosen(named.jobs(), view::job, policy::isCollectable),
+                        chosen(named.allocations(), view::allocation, policy::isCollectable),
+                        chosen(named.evaluations(), view::evaluation, policy::isCollectable),
+                        chosen(named.deployments(), view::deployment, policy::isCollectable),
+                        chosen(named.nodes(), view::node, policy::isCollectable))
+                .decidedAt(viewIndex, chosen(named.allocations(), view::allocation, policy::hasEndedInSilence));
+    }
+
+    private static <I, T> List<I> chosen(List<I> ids, Function<I, @Nullable T> rowOf, Predicate<T> isChosen) {
+        List<I> chosen = new ArrayList<>();
+        for (I id : ids) {
+            T row = rowOf.apply(id);
+            if (row != null && isChosen.test(row)) {
+                chosen.add(id);
+            }
+        }
+        return chosen;
+    }
+
     /** False if the allocation is neither {@linkplain #isCollectable(Allocation) collectable} nor ended in silence. */
-    public boolean mayBeDue(AllocationCursor row) {
+    boolean mayBeDue(AllocationCursor row) {
         return row.isShuttingDown()
                 || (row.isTerminal() && row.modifyIndex() <= Math.max(cutoffs.batchIndex(), cutoffs.evaluationIndex()));
     }
@@ -78,7 +107,7 @@ public final class GarbageCollectionRules {
     /**
      * False if the evaluation is not {@linkplain #isCollectable(Evaluation) collectable}, as most of a pass are not.
      */
-    public boolean mayBeDue(EvaluationView row) {
+    boolean mayBeDue(EvaluationView row) {
         return row.modifyIndex() <= Math.max(cutoffs.batchIndex(), cutoffs.evaluationIndex());
     }
 
@@ -90,7 +119,8 @@ public final class GarbageCollectionRules {
         if (!row.isTerminal()
                 || row.modifyIndex() > cutoffIndex
                 || isStillRun(state, row.status(), row.isShuttingDown(), row.nodeId())
-                || MovesUnderWay.of(state, row.id()) != null) {
+                || MovesUnderWay.of(state, row.id()) != null
+                || awaitsFollowUp(row)) {
             return false;
         }
         if (job == null) {
@@ -110,19 +140,19 @@ public final class GarbageCollectionRules {
         boolean isDone = runsToCompletion
                 ? isObsolete(row, job)
                 : isNeverRescheduled(row, group) && !isCountedCanary(row, job) && !hasUnsettledSuccessor(row);
-        boolean isCounted = state.follows(ApplyRule.COUNTED_FAILURES_STAY) && isCountedFailure(row);
-        if (!isDone || isCounted || Losses.isGivenUp(job, row) || awaitsReplacement(row) || hasLeftData(row)) {
+        if (!isDone
+                || isCountedFailure(row)
+                || Losses.isGivenUp(job, row)
+                || awaitsReplacement(row)
+                || hasLeftData(row)) {
             return false;
         }
         JobSummary summary = summaryOf(job.key());
         return !summary.isLastHolder(row) && (runsToCompletion || !summary.isLastOfVersion(row));
     }
 
-    /**
-     * Whether it has failed and still counts for the group of a service, which would lack an allocation without it.
-     * Apply collects such a row below level 2, so the leader must not name it.
-     */
-    public boolean isCountedFailure(Allocation row) {
+    /** Whether it has failed and still counts for the group of a service, which would lack an allocation without it. */
+    private boolean isCountedFailure(Allocation row) {
         JobVersion job = state.job(row.slot().job());
         return job != null
                 && !job.stopped()
@@ -132,11 +162,8 @@ public final class GarbageCollectionRules {
                 && row.history().next() == null;
     }
 
-    /**
-     * Whether it delays its replacement until an open follow-up, for example because its client may still run it. Apply
-     * does not ask this, so the leader must not name such a row.
-     */
-    public boolean awaitsFollowUp(Allocation row) {
+    /** Whether it delays its replacement until an open follow-up, for example because its client may still run it. */
+    private boolean awaitsFollowUp(Allocation row) {
         History history = row.history();
         Evaluation followUp = history.next() != null || history.followUpEvalId() == 0
                 ? null
@@ -361,7 +388,7 @@ public final class GarbageCollectionRules {
                 && state.volumes().stream().noneMatch(volume -> isOn(volume, row));
     }
 
-    static boolean isOn(Volume volume, NodeRow row) {
+    private static boolean isOn(Volume volume, NodeRow row) {
         return volume.kind() == Volume.Kind.HOST
                 && volume.where().equals(row.node().id());
     }

@@ -1,4 +1,4 @@
-package dev.steppe.fsm;
+package dev.steppe.leader.retention;
 
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Facts about all rows of one job, read once. Stays valid while rows are only collected, after they were judged. */
+/** Facts about all rows of one job, read once. */
 final class JobSummary {
     private final StateReads state;
     private final JobKey key;
@@ -45,7 +45,7 @@ final class JobSummary {
         isOnEveryNode = current != null && current.spec().type().isOnEveryNode();
         for (AllocationCursor row = state.cursorOfJob(key); row.next(); ) {
             isOver &= row.isTerminal()
-                    && !GarbageCollectionRules.isStillRun(state, row.status(), row.isShuttingDown(), row.nodeId());
+                    && !CollectionPolicy.isStillRun(state, row.status(), row.isShuttingDown(), row.nodeId());
             lastIndex = Math.max(lastIndex, row.modifyIndex());
             if (!row.isTerminal()) {
                 usedDeployments.add(row.origin().deploymentId());

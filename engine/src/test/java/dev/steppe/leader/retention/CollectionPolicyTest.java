@@ -1,4 +1,4 @@
-package dev.steppe.fsm;
+package dev.steppe.leader.retention;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The table of {@code engine/docs/operate/garbage-collection.md#what-may-go}, and the rows that are kept beyond it. */
-final class GarbageCollectionRulesTest {
+final class CollectionPolicyTest {
     private static final long NOW_MS = 10_000_000;
     private static final Cutoffs ALL = new Cutoffs(100, 100, 100, 100, 100);
     private static final AllocationId FIRST = AllocationId.of(1, 1, 0);
@@ -55,9 +55,8 @@ final class GarbageCollectionRulesTest {
     }
 
     @Test
-    void collectsAFailedAllocationWithoutAttemptsAfterTheIntervalBelowLevelTwo() {
-        store.tx().putLevel(1);
-        Job job = job(false);
+    void collectsAFailedSystemAllocationWithoutAttemptsAfterTheInterval() {
+        Job job = job(false).withType(JobType.SYSTEM);
         put(job, false);
         long intervalMs = job.groups().get(0).policies().reschedule().intervalMs();
         History.Attempt fresh = new History.Attempt(NOW_MS - intervalMs, null, "a", 0);
@@ -238,12 +237,12 @@ final class GarbageCollectionRulesTest {
         return new Volume("default", "v", kind, "data", "a", true, true, true, List.of(), List.of(), List.of(claim));
     }
 
-    private GarbageCollectionRules rules() {
-        return new GarbageCollectionRules(store.tx(), ALL, NOW_MS);
+    private CollectionPolicy rules() {
+        return new CollectionPolicy(store.tx(), ALL, NOW_MS);
     }
 
-    private GarbageCollectionRules rules(long index) {
-        return new GarbageCollectionRules(store.tx(), new Cutoffs(index, index, index, index, index), NOW_MS);
+    private CollectionPolicy rules(long index) {
+        return new CollectionPolicy(store.tx(), new Cutoffs(index, index, index, index, index), NOW_MS);
     }
 
     private JobVersion put(Job job, boolean isStopped) {

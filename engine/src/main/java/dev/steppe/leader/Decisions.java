@@ -1,0 +1,31 @@
+package dev.steppe.leader;
+
+import dev.steppe.command.Command;
+import dev.steppe.leader.retention.CollectionPolicy;
+import dev.steppe.model.config.ApplyRule;
+import dev.steppe.state.StateReads;
+
+/** Decides like a leader, for whoever writes commands to a log without one. Holds nothing. */
+public final class Decisions {
+    private Decisions() {}
+
+    /**
+     * A report with the evaluations that it causes, or a collection with those of its rows that may go. Other commands
+     * stay, as do those that carry a decision, and all below level 5.
+     *
+     * @param viewIndex the last entry that {@code view} has
+     * @param nowMs log time
+     */
+    public static Command of(Command command, StateReads view, long viewIndex, long nowMs) {
+        if (!view.follows(ApplyRule.LEADERS_DECIDE)) {
+            return command;
+        } else if (command instanceof Command.Report report && report.fields().isEmpty()) {
+            return ReportPolicy.decided(report, view, viewIndex);
+        } else if (command instanceof Command.SyncSession sync && sync.fields().isEmpty()) {
+            return ReportPolicy.decided(sync, view, viewIndex);
+        } else if (command instanceof Command.Collect rows && rows.fields().isEmpty()) {
+            return CollectionPolicy.decided(rows, view, viewIndex, nowMs);
+        }
+        return command;
+    }
+}

@@ -1,0 +1,169 @@
+package dev.steppe.leader;
+
+import dev.steppe.command.Command;
+import dev.steppe.command.DecisionFields;
+import dev.steppe.command.DecisionFields.Evaluated;
+import dev.steppe.command.NodeReport;
+import dev.steppe.command.ReportItem;
+import dev.steppe.feasible.PlacementConstraints;
+import dev.steppe.model.field.Fields;
+import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.node.NodeStatus;
+import dev.steppe.model.placement.Allocation.ClientStatus;
+import dev.steppe.model.placement.Allocation.Health;
+import dev.steppe.model.placement.Allocation.Outcome;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.Evaluation.Trigger;
+import dev.steppe.state.AllocationCursor;
+import dev.steppe.state.StateReads;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which reports evaluate their job, from level 5 on. The entry carries the decision, so a change here needs no
+ * apply level. Created for one command, and used by one thread.
+ *
+ * <p>A rule may read the allocation, its job and its node, and for an end also the job's deployments. Apply notices if
+ * one of these has changed since the view, and then takes a fixed course ({@code fsm.ReportDecision}).
+ */
+final class ReportPolicy {
+    private final StateReads view;
+    private final List<Evaluated> evaluated = new ArrayList<>();
+
+    private ReportPolicy(StateReads view) {
+        this.view = view;
+    }
+
+    /** The command with the decision on {@code view}, which has all entries up to {@code viewIndex}. */
+    static Command.Report decided(Command.Report command, StateReads view, long viewIndex) {
+        ReportPolicy policy = new ReportPolicy(view);
+        for (NodeReport report : command.nodes()) {
+            policy.decide(report.nodeId(), report.items());
+        }
+        return new Command.Report(command.nodes(), command.isBatch(), policy.addedTo(command.fields(), viewIndex));
+    }
+
+    /** The same for the call of a worker, whose claims count as reports of a start. */
+    static Command.SyncSession decided(Command.SyncSession command, StateReads view, long viewIndex) {
+        ReportPolicy policy = new ReportPolicy(view);
+        NodeReport report = command.reported();
+        policy.decide(report.nodeId(), report.items());
+        policy.decide(
+                report.nodeId(),
+                command.claimed().stream().map(ReportPolicy::startOf).toList());
+        Fields fields = policy.addedTo(command.fields(), viewIndex);
+        return new Command.SyncSession(command.session(), command.seenIndex(), report, command.claimed(), fields);
+    }
+
+    private static ReportItem startOf(AllocationId id) {
+        return new ReportItem(id, ClientStatus.RUNNING, Health.UNKNOWN);
+    }
+
+    private Fields addedTo(Fields fields, long viewIndex) {
+        return fields.with(DecisionFields.REPORT_VIEW_INDEX, viewIndex)
+                .with(DecisionFields.EVALUATED, List.copyOf(evaluated));
+    }
+
+    private void decide(String nodeId, List<ReportItem> items) {
+        NodeRow node = view.node(nodeId);
+        for (int i = 0; node != null && i < items.size(); i++) {
+            ReportItem item = items.get(i);
+            boolean isForClients = item.client() != ClientStatus.LOST && item.client() != ClientStatus.UNKNOWN;
+            AllocationCursor row = isForClients ? view.cursorAt(item.id()) : null;
+            Trigger trigger = row == null || !row.nodeId().equals(nodeId) ? null : triggerOf(row, item, node);
+            if (trigger != null) {
+                evaluated.add(new Evaluated(item.id(), trigger));
+            }
+        }
+    }
+
+    /** {@code row} is the allocation before the report. */
+    private @Nullable Trigger triggerOf(AllocationCursor row, ReportItem item, NodeRow node) {
+        boolean isEnd = !row.isTerminal() && item.client().isTerminal();
+        if (isEnd && item.ending() == Outcome.LOST) {
+            return Trigger.NODE_UPDATE;
+        } else if (row.status().client() == ClientStatus.UNKNOWN) {
+            return Trigger.RECONNECT;
+        }
+        JobVersion job = isEnd ? view.job(row.job()) : null;
+        if (job != null && !isDone(row, item, job)) {
+            return job.spec().type().isOnEveryNode() ? Trigger.NODE_UPDATE : Trigger.ALLOC_FAILURE;
+        }
+        boolean isDecisive = isStartAwaited(row, item, node)
+                || settlesOldSuccessor(row, item)
+                || (job != null && lowersSystemGoal(row, job, node))
+                || followsSystemStop(row, node);
+        return isDecisive ? Trigger.NODE_UPDATE : null;
+    }
+
+    /**
+     * Whether an end needs no evaluation: the allocation has completed as intended, or its job runs on every node and
+     * does not reschedule.
+     */
+    private static boolean isDone(AllocationCursor row, ReportItem item, JobVersion job) {
+        JobType type = job.spec().type();
+        boolean hasSucceeded = item.client() == ClientStatus.COMPLETE && item.ending() == null;
+        return !affectsOthers(row, job) && (type.isOnEveryNode() || (hasSucceeded && type.runsToCompletion()));
+    }
+
+    /** Whether its end changes an update that is held up, or lets a system job run where it could not. */
+    private static boolean affectsOthers(AllocationCursor row, JobVersion job) {
+        return !row.origin().isOf(job)
+                || (job.spec().type() == JobType.SYSTEM && PlacementConstraints.linksNodes(job.spec()));
+    }
+
+    /**
+     * Whether a planner has to learn of the first report: of a stopped allocation on a node that is down, of a live one
+     * on a disconnected node, or of one whose start ends its turn in a system job's update without a deployment.
+     */
+    private boolean isStartAwaited(AllocationCursor row, ReportItem item, NodeRow node) {
+        if (row.status().client() != ClientStatus.PENDING || item.client() == ClientStatus.PENDING) {
+            return false;
+        } else if (row.isServerTerminal()) {
+            return !item.client().isTerminal() && node.status() == NodeStatus.DOWN;
+        } else if (node.status() == NodeStatus.DISCONNECTED) {
+            return true;
+        }
+        JobVersion job = row.origin().deploymentId() != 0 || row.previous() == null ? null : systemJobOf(row);
+        return job != null
+                && job.spec()
+                        .group(row.group())
+                        .filter(group -> !group.update().isNone())
+                        .isPresent();
+    }
+
+    /** An update takes a successor first only while the successor is not healthy. */
+    private boolean settlesOldSuccessor(AllocationCursor row, ReportItem item) {
+        boolean hasSettled = row.status().health() != Health.HEALTHY
+                && item.health() == Health.HEALTHY
+                && !row.isTerminal()
+                && !item.client().isTerminal()
+                && row.previous() != null;
+        JobVersion job = hasSettled ? view.job(row.job()) : null;
+        return job != null && !row.origin().isOf(job);
+    }
+
+    /** The deployment of a system job awaits no allocation on a closed node, where this one ends. */
+    private boolean lowersSystemGoal(AllocationCursor row, JobVersion job, NodeRow node) {
+        return job.spec().type() == JobType.SYSTEM
+                && row.origin().deploymentId() != 0
+                && !node.isReady()
+                && view.activeDeployment(job) != null;
+    }
+
+    /**
+     * A system job replaces what an operator has stopped only after an event that is newer than the row. A drain marks
+     * allocations as an operator does, but its node is not ready.
+     */
+    private boolean followsSystemStop(AllocationCursor row, NodeRow node) {
+        return row.isServerTerminal() && row.transition().migrate() && node.isReady() && systemJobOf(row) != null;
+    }
+
+    private @Nullable JobVersion systemJobOf(AllocationCursor row) {
+        JobVersion job = view.job(row.job());
+        return job != null && job.spec().type() == JobType.SYSTEM ? job : null;
+    }
+}
