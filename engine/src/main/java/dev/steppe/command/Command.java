@@ -78,10 +78,29 @@ public sealed interface Command {
     sealed interface Combinable extends Command {}
 
     /** Registers nodes, or changes them. A known id keeps its ordinal and becomes ready. */
-    record RegisterNodes(List<Node> nodes) implements OfClient {
+    record RegisterNodes(List<Node> nodes, Fields options) implements OfClient {
+        /** The declarations of the options. */
+        public static final FieldSet FIELDS = DecisionFields.OF_REGISTRATIONS;
+
+        /** Without options. */
+        public RegisterNodes(List<Node> nodes) {
+            this(nodes, Fields.NONE);
+        }
+
         /** Takes an ordered copy. */
         public RegisterNodes {
             nodes = Required.list("RegisterNodes.nodes", nodes);
+            Required.value("RegisterNodes.options", options);
+        }
+
+        @Override
+        public FieldSet optionSet() {
+            return FIELDS;
+        }
+
+        @Override
+        public RegisterNodes withOptions(Fields changed) {
+            return new RegisterNodes(nodes, changed);
         }
     }
 

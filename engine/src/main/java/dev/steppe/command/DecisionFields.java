@@ -3,13 +3,15 @@ package dev.steppe.command;
 import dev.steppe.model.field.Field;
 import dev.steppe.model.field.FieldSet;
 import dev.steppe.model.field.FieldType;
+import dev.steppe.model.job.Resources;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation.Trigger;
 import java.util.List;
 
 /**
  * The fields in which a command carries what the leader has decided, and the view on which it did so
- * ({@code engine/docs/internals/apply-levels.md#the-leader-decides}). A command without a view has seen no row.
+ * ({@code engine/docs/internals/apply-levels.md#the-leader-decides}). For a view index of 0, every row has changed
+ * since.
  */
 public final class DecisionFields {
     private static final String ACTION = "follow the decisions of its leader";
@@ -26,6 +28,24 @@ public final class DecisionFields {
                 TRIGGER.put(evaluated.trigger(), out);
             },
             in -> new Evaluated(ID.take(in), TRIGGER.take(in)));
+
+    private static final FieldType<List<Integer>> NUMBERS = FieldType.NUMBER.list();
+
+    private static final FieldType<LostParts> LOST_PARTS_TYPE = FieldType.of(
+            (lost, out) -> {
+                Resources limits = lost.limits();
+                out.text(lost.nodeId())
+                        .var(limits.cpuMhz())
+                        .var(limits.memoryMb())
+                        .var(limits.diskMb());
+                NUMBERS.put(lost.cores(), out);
+                FieldType.TEXTS.put(lost.devices(), out);
+            },
+            in -> new LostParts(
+                    in.text(),
+                    new Resources(in.number(), in.number(), in.number()),
+                    NUMBERS.take(in),
+                    FieldType.TEXTS.take(in)));
 
     /** The fields of {@link Command.Report} and {@link Command.SyncSession}. */
     static final FieldSet OF_REPORTS = new FieldSet("a report");
@@ -48,6 +68,27 @@ public final class DecisionFields {
     /** Allocations that are shutting down, and count as complete although their clients have not reported that. */
     public static final Field<List<AllocationId>> SILENT =
             OF_COLLECTIONS.declare(2, ID.list(), List.of(), Field.TAGGED_LEVEL, ACTION);
+
+    /** The options of {@link Command.RegisterNodes}. */
+    static final FieldSet OF_REGISTRATIONS = new FieldSet("a registration");
+
+    /** What nodes have certainly lost. A node whose client detects its size evicts for nothing else. */
+    public static final Field<List<LostParts>> LOST_PARTS =
+            OF_REGISTRATIONS.declare(1, LOST_PARTS_TYPE.list(), List.of(), Field.TAGGED_LEVEL, ACTION);
+
+    /**
+     * The allocations of the node must fit into {@code limits} and into its named amounts, and must hold none of these
+     * cores and devices.
+     *
+     * @param devices each as {@code GROUP/INSTANCE}
+     */
+    public record LostParts(String nodeId, Resources limits, List<Integer> cores, List<String> devices) {
+        /** Takes ordered copies. */
+        public LostParts {
+            cores = List.copyOf(cores);
+            devices = List.copyOf(devices);
+        }
+    }
 
     /** The report of this allocation evaluates its job, with NODE_UPDATE, ALLOC_FAILURE or RECONNECT. */
     public record Evaluated(AllocationId id, Trigger trigger) {}

@@ -3,6 +3,7 @@ package dev.steppe.fsm;
 import dev.steppe.command.ChildRequest;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues;
+import dev.steppe.command.DecisionFields;
 import dev.steppe.feasible.SubmissionRules;
 import dev.steppe.keyvalue.KeyValueTable;
 import dev.steppe.keyvalue.KnownAmounts;
@@ -162,6 +163,9 @@ public final class CommandRules {
     }
 
     static @Nullable Refusal registration(Command.RegisterNodes command, ValidationContext context) {
+        if (command.options().has(DecisionFields.LOST_PARTS)) {
+            return Refusal.of(RefusalCode.COMMAND_UNREADABLE, "only the leader decides what is lost; leave that out");
+        }
         return violated(RefusalCode.NODE_INVALID, NodeRules.refusalOfNew(command.nodes()));
     }
 

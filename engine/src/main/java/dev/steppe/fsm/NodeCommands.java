@@ -3,6 +3,8 @@ package dev.steppe.fsm;
 import dev.steppe.apply.ApplyTx;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.command.DecisionFields;
+import dev.steppe.command.DecisionFields.LostParts;
 import dev.steppe.fsm.EntryTx.EvaluationRequest;
 import dev.steppe.keyvalue.KnownAmounts;
 import dev.steppe.model.job.Job;
@@ -27,7 +29,9 @@ import dev.steppe.worker.WorkerSessions;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -70,7 +74,10 @@ final class NodeCommands {
         loseShutdowns(entry, known, NodeStatus.READY);
         changing.forEach(node -> entry.state().putNode(node, NodeStatus.READY, entry.index()));
         changing.forEach(node -> KnownAmounts.record(entry.state(), node, entry.index()));
-        known.forEach(before -> ShrunkNode.evict(entry, before.node()));
+        Map<String, LostParts> losses = new TreeMap<>();
+        command.options().get(DecisionFields.LOST_PARTS).forEach(lost -> losses.put(lost.nodeId(), lost));
+        known.forEach(before ->
+                ShrunkNode.evict(entry, before.node(), losses.get(before.node().id())));
         createEvaluation(
                 entry,
                 affected,

@@ -1,9 +1,8 @@
 package dev.steppe.fsm;
 
 import dev.steppe.capacity.NodeLoad;
+import dev.steppe.command.DecisionFields.LostParts;
 import dev.steppe.model.config.ApplyRule;
-import dev.steppe.model.job.Resources;
-import dev.steppe.model.node.DeviceGroup;
 import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.MissingParts;
 import dev.steppe.model.node.Node;
@@ -21,11 +20,18 @@ interface NodeLoss {
     /** Whether the allocation fits beside those that were kept so far; then it is kept too. */
     boolean keeps(Allocation allocation);
 
-    /** Null if nothing is lost: an earlier release may have left the node overcommitted, which alone evicts nothing. */
-    static @Nullable NodeLoss of(Node before, Node now, StateReads state) {
-        return state.follows(ApplyRule.UNCONFIRMED_LOSSES_EVICT_NOTHING) && MissingParts.isSizeDetected(now)
-                ? ofDetected(before, now)
-                : ofStated(before, now);
+    /**
+     * Null if nothing is lost: an earlier release may have left the node overcommitted, which alone evicts nothing.
+     *
+     * @param decided what the leader has found lost, from level 5 on
+     */
+    static @Nullable NodeLoss of(Node before, Node now, @Nullable LostParts decided, StateReads state) {
+        if (decided != null) {
+            return ofParts(decided, now);
+        } else if (!state.follows(ApplyRule.UNCONFIRMED_LOSSES_EVICT_NOTHING) || !MissingParts.isSizeDetected(now)) {
+            return ofStated(before, now);
+        }
+        return state.follows(ApplyRule.LEADERS_DECIDE) ? null : ofDetected(before, now);
     }
 
     private static @Nullable NodeLoss ofStated(Node before, Node now) {
@@ -41,21 +47,16 @@ interface NodeLoss {
         return allocation -> kept.take(allocation.resources(), allocation.held()) == null;
     }
 
-    /** A part is lost once the client neither offers nor misses it, which takes a setting or a confirmation. */
+    /** The loss by the policy of level 4. */
     static @Nullable NodeLoss ofDetected(Node before, Node now) {
-        if (MissingParts.hasLostRecord(now, before)) {
-            return null;
-        }
-        Node comparable = MissingParts.shareRecord(now, before) ? before : now;
-        Resources limits = limits(comparable, now);
-        Set<Integer> lostCores = cores(comparable);
-        lostCores.removeAll(cores(now));
-        Set<String> lostDevices = devices(comparable);
-        lostDevices.removeAll(devices(now));
-        if (limits.equals(Resources.MAX) && keepsAmounts(before, now) && lostCores.isEmpty() && lostDevices.isEmpty()) {
-            return null;
-        }
-        NodeLoad kept = new NodeLoad(now.toBuilder().capacity(limits).build());
+        LostParts lost = OldShrinkPolicy.lostParts(before, now);
+        return lost == null ? null : ofParts(lost, now);
+    }
+
+    private static NodeLoss ofParts(LostParts lost, Node now) {
+        Set<Integer> lostCores = new TreeSet<>(lost.cores());
+        Set<String> lostDevices = new TreeSet<>(lost.devices());
+        NodeLoad kept = new NodeLoad(now.toBuilder().capacity(lost.limits()).build());
         return allocation -> {
             Held held = allocation.held();
             return Collections.disjoint(held.cores(), lostCores)
@@ -65,39 +66,9 @@ interface NodeLoss {
     }
 
     /** Named amounts and the number of allocations are never detected. */
-    private static boolean keepsAmounts(Node before, Node now) {
+    static boolean keepsAmounts(Node before, Node now) {
         return now.amounts().covers(before.amounts())
                 && now.equipment().allocationsMax() == before.equipment().allocationsMax();
-    }
-
-    /** What is offered or missing now in each dimension that has fallen; the others are unlimited. */
-    private static Resources limits(Node before, Node now) {
-        Resources missed = MissingParts.of(before).resources();
-        Resources misses = MissingParts.of(now).resources();
-        Resources had = before.capacity();
-        Resources has = now.capacity();
-        return new Resources(
-                limit((long) had.cpuMhz() + missed.cpuMhz(), (long) has.cpuMhz() + misses.cpuMhz()),
-                limit((long) had.memoryMb() + missed.memoryMb(), (long) has.memoryMb() + misses.memoryMb()),
-                limit((long) had.diskMb() + missed.diskMb(), (long) has.diskMb() + misses.diskMb()));
-    }
-
-    private static int limit(long before, long now) {
-        return now < before ? (int) Math.min(now, Integer.MAX_VALUE) : Integer.MAX_VALUE;
-    }
-
-    private static Set<Integer> cores(Node node) {
-        Set<Integer> cores = new TreeSet<>(node.equipment().cores().ids());
-        cores.addAll(MissingParts.of(node).cores());
-        return cores;
-    }
-
-    private static Set<String> devices(Node node) {
-        Set<String> names = new TreeSet<>();
-        for (DeviceGroup group : node.equipment().devices()) {
-            group.instances().forEach(instance -> names.add(group.id() + "/" + instance.id()));
-        }
-        return names;
     }
 
     private static Set<String> devices(Held held) {

@@ -1,5 +1,6 @@
 package dev.steppe.fsm;
 
+import dev.steppe.command.DecisionFields.LostParts;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.node.Node;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Evicts what no longer fits on a node that has registered with less
@@ -20,11 +22,16 @@ import java.util.Objects;
 final class ShrunkNode {
     private ShrunkNode() {}
 
-    /** The node was {@code before}, and is stored anew. Its registration creates the evaluations. */
-    static void evict(EntryTx entry, Node before) {
+    /**
+     * The node was {@code before}, and is stored anew. Its registration creates the evaluations.
+     *
+     * @param decided what the leader has found lost; null if nothing
+     */
+    static void evict(EntryTx entry, Node before, @Nullable LostParts decided) {
         StateTx state = entry.state();
         NodeRow row = Objects.requireNonNull(state.node(before.id()));
-        NodeLoss loss = state.follows(ApplyRule.SHRUNK_NODES_EVICT) ? NodeLoss.of(before, row.node(), state) : null;
+        NodeLoss loss =
+                state.follows(ApplyRule.SHRUNK_NODES_EVICT) ? NodeLoss.of(before, row.node(), decided, state) : null;
         if (loss == null) {
             return;
         }

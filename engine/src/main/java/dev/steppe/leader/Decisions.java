@@ -10,8 +10,8 @@ public final class Decisions {
     private Decisions() {}
 
     /**
-     * A report with the evaluations that it causes, or a collection with those of its rows that may go. Other commands
-     * stay, as do those that carry a decision, and all below level 5.
+     * A report with the evaluations that it causes, a collection with those of its rows that may go, or a registration
+     * with what its nodes have lost. Other commands stay, as do those that carry a decision, and all below level 5.
      *
      * @param viewIndex the last entry that {@code view} has
      * @param nowMs log time
@@ -25,6 +25,9 @@ public final class Decisions {
             return ReportPolicy.decided(sync, view, viewIndex);
         } else if (command instanceof Command.Collect rows && rows.fields().isEmpty()) {
             return CollectionPolicy.decided(rows, view, viewIndex, nowMs);
+        } else if (command instanceof Command.RegisterNodes register
+                && register.options().isEmpty()) {
+            return ShrinkPolicy.decided(register, view);
         }
         return command;
     }

@@ -40,7 +40,8 @@ final class NodeParts implements Consumer<Answer> {
     /** The parts of a command {@linkplain #isForNodes for nodes}, in their order. A node is never split. */
     static List<Command> of(Command command, StateView view) {
         if (command instanceof Command.RegisterNodes register) {
-            return split(register.nodes(), Node::id, Command.RegisterNodes::new, view);
+            return split(
+                    register.nodes(), Node::id, nodes -> new Command.RegisterNodes(nodes, register.options()), view);
         } else if (command instanceof Command.SetNodeStatus set) {
             return split(set.nodeIds(), id -> id, ids -> new Command.SetNodeStatus(ids, set.status()), view);
         } else if (command instanceof Command.SetEligibility set) {

@@ -311,9 +311,11 @@ final class RequestHandler {
     private void propose(
             GatewayMessage.Propose propose, Principal sender, StateView view, int level, Consumer<Answer> onResponse) {
         Command command = propose.command() instanceof Command.RegisterNodes register
-                ? new Command.RegisterNodes(register.nodes().stream()
-                        .map(node -> SparingRegistration.of(sender.claim(node), view, level))
-                        .toList())
+                ? new Command.RegisterNodes(
+                        register.nodes().stream()
+                                .map(node -> SparingRegistration.of(sender.claim(node), view, level))
+                                .toList(),
+                        register.options())
                 : propose.command();
         Refusal refusal = CommandRules.levelOf(command, view, level);
         if (refusal == null) {
@@ -376,7 +378,8 @@ final class RequestHandler {
     /** Proposes the command that was validated last, alone or with others of its kind. */
     private void enqueue(long requestId, Command command, StateView view, int level, Consumer<Answer> onResponse) {
         if (command instanceof Command.RegisterNodes register) {
-            register(requestId, register, onResponse);
+            boolean decides = ApplyRule.LEADERS_DECIDE.holdsAt(level);
+            register(requestId, decides ? ShrinkPolicy.decided(register, view) : register, onResponse);
         } else if (command instanceof Command.Report report) {
             reports.add(requestId, report.nodes().get(0), onResponse);
         } else if (command instanceof Command.SyncSession sync) {

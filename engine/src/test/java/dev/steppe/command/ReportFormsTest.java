@@ -11,6 +11,7 @@ import dev.steppe.command.Command.SyncSession;
 import dev.steppe.command.NodeReport.States;
 import dev.steppe.model.field.Fields;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Resources;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.Allocation.Outcome;
@@ -66,6 +67,9 @@ final class ReportFormsTest {
                 List.of(90L),
                 List.of(91L),
                 List.of("node-1"));
+        var lost = new DecisionFields.LostParts(
+                "node-1", new Resources(600, 1_000, 400), List.of(1), List.of("v/gpu/m/1"));
+        Fields loss = Fields.NONE.with(DecisionFields.LOST_PARTS, List.of(lost));
         return Stream.of(
                 Arguments.of("ReportAllocations", 0, Report.of(node(RUNNING))),
                 Arguments.of("ReportAllocations", 4, Report.of(node(RUNNING))),
@@ -78,6 +82,7 @@ final class ReportFormsTest {
                 Arguments.of("Report-batch-5", 5, plain),
                 Arguments.of("SyncSession-5", 5, sync),
                 Arguments.of("Report-decided-5", 5, new Report(List.of(node(FAILED)), false, decision)),
+                Arguments.of("RegisterNodes-5", 5, new Command.RegisterNodes(List.of(), loss)),
                 Arguments.of("Collect-5", 5, collection.decidedAt(990, List.of(ID))));
     }
 

@@ -4,8 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import dev.steppe.command.Command;
+import dev.steppe.command.DecisionFields;
+import dev.steppe.command.DecisionFields.LostParts;
 import dev.steppe.fsm.SparingRegistration;
 import dev.steppe.model.condition.Constraint;
+import dev.steppe.model.field.Fields;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
@@ -105,6 +108,28 @@ final class MissingPartsTest {
         assertLive(1, 1);
         world.nodes(part.lost("r"));
         assertLive(1, 0);
+    }
+
+    /** The first decision spares a core that the node has lost, and the second gives up a core that it offers. */
+    @Test
+    void applyEvictsForWhatTheLeaderHasFoundLostAndForNothingElse() {
+        fill(WHOLE);
+        world.apply(decided(Part.CORE.lost("r"), new LostParts("other", Resources.NONE, List.of(), List.of())));
+        assertLive(1, 1);
+
+        world.apply(decided(WHOLE, new LostParts(WHOLE.id(), Resources.MAX, List.of(0), List.of())));
+        assertLive(0, 1);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void applyFindsTheLossItselfAtLevel4(Part part) {
+        world = EngineWorld.atLevel(4);
+        evictsForAMissingPartOnlyOnceItsLossIsConfirmed(part);
+    }
+
+    private static Command decided(Node node, LostParts lost) {
+        return new Command.RegisterNodes(List.of(node), Fields.NONE.with(DecisionFields.LOST_PARTS, List.of(lost)));
     }
 
     @ParameterizedTest

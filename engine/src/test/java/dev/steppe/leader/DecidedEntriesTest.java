@@ -5,22 +5,27 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.steppe.command.Command;
 import dev.steppe.command.DecisionFields;
 import dev.steppe.command.DecisionFields.Evaluated;
+import dev.steppe.command.DecisionFields.LostParts;
 import dev.steppe.command.NodeReport;
 import dev.steppe.command.ReportItem;
 import dev.steppe.gateway.GatewayMessage.Propose;
 import dev.steppe.gateway.GatewayMessage.Refused;
 import dev.steppe.model.field.Fields;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Resources;
+import dev.steppe.model.node.MissingParts;
+import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation.Outcome;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation.Trigger;
+import dev.steppe.model.placement.StopCause;
 import dev.steppe.server.ServerFixture;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The entries of a leader carry its decisions. The rules themselves are tested with apply, in {@code fsm}. */
-final class ReportPolicyTest {
+/** The entries of a leader carry its decisions. The rules themselves are tested together with apply. */
+final class DecidedEntriesTest {
     private ManualLog log = new ManualLog();
     private ManualServer server = new ManualServer(log);
     private AllocationId id = new AllocationId(1, 1);
@@ -81,5 +86,24 @@ final class ReportPolicyTest {
         assertEquals(
                 "the command cannot be read: only the leader decides on evaluations; leave that out",
                 ((Refused) server.ask(new Propose(7, forged))).sentence());
+    }
+
+    @Test
+    void theEntryOfARegistrationHasTheLossWhichNoClientMayState() {
+        open(5);
+        Node whole = MissingParts.NONE.publishedBy(ServerFixture.node("n1"), "record");
+        log.write(new Command.RegisterNodes(List.of(whole)));
+        Node smaller = whole.toBuilder().capacity(whole.capacity().memoryMib(1)).build();
+        LostParts lost = new LostParts("n1", Resources.MAX.memoryMib(1), List.of(), List.of());
+        Command decided =
+                new Command.RegisterNodes(List.of(smaller), Fields.NONE.with(DecisionFields.LOST_PARTS, List.of(lost)));
+
+        assertEquals(
+                "the command cannot be read: only the leader decides what is lost; leave that out",
+                ((Refused) server.ask(new Propose(7, decided))).sentence());
+        server.propose(new Command.RegisterNodes(List.of(smaller)));
+
+        assertEquals(decided, log.takeCommitted().get(0));
+        assertEquals(StopCause.NODE_SHRUNK, log.view().allocation(id).status().cause());
     }
 }

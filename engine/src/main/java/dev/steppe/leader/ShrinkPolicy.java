@@ -1,0 +1,92 @@
+package dev.steppe.leader;
+
+import dev.steppe.command.Command;
+import dev.steppe.command.DecisionFields;
+import dev.steppe.command.DecisionFields.LostParts;
+import dev.steppe.model.job.Resources;
+import dev.steppe.model.node.DeviceGroup;
+import dev.steppe.model.node.MissingParts;
+import dev.steppe.model.node.Node;
+import dev.steppe.model.node.NodeRow;
+import dev.steppe.state.StateReads;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides what a node whose size a client detects has certainly lost, from level 5 on
+ * ({@code engine/docs/operate/nodes.md#a-node-that-shrinks}). The entry carries the decision, so a change here needs no
+ * apply level. Apply finds the allocations that no longer fit, since plans race with the registration. Holds nothing.
+ */
+final class ShrinkPolicy {
+    private ShrinkPolicy() {}
+
+    /** The command with what its nodes have lost since their registrations in {@code view}. */
+    static Command.RegisterNodes decided(Command.RegisterNodes command, StateReads view) {
+        List<LostParts> losses = new ArrayList<>();
+        for (Node node : command.nodes()) {
+            NodeRow before = MissingParts.isSizeDetected(node) ? view.node(node.id()) : null;
+            LostParts lost = before == null ? null : lostParts(before.node(), node);
+            if (lost != null) {
+                losses.add(lost);
+            }
+        }
+        return command.withOptions(command.options().with(DecisionFields.LOST_PARTS, List.copyOf(losses)));
+    }
+
+    /** A part is lost once the client neither offers nor misses it, which takes a setting or a confirmation. */
+    private static @Nullable LostParts lostParts(Node before, Node now) {
+        if (MissingParts.hasLostRecord(now, before)) {
+            return null;
+        }
+        Node comparable = MissingParts.shareRecord(now, before) ? before : now;
+        Resources limits = limits(comparable, now);
+        Set<Integer> lostCores = cores(comparable);
+        lostCores.removeAll(cores(now));
+        Set<String> lostDevices = devices(comparable);
+        lostDevices.removeAll(devices(now));
+        boolean isWhole = limits.equals(Resources.MAX)
+                && keepsAmounts(before, now)
+                && lostCores.isEmpty()
+                && lostDevices.isEmpty();
+        return isWhole ? null : new LostParts(now.id(), limits, List.copyOf(lostCores), List.copyOf(lostDevices));
+    }
+
+    /** Named amounts and the number of allocations are never detected. */
+    private static boolean keepsAmounts(Node before, Node now) {
+        return now.amounts().covers(before.amounts())
+                && now.equipment().allocationsMax() == before.equipment().allocationsMax();
+    }
+
+    /** What is offered or missing now in each dimension that has fallen; the others are unlimited. */
+    private static Resources limits(Node before, Node now) {
+        Resources missed = MissingParts.of(before).resources();
+        Resources misses = MissingParts.of(now).resources();
+        Resources had = before.capacity();
+        Resources has = now.capacity();
+        return new Resources(
+                limit((long) had.cpuMhz() + missed.cpuMhz(), (long) has.cpuMhz() + misses.cpuMhz()),
+                limit((long) had.memoryMb() + missed.memoryMb(), (long) has.memoryMb() + misses.memoryMb()),
+                limit((long) had.diskMb() + missed.diskMb(), (long) has.diskMb() + misses.diskMb()));
+    }
+
+    private static int limit(long before, long now) {
+        return now < before ? (int) Math.min(now, Integer.MAX_VALUE) : Integer.MAX_VALUE;
+    }
+
+    private static Set<Integer> cores(Node node) {
+        Set<Integer> cores = new TreeSet<>(node.equipment().cores().ids());
+        cores.addAll(MissingParts.of(node).cores());
+        return cores;
+    }
+
+    private static Set<String> devices(Node node) {
+        Set<String> names = new TreeSet<>();
+        for (DeviceGroup group : node.equipment().devices()) {
+            group.instances().forEach(instance -> names.add(group.id() + "/" + instance.id()));
+        }
+        return names;
+    }
+}
