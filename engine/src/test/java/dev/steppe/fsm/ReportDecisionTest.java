@@ -2,6 +2,7 @@ package dev.steppe.fsm;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.steppe.codec.AnyRecords;
 import dev.steppe.command.Command;
 import dev.steppe.command.DecisionFields;
 import dev.steppe.command.DecisionFields.Evaluated;
@@ -19,11 +20,13 @@ import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.TaskStatesPacker;
+import dev.steppe.model.rollout.Deployment;
 import dev.steppe.state.StateSamples;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** From level 5 on, apply follows the leader's decision on reports, unless that has lost a race. */
@@ -114,6 +117,34 @@ final class ReportDecisionTest {
 
         assertEquals(List.of(Trigger.NODE_UPDATE), triggersOf(decision, item(ClientStatus.RUNNING)));
         assertEquals(List.of(Trigger.ALLOC_FAILURE), triggersOf(decision, item(ClientStatus.FAILED)));
+    }
+
+    @Test
+    void evaluatesAnEndIfADeploymentHasBegunSinceTheView() {
+        world.nodes(StateSamples.node("n1", 1_000));
+        Deployment first = world.state().deployment(world.runAll(WEB, "n1"));
+        id = world.state().allocationsOfJob(WEB.key()).get(0).id();
+        Fields decision = decision();
+        long index = world.index() + 1;
+        world.state().putDeployment(AnyRecords.with(AnyRecords.with(first, "id", index << 16), "createIndex", index));
+
+        assertEquals(List.of(Trigger.ALLOC_FAILURE), triggersOf(decision, item(ClientStatus.FAILED)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, SYSTEM, 1", "5, SYSTEM, 1", "5, SERVICE, 0"})
+    void theEndOfAnAllocationThatAnOperatorHasStoppedEvaluatesOnlyASystemJob(int level, JobType type, int count) {
+        world = FsmWorld.atLevel(level);
+        place(WEB.withType(type));
+        world.apply(new Command.MarkAllocations(
+                List.of(id), new History.Transition(true, false, false, false), Trigger.ALLOC_STOP));
+        List<Plan.Stop> stops = List.of(new Plan.Stop(id, false, Plan.StopReason.MIGRATING));
+        long evalId = world.state().lastEvaluationOf(WEB.key()).id();
+        world.commitFully(world.plan(evalId, WEB.key(), List.of(), stops, Plan.DeploymentChange.NONE));
+
+        Command end = world.decided(Command.Report.of("n1", List.of(item(ClientStatus.COMPLETE))));
+
+        assertEquals(count, triggersOf(end).size());
     }
 
     @Test

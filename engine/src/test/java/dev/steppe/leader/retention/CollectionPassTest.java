@@ -103,6 +103,24 @@ final class CollectionPassTest {
     }
 
     @Test
+    void keepsANodeThatReturnsBetweenItsScanAndTheCommand() {
+        List<String> ids = IntStream.range(0, 600).mapToObj(i -> "down-" + i).toList();
+        world.nodes(ids.stream().map(id -> EngineWorld.node(id, 1)).toArray(Node[]::new));
+        world.status(NodeStatus.DOWN, ids.toArray(String[]::new));
+        collector.start(world.view(), world.nowMs());
+        collector.force(world.nowMs());
+        IntStream.range(0, 5).forEach(cycle -> collector.onTime(world.nowMs(), proposals::add));
+        assertEquals(List.of(), proposals, "four empty tables and the last 512 nodes");
+
+        world.status(NodeStatus.READY, "down-599");
+        runPass();
+
+        assertEquals(600, ((Command.Collect) proposals.get(0)).nodes().size());
+        assertEquals(2, world.view().nodeCount());
+        assertEquals(NodeStatus.READY, world.view().node("down-599").status());
+    }
+
+    @Test
     void forgetsAnUnfinishedPassWithTheLeadership() {
         collector.start(world.view(), 0);
         collector.force(0);
