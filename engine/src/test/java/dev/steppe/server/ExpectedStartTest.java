@@ -86,6 +86,7 @@ final class ExpectedStartTest {
         gangBeforeALongAndAShortJob();
 
         manual.pass(Duration.ofMinutes(30).toMillis());
+        manual.must(engine.putLimit("unused", 1)); // Only an entry moves the time of a view.
 
         assertEquals(Map.of("gang", 180L, "long", 240L, "short", 60L), expectedMinutes());
     }

@@ -100,7 +100,7 @@ public final class QueueReplay {
                         "up to " + count + " machines",
                         trace.nodeCount(),
                         MACHINE_AMPLE_BYTES * count,
-                        "lower --hours");
+                        "lower --hours or --nodes");
             }
         }
     }

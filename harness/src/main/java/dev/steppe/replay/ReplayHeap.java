@@ -8,8 +8,8 @@ import dev.steppe.runtime.HeapRoom;
  * grows. Once it has let go of its region, it turns a lack of memory into a {@link #refusal}. Stateless.
  */
 final class ReplayHeap {
-    /** About two thirds of what the plainest node takes in a region, so that nothing is refused that fits. */
-    static final long NODE_LEAST_BYTES = 300;
+    /** Less than the 550 bytes that the plainest node takes in a region, so that nothing is refused that fits. */
+    static final long NODE_LEAST_BYTES = 450;
     /** A reader looks at the heap after so many rows. */
     static final int ROWS_PER_CHECK = 4_096;
 

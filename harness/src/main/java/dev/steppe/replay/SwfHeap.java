@@ -6,6 +6,9 @@ import java.util.List;
 
 /** The heap that the replay of a log needs, for the refusal of a log that does not fit. Stateless. */
 final class SwfHeap {
+    /** Less than the 850 bytes that a node takes in an embedded engine. */
+    static final long NODE_LEAST_BYTES = 600;
+
     /** Enough heap for a job of the log while it is read, played by the reference, and reported. */
     static final long JOB_AMPLE_BYTES = 400;
 

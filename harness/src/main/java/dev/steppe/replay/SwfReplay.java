@@ -104,7 +104,7 @@ public final class SwfReplay implements ManualRegion.Listener {
     /** Plays the log in a new region until all jobs have ended; {@code progress} gets the number of submitted jobs. */
     public static Result run(SwfLog log, Setup setup, IntConsumer progress) throws OperatingFault {
         try {
-            HeapRoom.require(ReplayHeap.NODE_LEAST_BYTES * log.nodeCount());
+            HeapRoom.require(SwfHeap.NODE_LEAST_BYTES * log.nodeCount());
             return new SwfReplay(log, setup).run(log, progress);
         } catch (ManualRegion.StateFull full) {
             throw SwfHeap.tooLarge(log);

@@ -89,7 +89,10 @@ public final class VmReplay {
                 }
                 long count = arrivals.countUntil(Long.MAX_VALUE);
                 throw ReplayHeap.refusal(
-                        count + " machines", setup.nodeCount(), MACHINE_AMPLE_BYTES * count, "name fewer arrivals");
+                        count + " machines",
+                        setup.nodeCount(),
+                        MACHINE_AMPLE_BYTES * count,
+                        "name fewer arrivals or --nodes");
             }
         }
     }

@@ -115,7 +115,7 @@ final class SmallHeapTest {
         Path flavors = Files.writeString(directory.resolve("flavors.csv"), "flavor,vcpu,memory_gb\nsmall,1,1\n");
         Path arrivals = Files.writeString(
                 directory.resolve("arrivals.csv"), "time_s,batch_id,flavor,duration_bin\n0,1,small,1\n");
-        List<?> options = List.of("--arrivals", arrivals, "--flavors", flavors, "--nodes", 220_000, "--json");
+        List<?> options = List.of("--arrivals", arrivals, "--flavors", flavors, "--nodes", 150_000, "--json");
 
         heapNamedIn(run(replay("queue").arguments(options), SMALL, STRICT));
         String heap = heapNamedIn(run(replay("azure").arguments(options), SMALL, STRICT));
