@@ -1,25 +1,19 @@
 package dev.steppe.fsm;
 
-import dev.steppe.keyvalue.Namespace;
-import dev.steppe.keyvalue.UnreadableRow;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.job.Task;
-import dev.steppe.model.job.TaskGroup;
-import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.state.StateReads;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a region accepts a valid job, however it arrives ({@code engine/docs/jobs/jobs.md#admission}). Apply
- * and dry runs call the same check. Stateless, any thread.
+ * Checks that what a job refers to exists: its namespace, pool, amounts, limits and dependencies. An entry in flight
+ * can remove any of these, so apply checks them at every level. {@link JobPolicy} has the other checks of
+ * {@code engine/docs/jobs/jobs.md#admission}. Stateless, any thread.
  */
-public final class Admission {
-    private static final String HOST_MODE = "host";
-
+final class Admission {
     /** How a job arrives. */
     enum Request {
         SUBMIT,
@@ -37,60 +31,20 @@ public final class Admission {
 
     private Admission() {}
 
-    /** Why the region does not accept {@code job}; null if it does. For a child, {@code job} is its parent. */
+    /** Why the region cannot store {@code job}; null if it can. For a child, {@code job} is its parent. */
     static @Nullable Refusal check(StateReads state, Job job, Request request) {
-        boolean isUniform = state.follows(ApplyRule.JOBS_PASS_ADMISSION);
-        boolean isStaged = request == Request.STAGE && state.follows(ApplyRule.REGIONS_REFUSE_VERSIONS);
-        if (state.config().rejectsJobs()
-                && (request == Request.SUBMIT
-                        || request == Request.ADOPT
-                        || isStaged
-                        || (isUniform && request != Request.LAUNCH))) {
-            return Refusal.of(RefusalCode.JOBS_REJECTED);
-        }
         boolean isStrict = Namespaces.areDeclared(state);
-        Refusal refusal = isStrict && request != Request.SCALE_DOWN ? checkNamespace(state, job) : null;
-        if (refusal == null && (isStaged || (isStrict && isNewToPool(state, job))) && !hasPool(state, job.nodePool())) {
+        String namespace = job.key().namespace();
+        if (isStrict && request != Request.SCALE_DOWN && !Namespaces.exists(state, namespace)) {
+            return Refusal.of(RefusalCode.JOB_NAMESPACE_MISSING, job.key().id(), namespace);
+        }
+        boolean isStaged = request == Request.STAGE && state.follows(ApplyRule.REGIONS_REFUSE_VERSIONS);
+        if ((isStaged || (isStrict && isNewToPool(state, job))) && !hasPool(state, job.nodePool())) {
             return Refusal.of(
                     RefusalCode.JOB_POOL_MISSING, job.nodePool(), job.key().id());
         }
         boolean isNewSpec = request == Request.SUBMIT || request == Request.STAGE || request == Request.REVERT;
-        return refusal == null && isNewSpec ? JobReferences.check(state, job) : refusal;
-    }
-
-    /**
-     * Why the namespace of {@code job} does not allow it; null if it does. Apply checks this once
-     * {@link Namespaces#areDeclared}; until then an agent checks it against its view.
-     */
-    public static @Nullable Refusal checkNamespace(StateReads state, Job job) {
-        String name = job.key().namespace();
-        KeyValue row = Namespaces.stored(state, name);
-        if (row == null) {
-            return Namespaces.exists(state, name)
-                    ? null
-                    : Refusal.of(RefusalCode.JOB_NAMESPACE_MISSING, job.key().id(), name);
-        }
-        try {
-            return violation(Namespace.TABLE.decode(row), name, job);
-        } catch (UnreadableRow unreadable) {
-            return Refusal.of(RefusalCode.NAMESPACE_UNREADABLE, name);
-        }
-    }
-
-    private static @Nullable Refusal violation(Namespace rules, String name, Job job) {
-        for (TaskGroup group : job.groups()) {
-            for (Task task : group.tasks()) {
-                if (!rules.drivers().allows(task.driver())) {
-                    return Refusal.of(RefusalCode.DRIVER_NOT_ALLOWED, task.name(), task.driver(), name);
-                }
-            }
-            String given = group.needs().network().mode();
-            String mode = given.isEmpty() ? HOST_MODE : given;
-            if (!rules.networkModes().allows(mode)) {
-                return Refusal.of(RefusalCode.NETWORK_MODE_NOT_ALLOWED, group.name(), mode, name);
-            }
-        }
-        return null;
+        return isNewSpec ? JobReferences.check(state, job) : null;
     }
 
     /** A pool that is not stored vanishes with its last node; its jobs stay, and wait for the next node. */

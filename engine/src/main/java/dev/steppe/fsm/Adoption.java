@@ -16,7 +16,6 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.TaskGroup;
-import dev.steppe.model.job.ValidJobs;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
@@ -36,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,7 +56,7 @@ public final class Adoption {
 
     private final StateReads state;
     private final boolean mayOverfill;
-    private final ValidJobs valid = new ValidJobs();
+    private final Function<Job, @Nullable Refusal> policy;
     private final Set<JobKey> keys = new HashSet<>(); // look-up only
     /** The jobs so far that later ones may name as dependencies. */
     private final Set<JobKey> awaitable = new HashSet<>(); // look-up only
@@ -65,7 +65,8 @@ public final class Adoption {
     private final Map<Integer, Occupancy> occupancies = new HashMap<>(); // look-up only
     private NamedAmounts ofLimits = NamedAmounts.NONE;
 
-    private Adoption(StateReads state, boolean mayOverfill) {
+    private Adoption(StateReads state, boolean mayOverfill, Function<Job, @Nullable Refusal> policy) {
+        this.policy = policy;
         this.state = state;
         this.mayOverfill = mayOverfill;
     }
@@ -73,7 +74,7 @@ public final class Adoption {
     static CommandOutcome apply(EntryTx entry, Command.AdoptWork command) {
         Refusal refusal = command.jobs().size() > EntryTx.IDS_MAX
                 ? Refusal.of(RefusalCode.TOO_MANY_ROWS, command.jobs().size(), "jobs", EntryTx.IDS_MAX)
-                : check(entry.state(), command.jobs());
+                : check(entry.state(), command.jobs(), /* mayOverfill= */ false, job -> null);
         if (refusal != null) {
             return entry.refused(refusal);
         }
@@ -155,14 +156,10 @@ public final class Adoption {
         return last == null || last.term() < term ? 0 : last.sequence();
     }
 
-    /** Why the jobs cannot all be adopted; null if they can. */
-    public static @Nullable Refusal check(StateReads state, List<Work> jobs) {
-        return check(state, jobs, /* mayOverfill= */ false);
-    }
-
-    /** The same; {@code mayOverfill}: amounts and slots may exceed those of a node, as input to a rebalancing. */
-    public static @Nullable Refusal check(StateReads state, List<Work> jobs, boolean mayOverfill) {
-        Adoption adoption = new Adoption(state, mayOverfill);
+    /** Why the jobs cannot all be adopted; null if they can. See {@link JobPolicy#checkAdoption}. */
+    static @Nullable Refusal check(
+            StateReads state, List<Work> jobs, boolean mayOverfill, Function<Job, @Nullable Refusal> policy) {
+        Adoption adoption = new Adoption(state, mayOverfill, policy);
         for (Work job : jobs) {
             Refusal refusal = adoption.ofJob(job.job());
             refusal = refusal == null ? adoption.ofRows(job) : refusal;
@@ -187,7 +184,7 @@ public final class Adoption {
             return refusal(
                     "job " + key + " is periodic, parameterized or of several regions; only other jobs can be adopted");
         }
-        Refusal refusal = JobCommands.violation(state, job, valid);
+        Refusal refusal = policy.apply(job);
         refusal = refusal != null ? refusal : Admission.check(state, job, Admission.Request.ADOPT);
         refusal = refusal != null ? refusal : JobReferences.check(state, job, awaitable);
         if (job.type().runsToCompletion() && state.follows(ApplyRule.ADOPTS_FINISHED_WORK)) {

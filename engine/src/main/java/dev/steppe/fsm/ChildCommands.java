@@ -3,16 +3,11 @@ package dev.steppe.fsm;
 import dev.steppe.command.ChildRequest;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
-import dev.steppe.feasible.SubmissionRules;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
-import dev.steppe.model.job.JobProblem;
-import dev.steppe.model.job.JobRules;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Lineage;
-import dev.steppe.model.job.Lineage.Parameterized;
-import dev.steppe.model.job.Lineage.PayloadRule;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Setting;
 import dev.steppe.model.job.SettingSet;
@@ -22,7 +17,7 @@ import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateReads;
 import java.util.Base64;
-import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -32,14 +27,13 @@ import org.jspecify.annotations.Nullable;
  * index.
  */
 final class ChildCommands {
-    /** Largest payload: 16 KiB, the limit that operators know. */
-    private static final int PAYLOAD_MAX_BYTES = 16 * 1024;
-
     private final JobCommands jobs;
+    private final LegacyAdmission legacy;
 
     /** @param jobs registers the children */
-    ChildCommands(JobCommands jobs) {
+    ChildCommands(JobCommands jobs, LegacyAdmission legacy) {
         this.jobs = jobs;
+        this.legacy = legacy;
     }
 
     /** Creates children of parameterized jobs. */
@@ -54,68 +48,62 @@ final class ChildCommands {
 
     /** Creates the child, unless it has a name and exists. */
     private CommandOutcome dispatch(EntryTx entry, ChildRequest item) {
-        Refusal refusal = item.priority() == 0 ? null : CommandRules.priority(item.priority());
+        StateReads state = entry.state();
+        Refusal refusal = legacy.check(item, entry.index(), state);
         if (refusal != null) {
             return entry.refused(refusal);
-        }
-        String name = item.name();
-        if (name != null && (name.isEmpty() || name.length() > JobRules.NAME_MAX_CHARS)) {
-            return entry.refused(RefusalCode.CHILD_NAME_INVALID, JobRules.NAME_MAX_CHARS, name.length());
         }
         JobKey key = item.childAt(entry.index());
-        return name == null || entry.state().job(key) == null ? dispatch(entry, item, key) : entry.doneForJob(key);
-    }
-
-    private CommandOutcome dispatch(EntryTx entry, ChildRequest command, JobKey key) {
-        int priority = command.priority();
-        JobVersion parent = entry.state().job(command.parent());
-        if (parent == null) {
-            return JobCommands.missing(entry, command.parent());
+        if (item.name() != null && state.job(key) != null) {
+            return entry.doneForJob(key);
         }
-        Parameterized rule = parent.spec().lineage().parameterized();
-        if (rule == null || parent.spec().lineage().dispatched()) {
-            return entry.refused(RefusalCode.JOB_NOT_PARAMETERIZED, command.parent());
-        }
-        if (parent.stopped()) {
-            return entry.refused(RefusalCode.PARENT_STOPPED, command.parent());
-        }
-        Refusal refusal = violation(rule, command);
-        if (refusal == null) {
-            refusal = Admission.check(entry.state(), parent.spec(), Admission.Request.DISPATCH);
-        }
+        JobVersion parent = state.job(item.parent());
+        refusal = checkParameterized(item.parent(), parent);
         if (refusal != null) {
             return entry.refused(refusal);
         }
-        Job spec = priority == 0 ? parent.spec() : parent.spec().withPriority(priority);
-        SortedMap<String, String> meta = new TreeMap<>(spec.meta());
-        meta.putAll(command.meta());
-        Job child = child(
-                spec,
-                key,
-                meta,
-                withPayload(spec.opaque(), command.payload()),
-                new Lineage(null, rule, parent.key().id(), true));
-        child = ofOneRegion(entry, child);
-        refusal = hasSettings(command.meta()) ? violationBySettings(entry.state(), child) : null;
+        Job child = childOf(Objects.requireNonNull(parent), item, key, state);
+        refusal = Admission.check(state, parent.spec(), Admission.Request.DISPATCH);
+        refusal = refusal == null && spellsSettings(item, state) ? JobReferences.check(state, child) : refusal;
         return refusal != null
                 ? entry.refused(refusal)
-                : jobs.register(entry, child, -1, command.submitTimeMs(), Trigger.JOB_REGISTER);
+                : jobs.register(entry, child, -1, item.submitTimeMs(), Trigger.JOB_REGISTER);
     }
 
-    private static boolean hasSettings(SortedMap<String, String> meta) {
-        return SettingSet.mayHaveSettings(meta)
-                && meta.keySet().stream().anyMatch(key -> key.startsWith(Setting.KEY_PREFIX));
-    }
-
-    /** The meta of a dispatch may spell settings, such as dependencies, which no submission has checked. */
-    private static @Nullable Refusal violationBySettings(StateReads state, Job child) {
-        if (!state.follows(ApplyRule.DISPATCHED_SETTINGS_ARE_CHECKED)) {
-            return null;
+    /** Why {@code parent}, the row of {@code key}, cannot be dispatched; null if it can. */
+    static @Nullable Refusal checkParameterized(JobKey key, @Nullable JobVersion parent) {
+        if (parent == null) {
+            return Refusal.of(RefusalCode.JOB_NOT_FOUND, key);
+        } else if (parent.spec().lineage().parameterized() == null
+                || parent.spec().lineage().dispatched()) {
+            return Refusal.of(RefusalCode.JOB_NOT_PARAMETERIZED, key);
         }
-        List<JobProblem> problems = SubmissionRules.checkMeta(child);
-        return problems.isEmpty()
-                ? JobReferences.check(state, child)
-                : Refusal.of(RefusalCode.JOB_INVALID, problems.get(0).sentence());
+        return parent.stopped() ? Refusal.of(RefusalCode.PARENT_STOPPED, key) : null;
+    }
+
+    /** The same for a launch. */
+    static @Nullable Refusal checkPeriodic(JobKey key, @Nullable JobVersion parent) {
+        if (parent == null || parent.spec().lineage().periodic() == null) {
+            return Refusal.of(RefusalCode.JOB_NOT_PERIODIC, key);
+        }
+        return parent.stopped() ? Refusal.of(RefusalCode.PARENT_STOPPED, key) : null;
+    }
+
+    /** The specification of the child {@code key}. */
+    static Job childOf(JobVersion parent, ChildRequest item, JobKey key, StateReads state) {
+        Job spec = item.priority() == 0 ? parent.spec() : parent.spec().withPriority(item.priority());
+        SortedMap<String, String> meta = new TreeMap<>(spec.meta());
+        meta.putAll(item.meta());
+        Lineage lineage =
+                new Lineage(null, spec.lineage().parameterized(), parent.key().id(), true);
+        return ofOneRegion(state, child(spec, key, meta, withPayload(spec.opaque(), item.payload()), lineage));
+    }
+
+    /** Whether the meta of the dispatch spells settings, such as dependencies, which no submission has checked. */
+    static boolean spellsSettings(ChildRequest item, StateReads state) {
+        return SettingSet.mayHaveSettings(item.meta())
+                && state.follows(ApplyRule.DISPATCHED_SETTINGS_ARE_CHECKED)
+                && item.meta().keySet().stream().anyMatch(key -> key.startsWith(Setting.KEY_PREFIX));
     }
 
     /**
@@ -125,14 +113,12 @@ final class ChildCommands {
     CommandOutcome launch(EntryTx entry, Command.LaunchPeriodic command) {
         boolean isForced = command.isForced();
         JobVersion parent = entry.state().job(command.parent());
-        Lineage.Periodic periodic =
-                parent == null ? null : parent.spec().lineage().periodic();
-        if (parent == null || periodic == null) {
-            return entry.refused(RefusalCode.JOB_NOT_PERIODIC, command.parent());
+        Refusal refusal = checkPeriodic(command.parent(), parent);
+        if (refusal != null) {
+            return entry.refused(refusal);
         }
-        if (parent.stopped()) {
-            return entry.refused(RefusalCode.PARENT_STOPPED, command.parent());
-        }
+        Lineage.Periodic periodic = Objects.requireNonNull(
+                Objects.requireNonNull(parent).spec().lineage().periodic());
         JobKey key = command.child();
         if (!isForced && entry.state().job(key) != null) {
             return entry.doneForJob(key);
@@ -150,37 +136,13 @@ final class ChildCommands {
         Job spec = parent.spec();
         Lineage lineage = new Lineage(
                 null, spec.lineage().parameterized(), command.parent().id(), false);
-        Job child = ofOneRegion(entry, child(spec, key, spec.meta(), spec.opaque(), lineage));
-        CommandOutcome refusal = JobCommands.otherKind(entry, child);
+        Job child = ofOneRegion(entry.state(), child(spec, key, spec.meta(), spec.opaque(), lineage));
+        refusal = JobCommands.kindChange(entry.state().job(key), child);
         if (refusal != null) {
-            return refusal;
+            return entry.refused(refusal);
         }
         entry.state().noteLaunch(parent.key(), command.launchTimeMs());
         return jobs.register(entry, child, -1, command.launchTimeMs(), Trigger.PERIODIC_JOB);
-    }
-
-    private static @Nullable Refusal violation(Parameterized rule, ChildRequest command) {
-        int payloadBytes = command.payload().lengthBytes();
-        if (payloadBytes > PAYLOAD_MAX_BYTES) {
-            return Refusal.of(RefusalCode.PAYLOAD_TOO_LARGE, payloadBytes, PAYLOAD_MAX_BYTES);
-        }
-        if (rule.payload() == PayloadRule.REQUIRED && payloadBytes == 0) {
-            return Refusal.of(RefusalCode.PAYLOAD_MISSING, command.parent());
-        }
-        if (rule.payload() == PayloadRule.FORBIDDEN && payloadBytes > 0) {
-            return Refusal.of(RefusalCode.PAYLOAD_FORBIDDEN, payloadBytes, command.parent());
-        }
-        for (String name : rule.metaRequired()) {
-            if (!command.meta().containsKey(name)) {
-                return Refusal.of(RefusalCode.META_MISSING, name, command.parent());
-            }
-        }
-        for (String name : command.meta().keySet()) {
-            if (!rule.metaRequired().contains(name) && !rule.metaOptional().contains(name)) {
-                return Refusal.of(RefusalCode.META_FORBIDDEN, name, command.parent());
-            }
-        }
-        return null;
     }
 
     private static boolean isAnyRunning(EntryTx entry, JobVersion parent) {
@@ -203,8 +165,8 @@ final class ChildCommands {
     }
 
     /** A parent that is rolled out over regions launches its children in each region by itself. */
-    private static Job ofOneRegion(EntryTx entry, Job child) {
-        return child.multiregion() != null && entry.state().follows(ApplyRule.ROLLOUTS_WAIT_FOR_DEPLOYMENTS_ONLY)
+    private static Job ofOneRegion(StateReads state, Job child) {
+        return child.multiregion() != null && state.follows(ApplyRule.ROLLOUTS_WAIT_FOR_DEPLOYMENTS_ONLY)
                 ? child.withMultiregion(null)
                 : child;
     }

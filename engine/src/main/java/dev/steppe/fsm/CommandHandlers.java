@@ -8,6 +8,7 @@ import java.util.function.ToLongFunction;
 
 /** Those handlers of commands that have state or collaborators, for one state machine. Owned by the apply agent. */
 final class CommandHandlers {
+    final LegacyAdmission legacy = new LegacyAdmission();
     final PlanCommands plans;
     final JobCommands jobs;
     final VersionCommands versions;
@@ -26,9 +27,9 @@ final class CommandHandlers {
         plans = new PlanCommands(new PlanVerifier(checks), takesShortcuts ? new SinglePlacements(checks) : null);
         epochs = new EpochCommands(store);
         snapshots = new SnapshotCommands(store);
-        jobs = new JobCommands(specHash, takesShortcuts);
+        jobs = new JobCommands(specHash, legacy, takesShortcuts);
         versions = new VersionCommands(jobs);
-        children = new ChildCommands(jobs);
+        children = new ChildCommands(jobs, legacy);
         rollouts = new RolloutCommands(specHash);
         collections = new CollectionCommands(history);
     }

@@ -10,7 +10,6 @@ import dev.steppe.keyvalue.KnownAmounts;
 import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
-import dev.steppe.model.job.JobRules;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Multiregion;
 import dev.steppe.model.job.OrderedCopy;
@@ -64,8 +63,7 @@ public final class CommandRules {
     static @Nullable Refusal dispatches(Command.Dispatch command, ValidationContext context) {
         Refusal refusal = null;
         for (int i = 0; refusal == null && i < command.items().size(); i++) {
-            int priority = command.items().get(i).priority();
-            refusal = priority == 0 ? null : priority(priority);
+            refusal = JobPolicy.checkOptionalPriority(command.items().get(i).priority());
         }
         return refusal;
     }
@@ -171,12 +169,6 @@ public final class CommandRules {
 
     static @Nullable Refusal deregistration(Command.DeregisterJob command, ValidationContext context) {
         return stop(new Command.StopJob(command.job()), context);
-    }
-
-    static @Nullable Refusal priority(int priority) {
-        return priority >= JobRules.PRIORITY_MIN && priority <= JobRules.PRIORITY_MAX
-                ? null
-                : Refusal.of(RefusalCode.PRIORITY_INVALID, JobRules.PRIORITY_MIN, JobRules.PRIORITY_MAX, priority);
     }
 
     static @Nullable Refusal drain(Command.DrainNodes command, ValidationContext context) {

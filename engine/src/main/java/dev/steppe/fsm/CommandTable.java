@@ -47,10 +47,12 @@ public final class CommandTable {
                     .grantedBy(Capability.PURGE_JOB, command -> command.job().namespace())
                     .appliedBy(JobCommands::purge),
             row(CommandFormats.DEREGISTER_JOB, Role.JOB_OWNER)
+                    .admittedByJobPolicy()
                     .since(ApplyRule.REQUESTS_HAVE_OPTIONS, "stop a job with these options")
                     .validatedBy(CommandRules::deregistration)
                     .appliedBy(JobCommands::deregister),
             row(CommandFormats.SCALE_GROUP, Role.JOB_OWNER)
+                    .admittedByJobPolicy()
                     .refusingOldFields()
                     .needs(Role.OPERATOR, command -> command.options().has(Command.ScaleGroup.EVENT))
                     .grantedBy(TokenRules::scale)
@@ -59,6 +61,7 @@ public final class CommandTable {
                     .since(ApplyRule.DECIDES_DEPENDENT_WRITES, "do that")
                     .appliedBy(JobRecords::recordEvent),
             row(CommandFormats.REVERT_JOB, Role.JOB_OWNER)
+                    .admittedByJobPolicy()
                     .grantedBy(TokenRules::revert)
                     .appliedWith((handlers, entry, command) -> handlers.versions.revert(entry, command)),
             row(CommandFormats.TAG_VERSION, Role.JOB_OWNER).appliedBy(VersionCommands::tag),
@@ -78,6 +81,7 @@ public final class CommandTable {
                     .validatedBy(CommandRules::dispatches)
                     .appliedWith((handlers, entry, command) -> handlers.children.dispatch(entry, command)),
             row(CommandFormats.LAUNCH_PERIODIC, Role.OPERATOR)
+                    .admittedByJobPolicy()
                     .refusingOldFields()
                     .appliedWith((handlers, entry, command) -> handlers.children.launch(entry, command)),
             row(CommandFormats.HOLD_JOB, Role.JOB_OWNER)
@@ -95,10 +99,12 @@ public final class CommandTable {
                     .since(ApplyRule.JOBS_HAVE_GATES, "do that")
                     .appliedBy(PipelineCommands::settle),
             row(CommandFormats.ADOPT_JOBS, Role.OPERATOR)
+                    .admittedByJobPolicy()
                     .since(ApplyRule.ADOPTS_AND_MOVES, "adopt running work")
                     .validatedBy((command, context) -> CommandRules.adoption(Command.AdoptWork.of(command), context))
                     .appliedBy((entry, command) -> Adoption.apply(entry, Command.AdoptWork.of(command))),
             row(CommandFormats.ADOPT_WORK, Role.OPERATOR)
+                    .admittedByJobPolicy()
                     .since(ApplyRule.ADOPTS_FINISHED_WORK, Adoption.FINISHED_ACTION)
                     .validatedBy(CommandRules::adoption)
                     .appliedBy(Adoption::apply),
@@ -145,6 +151,7 @@ public final class CommandTable {
                     .appliedBy(DeploymentCommands::pause),
             row(CommandFormats.FAIL_DEPLOYMENT, Role.LEADER).appliedBy(DeploymentCommands::fail),
             row(CommandFormats.STAGE_JOB, Role.REGION)
+                    .admittedByJobPolicy()
                     .refusingOldFields()
                     .since(ApplyRule.ROLLOUTS_HAVE_STRATEGIES, "do that in a rollout", CommandRules::hasStrategy)
                     .appliedWith((handlers, entry, command) -> handlers.rollouts.stage(entry, command)),

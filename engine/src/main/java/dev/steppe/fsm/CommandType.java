@@ -46,6 +46,7 @@ public final class CommandType<C extends Command> {
     private final Role role;
     private final @Nullable Level<C> level;
     private final int lowestCheckedLevel;
+    private final boolean hasJobPolicy;
     private final Check<C, ValidationContext> validation;
     private final Check<C, NodeScope> nodeScope;
     private final Grant<C> grant;
@@ -57,6 +58,7 @@ public final class CommandType<C extends Command> {
         stricterRole = builder.stricterRole;
         level = builder.level;
         lowestCheckedLevel = builder.lowestCheckedLevel;
+        hasJobPolicy = builder.hasJobPolicy;
         validation = builder.validation;
         nodeScope = builder.nodeScope;
         grant = builder.grant;
@@ -96,6 +98,11 @@ public final class CommandType<C extends Command> {
         return field == null ? null : Refusal.of(RefusalCode.LEVEL_TOO_LOW, field.action());
     }
 
+    /** Whether the {@link JobPolicy} decides on the command as a whole. */
+    boolean hasJobPolicy() {
+        return hasJobPolicy;
+    }
+
     /** Why the leader does not propose the command; null if it does. */
     public @Nullable Refusal validate(Command command, ValidationContext context) {
         return validation.check(type.cast(command), context);
@@ -119,6 +126,9 @@ public final class CommandType<C extends Command> {
         Refusal refusal = regionLevel < ApplyRule.NEWEST_LEVEL
                 ? checkFields(command, Math.max(regionLevel, lowestCheckedLevel))
                 : null;
+        if (refusal == null && hasJobPolicy) {
+            refusal = handlers.legacy.check(command, entry.state());
+        }
         return refusal != null ? entry.refused(refusal) : handler.apply(handlers, entry, type.cast(command));
     }
 
@@ -131,6 +141,7 @@ public final class CommandType<C extends Command> {
         private final Role role;
         private @Nullable StricterRole<C> stricterRole;
         private @Nullable Level<C> level;
+        private boolean hasJobPolicy;
         private int lowestCheckedLevel = Field.TAGGED_LEVEL - 1;
         private Check<C, ValidationContext> validation = (command, context) -> null;
         private Check<C, NodeScope> nodeScope = (command, scope) -> scope.forbidden();
@@ -160,6 +171,14 @@ public final class CommandType<C extends Command> {
         /** Apply also refuses the fields that are older than tagged fields below their levels, as the releases did. */
         Builder<C> refusingOldFields() {
             lowestCheckedLevel = 0;
+            return this;
+        }
+
+        /**
+         * The {@link JobPolicy} decides on the command as a whole. Commands with items pass it item by item instead.
+         */
+        Builder<C> admittedByJobPolicy() {
+            hasJobPolicy = true;
             return this;
         }
 

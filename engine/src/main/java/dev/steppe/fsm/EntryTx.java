@@ -307,7 +307,7 @@ final class EntryTx implements ApplyTx {
      * The check index of submissions: log index of the last write of the specification, current or staged; 0 if there
      * is none.
      */
-    long checkIndex(JobKey key) {
+    static long checkIndex(StateReads state, JobKey key) {
         JobVersion current = state.job(key);
         StagedSpec staged = state.staged(key);
         return Math.max(

@@ -7,14 +7,10 @@ import dev.steppe.command.Submission;
 import dev.steppe.fsm.EntryTx.EvaluationRequest;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Dependency;
-import dev.steppe.model.job.ImpossibleConditions;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
-import dev.steppe.model.job.JobProblem;
-import dev.steppe.model.job.JobRules;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Opaque;
-import dev.steppe.model.job.ValidJobs;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Evaluation.Trigger;
@@ -46,10 +42,11 @@ final class JobCommands {
 
     private final ToLongFunction<Job> specHash;
     private final boolean takesShortcuts;
-    private final ValidJobs valid = new ValidJobs();
+    private final LegacyAdmission legacy;
 
     /** @param specHash computes the hash of a specification, by which unchanged submissions are recognized */
-    JobCommands(ToLongFunction<Job> specHash, boolean takesShortcuts) {
+    JobCommands(ToLongFunction<Job> specHash, LegacyAdmission legacy, boolean takesShortcuts) {
+        this.legacy = legacy;
         this.takesShortcuts = takesShortcuts;
         this.specHash = specHash;
     }
@@ -72,12 +69,11 @@ final class JobCommands {
      * before any view shows it.
      */
     private CommandOutcome submit(EntryTx entry, Submission item) {
-        if (item.fields().isEmpty()) {
-            return submit(entry, item, item.job());
-        }
-        Refusal refusal = item.evalPriority() == 0 ? null : CommandRules.priority(item.evalPriority());
+        Refusal refusal = legacy.check(item, entry.state());
         if (refusal != null) {
             return entry.refused(refusal);
+        } else if (item.fields().isEmpty()) {
+            return submit(entry, item, item.job());
         }
         CommandOutcome outcome = submit(entry, item, RequestedJob.specOf(item, entry.state()));
         if (outcome instanceof CommandOutcome.JobRegistered registered) {
@@ -96,24 +92,11 @@ final class JobCommands {
     /** {@code job} is that of {@code command}, with what it preserves. */
     private CommandOutcome submit(EntryTx entry, Submission command, Job job) {
         List<String> togetherIds = command.togetherIds();
-        CommandOutcome refusal = invalid(entry, job, valid);
-        if (refusal == null) {
-            refusal = otherKind(entry, job);
-        }
+        Refusal refusal = kindChange(entry.state().job(job.key()), job);
+        refusal = refusal != null ? refusal : Admission.check(entry.state(), job, Admission.Request.SUBMIT);
+        refusal = refusal != null ? refusal : conflict(entry.state(), job.key(), command.checkIndex());
         if (refusal != null) {
-            return refusal;
-        }
-        if (job.multiregion() != null) {
-            return entry.refused(
-                    RefusalCode.JOB_NEEDS_ROLLOUT, job.multiregion().regions().size());
-        }
-        Refusal unadmitted = Admission.check(entry.state(), job, Admission.Request.SUBMIT);
-        if (unadmitted != null) {
-            return entry.refused(unadmitted);
-        }
-        refusal = conflict(entry, job.key(), command.checkIndex());
-        if (refusal != null) {
-            return refusal;
+            return entry.refused(refusal);
         }
         JobVersion current = togetherIds.isEmpty() ? null : entry.state().job(job.key());
         if (current != null && Steps.hasOutdatedInput(entry.state(), current, togetherIds)) {
@@ -161,6 +144,7 @@ final class JobCommands {
         NewJobs newJobs = entry.state().newJobs();
         if (takesShortcuts
                 && specVersion < 0
+                && !job.groups().isEmpty()
                 && !job.lineage().isParent()
                 && Dependency.allOf(job).isEmpty()
                 && newJobs.isUnknown(job.key())) {
@@ -239,10 +223,6 @@ final class JobCommands {
 
     /** Stops or purges the job, and marks its allocations if their shutdown delays are to be skipped. */
     static CommandOutcome deregister(EntryTx entry, Command.DeregisterJob command) {
-        Refusal refusal = command.evalPriority() == 0 ? null : CommandRules.priority(command.evalPriority());
-        if (refusal != null) {
-            return entry.refused(refusal);
-        }
         JobKey key = command.job();
         if (command.noShutdownDelay() && entry.state().job(key) != null) {
             for (Allocation row : entry.state().allocationsOfJob(key)) {
@@ -309,40 +289,6 @@ final class JobCommands {
         return entry.refused(RefusalCode.JOB_NOT_FOUND, key);
     }
 
-    /** The refusal of an invalid job; null if it is valid. */
-    static @Nullable CommandOutcome invalid(EntryTx entry, Job job) {
-        return invalid(entry, job, new ValidJobs());
-    }
-
-    private static @Nullable CommandOutcome invalid(EntryTx entry, Job job, ValidJobs valid) {
-        Refusal violation = violation(entry.state(), job, valid);
-        return violation == null ? null : entry.refused(violation);
-    }
-
-    /** The first rule for jobs that {@code job} violates at the level of the region; null if there is none. */
-    static @Nullable Refusal violation(StateReads state, Job job, ValidJobs valid) {
-        JobRules.Bounds bounds =
-                state.follows(ApplyRule.JOBS_HAVE_WIDE_BOUNDS) ? JobRules.Bounds.WIDE : JobRules.Bounds.NARROW;
-        if (state.follows(ApplyRule.RUNS_HAVE_OUTCOMES) && state.follows(ApplyRule.GANGS_MAY_BE_LARGE)) {
-            bounds = JobRules.Bounds.WIDEST;
-        }
-        List<JobProblem> problems = JobRules.check(job, ImpossibleConditions.NONE, valid, bounds);
-        if (problems.isEmpty()) {
-            return null;
-        }
-        String more = problems.size() == 1 ? "" : " (and " + (problems.size() - 1) + " more)";
-        return Refusal.of(RefusalCode.JOB_INVALID, problems.get(0).sentence() + more);
-    }
-
-    /**
-     * The refusal if the job exists with another type or lineage ({@code engine/docs/jobs/jobs.md#submission}); null
-     * otherwise.
-     */
-    static @Nullable CommandOutcome otherKind(EntryTx entry, Job job) {
-        Refusal refusal = kindChange(entry.state().job(job.key()), job);
-        return refusal == null ? null : entry.refused(refusal);
-    }
-
     /** Why {@code job} cannot replace {@code current}, which is of another kind; null if it can. */
     static @Nullable Refusal kindChange(@Nullable JobVersion current, Job job) {
         if (current == null) {
@@ -371,15 +317,8 @@ final class JobCommands {
     }
 
     /** The refusal if the job has changed since the submitter read it; null otherwise. */
-    static @Nullable CommandOutcome conflict(EntryTx entry, JobKey key, long given) {
-        if (given == Command.ANY_INDEX) {
-            return null;
-        }
-        long now = entry.checkIndex(key);
-        return given == now ? null : conflict(entry, key, given, now);
-    }
-
-    static CommandOutcome conflict(EntryTx entry, JobKey key, long given, long now) {
-        return entry.refused(RefusalCode.JOB_INDEX_CONFLICT, key, given, now);
+    static @Nullable Refusal conflict(StateReads state, JobKey key, long given) {
+        long now = given == Command.ANY_INDEX ? given : EntryTx.checkIndex(state, key);
+        return given == now ? null : Refusal.of(RefusalCode.JOB_INDEX_CONFLICT, key, given, now);
     }
 }

@@ -12,6 +12,7 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.keyvalue.KeyValue;
+import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.pipeline.BatchRun;
 import dev.steppe.pipeline.Dependencies;
@@ -68,6 +69,13 @@ final class JobRecords {
         ScalingEvent applied = event.applied(group.count(), new ScalingEvent.Effect(entry.index(), 0, ""));
         addEvent(entry, command.job(), command.group(), applied);
         return entry.doneForJob(command.job());
+    }
+
+    /** Why the event of the scaling cannot be stored; null if it can, or if there is none. */
+    static @Nullable Refusal checkEvent(Command.ScaleGroup scaling) {
+        return scaling.options().has(Command.ScaleGroup.EVENT) && readable(scaling.event()) == null
+                ? Refusal.of(RefusalCode.SCALING_EVENT_UNREADABLE)
+                : null;
     }
 
     private static @Nullable ScalingEvent readable(Opaque event) {

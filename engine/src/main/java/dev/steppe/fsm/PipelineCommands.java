@@ -36,8 +36,10 @@ public final class PipelineCommands {
         return new Pipeline(state, job, spec -> admission(state, spec));
     }
 
+    /** Which jobs run again depends on the reports in flight, so apply checks the region's settings for each. */
     private static @Nullable Refusal admission(StateReads state, Job job) {
-        return Admission.check(state, job, Admission.Request.SCALE_UP);
+        Refusal refusal = JobPolicy.checkRegion(job, state, Admission.Request.SCALE_UP);
+        return refusal != null ? refusal : Admission.check(state, job, Admission.Request.SCALE_UP);
     }
 
     /**

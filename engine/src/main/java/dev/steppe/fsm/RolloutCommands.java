@@ -24,6 +24,7 @@ import dev.steppe.model.rollout.StagedSpec;
 import dev.steppe.model.rollout.StatusReason;
 import dev.steppe.model.rollout.VerbOutcome;
 import dev.steppe.state.ScaledCounts;
+import dev.steppe.state.StateReads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToLongFunction;
@@ -186,18 +187,8 @@ final class RolloutCommands {
 
     private static @Nullable CommandOutcome stageRefusal(EntryTx entry, Command.StageJob command) {
         Job spec = command.spec();
-        CommandOutcome invalid = JobCommands.invalid(entry, spec);
-        if (invalid != null) {
-            return invalid;
-        }
-        CommandOutcome otherKind = JobCommands.otherKind(entry, spec);
-        if (otherKind != null) {
-            return otherKind;
-        }
-        if (spec.multiregion() == null) {
-            return entry.refused(RefusalCode.STAGED_JOB_OF_ONE_REGION);
-        }
-        Refusal unadmitted = Admission.check(entry.state(), spec, Admission.Request.STAGE);
+        Refusal unadmitted = checkKind(entry.state(), spec);
+        unadmitted = unadmitted != null ? unadmitted : Admission.check(entry.state(), spec, Admission.Request.STAGE);
         if (unadmitted != null) {
             return entry.refused(unadmitted);
         }
@@ -224,10 +215,18 @@ final class RolloutCommands {
         if (command.version() <= highest) {
             return entry.refused(RefusalCode.VERSION_TOO_LOW, command.version(), spec.key(), highest);
         }
-        long checkIndex = entry.checkIndex(spec.key());
+        long checkIndex = EntryTx.checkIndex(entry.state(), spec.key());
         return command.checkIndex() == checkIndex
                 ? null
-                : JobCommands.conflict(entry, spec.key(), command.checkIndex(), checkIndex);
+                : entry.refused(RefusalCode.JOB_INDEX_CONFLICT, spec.key(), command.checkIndex(), checkIndex);
+    }
+
+    /** Why {@code spec} is no version of the stored job for several regions; null if it is. */
+    static @Nullable Refusal checkKind(StateReads state, Job spec) {
+        Refusal refusal = JobCommands.kindChange(state.job(spec.key()), spec);
+        return refusal == null && spec.multiregion() == null
+                ? Refusal.of(RefusalCode.STAGED_JOB_OF_ONE_REGION)
+                : refusal;
     }
 
     /** Makes the staged version current, with all consequences in the same entry. */

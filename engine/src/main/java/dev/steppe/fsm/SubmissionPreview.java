@@ -5,7 +5,6 @@ import dev.steppe.command.Command;
 import dev.steppe.model.job.Interpolation;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.job.ValidJobs;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.state.StateView;
 import org.jspecify.annotations.Nullable;
@@ -16,11 +15,12 @@ public final class SubmissionPreview {
 
     /** Why the job would be refused although it breaks no rule itself; null if it would be stored. */
     public static @Nullable Refusal check(StateView state, Job job) {
-        Refusal refusal = JobCommands.violation(state, job, new ValidJobs());
+        Refusal refusal = new JobPolicy().checkRules(job, state);
         refusal = refusal != null ? refusal : JobCommands.kindChange(state.job(job.key()), job);
         Command submission = new Command.Submit(job, Command.ANY_INDEX, 0);
         refusal = refusal != null ? refusal : CommandRules.levelOf(submission, state, state.level());
         Admission.Request request = job.multiregion() == null ? Admission.Request.SUBMIT : Admission.Request.STAGE;
+        refusal = refusal != null ? refusal : JobPolicy.checkRegion(job, state, request);
         return refusal != null ? refusal : Admission.check(state, job, request);
     }
 

@@ -9,7 +9,6 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobRules;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
-import dev.steppe.model.job.policy.Scaling;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Evaluation.Trigger;
@@ -20,6 +19,7 @@ import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.reconcile.Losses;
 import dev.steppe.state.AllocationCursor;
+import dev.steppe.state.StateReads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -42,57 +42,76 @@ final class VersionCommands {
      * {@code engine/docs/jobs/rollouts.md#operator-actions}).
      */
     CommandOutcome scale(EntryTx entry, Command.ScaleGroup command) {
-        JobVersion current = entry.state().job(command.job());
+        StateReads state = entry.state();
+        Refusal refusal = checkScaling(state, command);
+        if (refusal != null) {
+            return entry.refused(refusal);
+        }
+        JobVersion current = Objects.requireNonNull(state.job(command.job()));
+        TaskGroup group = current.spec().group(command.group()).orElseThrow();
+        return isScaledInPlace(state, current)
+                ? scaleInPlace(entry, current, entry.state().activeDeployment(current), group, command.count())
+                : scaleIntoVersion(entry, current, group, command);
+    }
+
+    /** Why the command does not find its group, in the version that its sender has read; null if it does. */
+    static @Nullable Refusal checkGroup(StateReads state, Command.ScaleGroup command) {
+        JobVersion current = state.job(command.job());
         boolean isSpread = current != null && current.spec().multiregion() != null;
         if (current == null
-                || (current.stopped() && (isSpread || !entry.state().follows(ApplyRule.JOB_COMMANDS_REFUSE_LESS)))) {
-            return JobCommands.missing(entry, command.job());
+                || (current.stopped() && (isSpread || !state.follows(ApplyRule.JOB_COMMANDS_REFUSE_LESS)))) {
+            return Refusal.of(RefusalCode.JOB_NOT_FOUND, command.job());
         }
-        CommandOutcome refusal = JobCommands.conflict(entry, command.job(), command.checkIndex());
+        Refusal refusal = JobCommands.conflict(state, command.job(), command.checkIndex());
+        return refusal == null && current.spec().group(command.group()).isEmpty()
+                ? Refusal.of(RefusalCode.GROUP_NOT_FOUND, command.job(), command.group())
+                : refusal;
+    }
+
+    /** Why the state does not allow the scaling; null if it does. */
+    static @Nullable Refusal checkScaling(StateReads state, Command.ScaleGroup command) {
+        Refusal refusal = checkGroup(state, command);
         if (refusal != null) {
             return refusal;
         }
-        TaskGroup group = current.spec().group(command.group()).orElse(null);
-        if (group == null) {
-            return entry.refused(RefusalCode.GROUP_NOT_FOUND, command.job(), command.group());
-        }
-        Refusal outOfBounds = bounds(current.spec(), group, command.count());
-        if (outOfBounds != null) {
-            return entry.refused(outOfBounds);
-        }
-        Admission.Request request =
-                command.count() > group.count() ? Admission.Request.SCALE_UP : Admission.Request.SCALE_DOWN;
-        Refusal unadmitted = Admission.check(entry.state(), current.spec(), request);
-        if (unadmitted != null) {
-            return entry.refused(unadmitted);
-        }
-        Deployment active = entry.state().activeDeployment(current);
+        JobVersion current = Objects.requireNonNull(state.job(command.job()));
+        TaskGroup group = current.spec().group(command.group()).orElseThrow();
+        refusal = Admission.check(state, current.spec(), requestOf(command, group));
+        Deployment active = refusal == null ? state.activeDeployment(current) : null;
         boolean isRollingOut = active != null
                 && (active.status() == DeploymentStatus.RUNNING || active.status() == DeploymentStatus.PAUSED);
-        if (active != null && (!isSpread || isRollingOut)) {
-            return entry.refused(
-                    RefusalCode.SCALING_DURING_DEPLOYMENT,
-                    active.id(),
-                    command.job(),
-                    active.status().text());
+        return active != null && (current.spec().multiregion() == null || isRollingOut)
+                ? Refusal.of(
+                        RefusalCode.SCALING_DURING_DEPLOYMENT,
+                        active.id(),
+                        command.job(),
+                        active.status().text())
+                : refusal;
+    }
+
+    static Admission.Request requestOf(Command.ScaleGroup command, TaskGroup group) {
+        return command.count() > group.count() ? Admission.Request.SCALE_UP : Admission.Request.SCALE_DOWN;
+    }
+
+    private static boolean isScaledInPlace(StateReads state, JobVersion current) {
+        return current.spec().multiregion() != null && state.follows(ApplyRule.SCALING_KEEPS_VERSIONS);
+    }
+
+    /** The specification of {@code current} once {@code group} has this count. */
+    static Job scaled(StateReads state, JobVersion current, TaskGroup group, int count) {
+        if (isScaledInPlace(state, current)) {
+            return Interpolation.scaled(current.spec(), group, count);
         }
-        if (isSpread && entry.state().follows(ApplyRule.SCALING_KEEPS_VERSIONS)) {
-            return scaleInPlace(entry, current, active, group, command.count());
+        List<TaskGroup> groups = new ArrayList<>();
+        for (TaskGroup taskGroup : current.spec().groups()) {
+            groups.add(taskGroup.equals(group) ? taskGroup.withCount(count) : taskGroup);
         }
-        return scaleIntoVersion(entry, current, group, command);
+        return current.spec().withGroups(groups);
     }
 
     private CommandOutcome scaleIntoVersion(
             EntryTx entry, JobVersion current, TaskGroup group, Command.ScaleGroup command) {
-        List<TaskGroup> groups = new ArrayList<>();
-        for (TaskGroup taskGroup : current.spec().groups()) {
-            groups.add(taskGroup.equals(group) ? taskGroup.withCount(command.count()) : taskGroup);
-        }
-        Job scaled = current.spec().withGroups(groups);
-        CommandOutcome refusal = JobCommands.invalid(entry, scaled);
-        if (refusal != null) {
-            return refusal;
-        }
+        Job scaled = scaled(entry.state(), current, group, command.count());
         if (current.stopped() && command.count() == group.count()) {
             return JobCommands.registered(entry, current, 0);
         }
@@ -115,11 +134,7 @@ final class VersionCommands {
      */
     private static CommandOutcome scaleInPlace(
             EntryTx entry, JobVersion current, @Nullable Deployment active, TaskGroup group, int count) {
-        Job scaled = Interpolation.scaled(current.spec(), group, count);
-        CommandOutcome refusal = JobCommands.invalid(entry, scaled);
-        if (refusal != null) {
-            return refusal;
-        }
+        Job scaled = scaled(entry.state(), current, group, count);
         JobVersion.Indexes indexes = current.indexes();
         JobVersion row = current.toBuilder()
                 .spec(scaled)
@@ -139,49 +154,38 @@ final class VersionCommands {
         return JobCommands.registered(entry, row, entry.createEvaluation(row, Trigger.JOB_SCALING, 0, 0));
     }
 
-    private static @Nullable Refusal bounds(Job job, TaskGroup group, int count) {
-        Scaling scaling = group.policies().scaling();
-        if (count < 0) {
-            return Refusal.of(RefusalCode.COUNT_NEGATIVE, group.name(), count);
-        }
-        if (job.type().isOnEveryNode() && count > 1) {
-            return Refusal.of(
-                    RefusalCode.COUNT_OF_SYSTEM_JOB,
-                    group.name(),
-                    count,
-                    job.type().text());
-        }
-        return scaling == null || (count >= scaling.min() && count <= scaling.max())
-                ? null
-                : Refusal.of(RefusalCode.COUNT_OUT_OF_POLICY, group.name(), count, scaling.min(), scaling.max());
-    }
-
     /** Registers an earlier version again. The new one is neither stable nor tagged, whatever the earlier one was. */
     CommandOutcome revert(EntryTx entry, Command.RevertJob command) {
-        JobVersion current = entry.state().job(command.job());
-        if (current == null) {
-            return JobCommands.missing(entry, command.job());
+        Refusal refusal = checkTarget(entry.state(), command);
+        if (refusal != null) {
+            return entry.refused(refusal);
         }
-        CommandOutcome refusal = JobCommands.conflict(entry, command.job(), command.checkIndex());
+        JobVersion target = Objects.requireNonNull(entry.state().jobVersion(command.job(), command.version()));
+        refusal = Admission.check(entry.state(), target.spec(), Admission.Request.REVERT);
+        return refusal != null
+                ? entry.refused(refusal)
+                : jobs.derive(entry, target.spec(), target, command.submitTimeMs(), Trigger.JOB_REGISTER);
+    }
+
+    /** Why the job cannot return to that version; null if it can. */
+    static @Nullable Refusal checkTarget(StateReads state, Command.RevertJob command) {
+        JobVersion current = state.job(command.job());
+        if (current == null) {
+            return Refusal.of(RefusalCode.JOB_NOT_FOUND, command.job());
+        }
+        Refusal refusal = JobCommands.conflict(state, command.job(), command.checkIndex());
         if (refusal != null) {
             return refusal;
         }
-        JobVersion target = entry.state().jobVersion(command.job(), command.version());
+        JobVersion target = state.jobVersion(command.job(), command.version());
         if (target == null) {
-            return notKept(entry, command.job(), command.version());
+            return Refusal.of(RefusalCode.VERSION_NOT_FOUND, command.version(), command.job());
         }
-        boolean isStart = current.stopped() && entry.state().follows(ApplyRule.JOB_COMMANDS_REFUSE_LESS);
+        boolean isStart = current.stopped() && state.follows(ApplyRule.JOB_COMMANDS_REFUSE_LESS);
         if (target.version() == current.version() && !isStart) {
-            return entry.refused(RefusalCode.VERSION_IS_CURRENT, command.version(), command.job());
+            return Refusal.of(RefusalCode.VERSION_IS_CURRENT, command.version(), command.job());
         }
-        if (target.spec().multiregion() != null) {
-            return entry.refused(RefusalCode.REVERT_NEEDS_ROLLOUT, command.job());
-        }
-        Refusal unadmitted = Admission.check(entry.state(), target.spec(), Admission.Request.REVERT);
-        if (unadmitted != null) {
-            return entry.refused(unadmitted);
-        }
-        return jobs.derive(entry, target.spec(), target, command.submitTimeMs(), Trigger.JOB_REGISTER);
+        return target.spec().multiregion() != null ? Refusal.of(RefusalCode.REVERT_NEEDS_ROLLOUT, command.job()) : null;
     }
 
     private static CommandOutcome notKept(EntryTx entry, JobKey job, long version) {

@@ -271,6 +271,7 @@ public final class AgentWiring implements RoleListener {
                 new RequestHandler(region, validator, proposals, federation, tasks, pending, environment.wallClock());
         LeaderAgent leader = new LeaderAgent(
                 new LeaderAgent.Parts(raft, signal, inbox, views, published, proposals, federation, tasks, handler));
+        proposals.admitBy(new JobAdmission(published::get, leader::isCurrentLeader));
         leader.enforce(new FederationState.Acls(leader.replication()::hasAclsIn, environment.wallClock()::time));
         BudgetAdmission admission = tasks.admission();
         environment

@@ -603,6 +603,11 @@ public final class LeaderAgent implements WakeableAgent {
         return status.role() == RaftStatus.Role.LEADER && status.term() == raftTerm;
     }
 
+    /** Whether this server leads, and its view has all entries of earlier terms. */
+    boolean isCurrentLeader() {
+        return leading && isStillElected();
+    }
+
     /** Requests posted by the drained ones wait for the next duty cycle. */
     private int onRequests() {
         int waitingCount = requests.waitingCount();

@@ -36,6 +36,7 @@ final class Proposals {
         public void lost(Loss loss, String reason) {}
     };
 
+    private static final String NOT_LEADING = "this server does not lead";
     private static final long REPEAT_MS = 250;
     /** The repetitions end well before a lease does, so that a conclusion never meets the next lease. */
     private static final int REPETITIONS_MAX = 120;
@@ -52,6 +53,7 @@ final class Proposals {
 
     private final AtomicInteger backlogCount = new AtomicInteger();
     private int level = ApplyRule.NEWEST_LEVEL;
+    private @Nullable JobAdmission admission;
     private int openCount;
     private long acceptedCount;
     private long repeatMs;
@@ -96,6 +98,11 @@ final class Proposals {
     /** The commands that are proposed from now on are written for a region of {@code regionLevel}. */
     void useLevel(int regionLevel) {
         level = regionLevel;
+    }
+
+    /** Lets every command pass {@code jobs} when it is next for the log. Call it before the owner runs. */
+    void admitBy(JobAdmission jobs) {
+        admission = jobs;
     }
 
     /** Encodes the commands; the owner may use it too. */
@@ -225,10 +232,30 @@ final class Proposals {
     /** Whether the first proposal needs no further attempt: it was accepted, halved, or refused for good. */
     private boolean offerFirst() {
         Waiting next = waiting.getFirst();
-        int lengthBytes = codec.encode(next.command(), next.level(), scratch, 0);
+        if (admission == null || !admission.decides(next.command(), next.level())) {
+            return offer(next, next.command(), next.handler());
+        } else if (!admission.isLeading()) {
+            waiting.removeFirst();
+            openCount++;
+            new OutcomeListener(next.handler()).onLost(NOT_LEADING);
+            return true;
+        }
+        JobAdmission.Admitted admitted = admission.admit(next.command(), next.handler());
+        return admitted != null && offer(next, admitted.command(), admitted.handler());
+    }
+
+    /** Offers {@code command} in place of the first proposal, {@code next}. */
+    private boolean offer(Waiting next, Command command, OutcomeHandler handler) {
+        int lengthBytes = codec.encode(command, next.level(), scratch, 0);
         openCount++;
-        OutcomeListener listener = new OutcomeListener(next.handler());
+        OutcomeHandler tracked =
+                admission == null ? handler : admission.inFlight().track(command, handler);
+        OutcomeListener listener = new OutcomeListener(tracked);
         ProposeVerdict verdict = raft.propose(scratch, 0, lengthBytes, listener);
+        if (verdict != ProposeVerdict.ACCEPTED && admission != null) {
+            admission.inFlight().forget(tracked);
+            listener = new OutcomeListener(handler);
+        }
         if (verdict == ProposeVerdict.BACK_PRESSURED) {
             openCount--;
             return false;
@@ -251,8 +278,7 @@ final class Proposals {
                     Loss.REFUSED,
                     "the command takes " + lengthBytes + " bytes, more than one entry of the log may have");
         } else {
-            listener.onLost(
-                    verdict == ProposeVerdict.NOT_LEADER ? "this server does not lead" : "the server is closing");
+            listener.onLost(verdict == ProposeVerdict.NOT_LEADER ? NOT_LEADING : "the server is closing");
         }
         return true;
     }

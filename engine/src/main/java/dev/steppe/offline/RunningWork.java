@@ -7,6 +7,7 @@ import dev.steppe.command.Command.AdoptWork.Work;
 import dev.steppe.feasible.ConditionParser;
 import dev.steppe.feasible.SubmissionRules;
 import dev.steppe.fsm.Adoption;
+import dev.steppe.fsm.JobPolicy;
 import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -83,7 +84,7 @@ public final class RunningWork {
             }
         }
         List<Work> all = inDependencyOrder(List.copyOf(jobs.values()));
-        Refusal refusal = Adoption.check(view, all, mayOverfill);
+        Refusal refusal = new JobPolicy().checkAdoption(view, all, mayOverfill);
         if (refusal != null) {
             throw new RefusedArgument(refusal);
         }

@@ -9,6 +9,7 @@ import dev.steppe.base.OperatingFault;
 import dev.steppe.codec.CommandCodec;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.fsm.JobPolicy;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
@@ -17,6 +18,7 @@ import dev.steppe.leader.node.HeartbeatConfig;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.placement.Plan;
+import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.retention.HistoryLimits;
 import dev.steppe.model.retention.Retention;
 import dev.steppe.planner.Planner;
@@ -61,6 +63,7 @@ public final class SteppedRegion implements AutoCloseable {
     private static final long STATE_MAX_BYTES = 1L << 40;
 
     private final ManualClock clock = new ManualClock(TimeUnit.MILLISECONDS.toNanos(START_MS));
+    private final JobPolicy jobPolicy = new JobPolicy();
     private final CommandCodec codec = new CommandCodec();
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
     private final ServerConfig config;
@@ -257,14 +260,37 @@ public final class SteppedRegion implements AutoCloseable {
     }
 
     /**
-     * Appends any commands to the log, past the leader's checks of requests but with its {@link Decisions}, and steps
-     * until they are applied.
+     * Appends any commands to the log, past the leader's checks of requests but with its {@link Decisions} and its
+     * {@link JobPolicy}, and steps until they are applied.
      */
     public List<CommandOutcome> write(List<? extends Command> commands) {
         Outcomes outcomes = new Outcomes();
-        commands.forEach(command -> append(command, outcomes));
-        stepUntil(() -> outcomes.applied.size() == commands.size());
+        int count = 0;
+        for (Command command : commands) {
+            Refusal refusal = check(command);
+            if (refusal != null) { // The view may lack an earlier command that makes this one valid.
+                awaitOutcomes(outcomes, count);
+                refusal = check(command);
+            }
+            if (refusal == null) {
+                append(command, outcomes);
+            } else {
+                outcomes.applied.add(new CommandOutcome.Refused(view().index(), refusal));
+            }
+            count++;
+        }
+        awaitOutcomes(outcomes, count);
         return outcomes.applied;
+    }
+
+    /** Below level 5, apply has the policy for jobs. */
+    private @Nullable Refusal check(Command command) {
+        StateView view = view();
+        return view.follows(ApplyRule.LEADERS_DECIDE) ? jobPolicy.check(command, view) : null;
+    }
+
+    private void awaitOutcomes(Outcomes outcomes, int count) {
+        stepUntil(() -> outcomes.applied.size() == count);
     }
 
     /** Like {@link #write(Command)}, but steps only while the log is full; later steps apply the command. */

@@ -34,7 +34,7 @@ final class ChildCommandsTest {
     private static final JobKey PARENT = JobKey.of("p");
     private static final JobKey CHILD = JobKey.of("p/dispatch-a");
 
-    private final FsmWorld world = new FsmWorld();
+    private FsmWorld world = new FsmWorld();
 
     @Test
     void aRequiredPayloadHasUpTo16KiB() {
@@ -110,6 +110,7 @@ final class ChildCommandsTest {
 
     @Test
     void eachDispatchOfAnEntryHasItsOwnOutcome() {
+        world = FsmWorld.atLevel(4);
         world.submit(parameterized("p", PayloadRule.OPTIONAL));
         Command both = new Command.Dispatch(List.of(
                 dispatch("").items().get(0).named("b").with(ChildRequest.PRIORITY, -1),

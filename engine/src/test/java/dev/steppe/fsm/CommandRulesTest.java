@@ -130,14 +130,14 @@ final class CommandRulesTest {
 
     @Test
     void aPriorityIncludesItsBounds() {
-        assertNull(CommandRules.priority(JobRules.PRIORITY_MIN));
-        assertNull(CommandRules.priority(JobRules.PRIORITY_MAX));
+        assertNull(JobPolicy.checkOptionalPriority(JobRules.PRIORITY_MIN));
+        assertNull(JobPolicy.checkOptionalPriority(JobRules.PRIORITY_MAX));
         assertEquals(
                 RefusalCode.PRIORITY_INVALID,
-                CommandRules.priority(JobRules.PRIORITY_MIN - 1).code());
+                JobPolicy.checkOptionalPriority(-1).code());
         assertEquals(
                 RefusalCode.PRIORITY_INVALID,
-                CommandRules.priority(JobRules.PRIORITY_MAX + 1).code());
+                JobPolicy.checkOptionalPriority(JobRules.PRIORITY_MAX + 1).code());
     }
 
     @Test

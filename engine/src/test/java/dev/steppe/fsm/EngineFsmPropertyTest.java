@@ -167,7 +167,6 @@ final class EngineFsmPropertyTest {
                 "CommitPlans partly",
                 "CommitPlans STALE_TERM",
                 "Submit JobRegistered",
-                "Submit INVALID_JOB",
                 "Submit INDEX_CONFLICT",
                 "StageJob JobStaged",
                 "StageJob VERSION_TOO_LOW",

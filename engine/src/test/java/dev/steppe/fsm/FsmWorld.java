@@ -8,6 +8,7 @@ import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.command.ReportItem;
 import dev.steppe.leader.Decisions;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -81,6 +82,13 @@ final class FsmWorld {
 
     /** Applies the command with what a leader would decide now. */
     CommandOutcome apply(Command command) {
+        Refusal refusal = state().follows(ApplyRule.LEADERS_DECIDE) ? new JobPolicy().check(command, state()) : null;
+        if (refusal != null) {
+            return new CommandOutcome.Refused(
+                    apply(new Command.CreateEvaluations(List.of()), CommandOutcome.Done.class)
+                            .index(),
+                    refusal);
+        }
         return applyAsItIs(decided(command));
     }
 

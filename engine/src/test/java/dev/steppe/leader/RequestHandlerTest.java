@@ -51,6 +51,7 @@ import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.Lineage;
 import dev.steppe.model.job.OnFailure;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.node.Node;
@@ -576,8 +577,12 @@ final class RequestHandlerTest {
         return assertInstanceOf(Refused.class, response).refusal().code();
     }
 
-    private static Command.Dispatch dispatch() {
-        return new Command.Dispatch(WEB, new TreeMap<>(), Opaque.NONE, 0);
+    /** The dispatch of a parameterized job, which the region then has. */
+    private Command.Dispatch dispatch() {
+        var rule = new Lineage.Parameterized(Lineage.PayloadRule.OPTIONAL, List.of(), List.of());
+        Job parent = Job.batch("parent", JOB.groups().get(0)).withLineage(new Lineage(null, rule, "", false));
+        log.submit(parent);
+        return new Command.Dispatch(parent.key(), new TreeMap<>(), Opaque.NONE, 0);
     }
 
     private static Command.Report report(String nodeId) {

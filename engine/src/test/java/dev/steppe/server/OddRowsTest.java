@@ -17,6 +17,7 @@ import dev.steppe.command.NodeReport;
 import dev.steppe.command.ReportItem;
 import dev.steppe.command.Submission;
 import dev.steppe.effort.Effort;
+import dev.steppe.fsm.JobPolicy;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.NodePool;
 import dev.steppe.model.config.SchedulerConfig;
@@ -406,6 +407,9 @@ final class OddRowsTest {
     }
 
     private void propose(Command command) {
+        if (view().follows(ApplyRule.LEADERS_DECIDE) && new JobPolicy().check(command, view()) != null) {
+            return; // No leader has ever admitted it.
+        }
         int lengthBytes = codec.encode(command, scratch, 0);
         try {
             codec.decode(scratch, 0, lengthBytes);

@@ -453,8 +453,8 @@ public enum ApplyRule {
     /** Moves and outcomes store their reasons as codes with arguments. Before, they stored English sentences. */
     REASONS_ARE_CODES(5),
     /**
-     * The leader decides which reports evaluate their job, which rows are collected and what a detected node has lost,
-     * and apply checks only what can race. Before, apply decides these.
+     * The leader decides which jobs are admitted, which reports evaluate their job, which rows are collected and what a
+     * detected node has lost, and apply checks only what can race. Before, apply decides these.
      */
     LEADERS_DECIDE(5);
 

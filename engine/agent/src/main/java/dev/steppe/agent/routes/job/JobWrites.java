@@ -24,7 +24,7 @@ import dev.steppe.agent.state.RegionState;
 import dev.steppe.api.DryRun;
 import dev.steppe.command.Command;
 import dev.steppe.command.Submission;
-import dev.steppe.fsm.Admission;
+import dev.steppe.fsm.JobPolicy;
 import dev.steppe.fsm.SubmissionPreview;
 import dev.steppe.fsm.TokenRules;
 import dev.steppe.gateway.GatewayMessage;
@@ -367,7 +367,7 @@ public final class JobWrites {
     private CompletionStage<Written> submit(Submitted submitted, Preservation preservation) {
         Region region = submitted.region();
         Job job = submitted.job();
-        region.checkUndeclared(view -> Admission.checkNamespace(view, job));
+        region.checkUndeclared(view -> JobPolicy.checkNamespace(view, job));
         checkEnforcedIndex(region, job, submitted.checkIndex());
         return register(
                         region,
@@ -487,7 +487,7 @@ public final class JobWrites {
         JsonNode options = call.options();
         Job whole = preserved(submitted.job(), preservation(options), state);
         Job job = whole;
-        region.checkUndeclared(view -> Admission.checkNamespace(view, whole));
+        region.checkUndeclared(view -> JobPolicy.checkNamespace(view, whole));
         Refusal refusal = SubmissionPreview.check(state.view(), job);
         if (refusal != null) {
             throw region.refused(refusal, Operation.OTHER);
@@ -533,7 +533,7 @@ public final class JobWrites {
         Region region = call.region();
         JobVerdict verdict = JobVerdict.of(request, region).withTemplateRights(request, region, call.rights());
         Refusal refusal = request.reading() instanceof JobReading.Accepted accepted
-                ? Admission.checkNamespace(region.feed().state().view(), accepted.job())
+                ? JobPolicy.checkNamespace(region.feed().state().view(), accepted.job())
                 : null;
         // A file may be validated before its namespace is created.
         if (refusal != null && refusal.code() != RefusalCode.JOB_NAMESPACE_MISSING) {
