@@ -146,10 +146,10 @@ final class LargeResumption implements Proposals.OutcomeHandler {
         }
     }
 
-    /** This server no longer leads. Before the last part nothing has happened, so the sender tries the next leader. */
-    void abandon() {
+    /** This server cannot go on. Before the last part nothing has happened, so the sender tries again. */
+    void abandon(String reason) {
         if (stage == Stage.OPENING || stage == Stage.OPEN) {
-            lost(Proposals.Loss.UNKNOWN, "the leader changed while the pipeline was being resumed; resume it again");
+            lost(Proposals.Loss.UNKNOWN, reason);
         } else {
             lost(Proposals.Loss.NOT_LED, "");
         }

@@ -572,6 +572,7 @@ public final class LeaderAgent implements WakeableAgent {
             return;
         }
         settled.giveUp(reason.message());
+        leaderTasks.pipelines().giveUp("the pipeline is resumed in part so far; " + reason.message());
         proposals.returnWaiting(reason.message());
         if (stall.isCommitOverdue()) {
             String unknown = "the request is not committed yet, and may still be; " + reason.message();

@@ -90,9 +90,14 @@ final class PipelineRequests {
     /** Ends every request. The next leader finishes what the log has. */
     void follow() {
         isLeading = false;
+        giveUp("the leader changed while the pipeline was being resumed; resume it again");
+    }
+
+    /** Ends every request; a resumption that has begun is unknown for this reason. */
+    void giveUp(String reason) {
         stops.forEach(stop -> stop.respond.run());
         stops.clear();
-        resumptions.forEach(LargeResumption::abandon);
+        resumptions.forEach(resumption -> resumption.abandon(reason));
         resumptions.clear();
     }
 

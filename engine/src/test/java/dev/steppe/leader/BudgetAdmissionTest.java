@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import dev.steppe.command.Command;
+import dev.steppe.command.ReportItem;
 import dev.steppe.gateway.GatewayMessage.Accepted;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Busy;
@@ -11,8 +13,13 @@ import dev.steppe.gateway.GatewayMessage.Refused;
 import dev.steppe.leader.retention.Growth;
 import dev.steppe.leader.retention.Growth.Limit;
 import dev.steppe.leader.retention.StateBudget;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.placement.Allocation.ClientStatus;
+import dev.steppe.model.placement.Allocation.Health;
+import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.server.ServerFixture;
 import dev.steppe.state.table.RowSize;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +27,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class BudgetAdmissionTest {
@@ -94,6 +102,24 @@ final class BudgetAdmissionTest {
         admit(1, true);
 
         assertEquals(List.of(new Busy(7), new Refused(7, full(0, 80)), new Refused(7, full(0, 80))), responses);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, ''", "5, [dropped to save memory]"})
+    void dropsAMessageBeyondTheBudgetUnlessItReplacesOneAsLong(int level, String expected) {
+        ManualLog region = ManualLog.withNode(level);
+        AllocationId id =
+                region.place(ServerFixture.job(JobKey.of("web"), 1)).get(0).id();
+        ReportItem running = new ReportItem(id, ClientStatus.RUNNING, Health.HEALTHY);
+        Command report = Command.Report.of("n1", List.of(running.withMessage("50 %")));
+        budget.limit(1);
+
+        assertEquals(
+                Command.Report.of("n1", List.of(running.withMessage(expected))),
+                admission.fitted(report, region.view()));
+        region.write(Command.Report.of("n1", List.of(running.withMessage("40 %"))));
+        assertEquals(report, admission.fitted(report, region.view()));
+        assertEquals(1, admission.trimmer().trimCount());
     }
 
     private static Limit limitOf(boolean isNewWork) {

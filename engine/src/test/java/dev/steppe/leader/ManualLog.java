@@ -76,6 +76,7 @@ final class ManualLog implements RaftServer<CommandOutcome> {
     List<ProgressStatus.FollowerProgress> followers = List.of();
     boolean isRemoved;
     int snapshotCount;
+    int uncommittedCount;
     Consumer<StateView> onView = view -> {};
 
     private final ArrayDeque<Entry> open = new ArrayDeque<>();
@@ -359,7 +360,7 @@ final class ManualLog implements RaftServer<CommandOutcome> {
                 leaderId == 1 ? RaftStatus.Role.LEADER : RaftStatus.Role.FOLLOWER,
                 term,
                 leaderId,
-                new RaftStatus.Indexes(lastIndex, lastIndex, lastIndex, lastIndex),
+                new RaftStatus.Indexes(lastIndex + uncommittedCount, lastIndex, lastIndex, lastIndex),
                 0,
                 RaftStatus.Durability.FORCED,
                 new RaftStatus.TimingStatus(new RaftStatus.Broadcast(0, 0, 0), 1_000, 0, 0, false),

@@ -112,6 +112,21 @@ final class PipelineRequestsTest {
     }
 
     @Test
+    void aResumptionEndsAsUnknownWhileNoMajorityWritesAndIsFinishedAfterwards() {
+        cancelJoins();
+        beginResumption();
+
+        cluster.servers.forEach(server -> server.hangingRole = server == leader ? "" : "log");
+        cluster.until(() -> !leader.responses.isEmpty());
+
+        var unknown = assertInstanceOf(GatewayMessage.Unknown.class, leader.responses.get(0));
+        assertTrue(unknown.sentence().contains("no majority"), unknown.sentence());
+        cluster.servers.forEach(server -> server.hangingRole = "");
+        cluster.until(() -> OpenResumption.of(leader.view()) == null);
+        assertEquals(COUNT, waitingCount(leader.view()));
+    }
+
+    @Test
     void aStopOrAPurgeDuringAResumptionHolds() {
         cancelJoins();
         beginResumption();

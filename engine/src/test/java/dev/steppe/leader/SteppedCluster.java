@@ -58,6 +58,9 @@ final class SteppedCluster implements AutoCloseable {
         final RaftNode<CommandOutcome> node;
         final LeaderAgent leader;
         final MemoryDisk disk = new MemoryDisk();
+        /** The role of an agent that does not run; empty if all do. */
+        String hangingRole = "";
+
         private final AgentWiring wiring;
         private final List<Agent> agents = new ArrayList<>();
         private PeerIdentity identity;
@@ -139,7 +142,7 @@ final class SteppedCluster implements AutoCloseable {
 
         /** Runs its agents until they are idle. */
         void work() {
-            workWithout("");
+            workWithout(hangingRole);
         }
 
         /** The same while the agent with this role hangs. */

@@ -22,7 +22,7 @@ final class StateHealthTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"105, nearly fills, 1024", "115, fills, 1024", "200, exceeds, 2048"})
+    @CsvSource({"105, nearly fills, 1024", "115, fills, 1024", "180, exceeds, 2048", "200, far exceeds, 2048"})
     void warnsWithTheHeapThatTheStateNeeds(long sizeMib, String verb, int heapMib) {
         Problem problem = problems(sizeMib).get(0);
         assertFalse(problem.isFailure());
