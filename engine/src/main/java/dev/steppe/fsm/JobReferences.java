@@ -14,17 +14,16 @@ import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.pipeline.Binding;
 import dev.steppe.pipeline.CycleSearch;
 import dev.steppe.pipeline.DependencyRows;
-import dev.steppe.pipeline.DependencyRows.Role;
 import dev.steppe.pipeline.JobGate;
 import dev.steppe.pipeline.RunOutcomes;
 import dev.steppe.state.StateReads;
+import dev.steppe.state.StateTx;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -96,19 +95,15 @@ public final class JobReferences {
     }
 
     /**
-     * Naming the cycle reads all jobs before this one. At level 4 that is spared only if the job is not named, or names
-     * the same jobs as before.
+     * The check reads all jobs before this one. It is spared unless the job is named and names another one; apply also
+     * spares it if its order of the jobs rules out a cycle.
      */
     private static boolean mayCloseCycle(StateReads state, Job job) {
-        if (state.follows(ApplyRule.ENTRIES_ARE_BOUNDED)) {
-            return CycleSearch.of(state).isClosedBy(state, job);
-        }
         JobVersion current = state.job(job.key());
         List<String> before = current == null ? List.of() : Dependency.allOf(current.spec());
         return !before.equals(Dependency.allOf(job))
-                && Stream.of(Role.AWAITED_BY, Role.FOLLOWED_BY)
-                        .flatMap(role -> DependencyRows.of(state, job.key(), role).stream())
-                        .anyMatch(link -> state.job(link.other()) != null);
+                && DependencyRows.hasDependent(state, job.key())
+                && (!(state instanceof StateTx tx) || CycleSearch.of(tx).mayBeOnCycle(job));
     }
 
     private static @Nullable Refusal checkCycle(StateReads state, Job job) {

@@ -22,6 +22,7 @@ final class NodeParts implements Consumer<Answer> {
     private final Consumer<Answer> onResponse;
     private int openCount;
     private @Nullable Answer failure;
+    private boolean mayHaveEffect;
 
     private NodeParts(int partCount, Consumer<Answer> onResponse) {
         this.onResponse = onResponse;
@@ -74,7 +75,10 @@ final class NodeParts implements Consumer<Answer> {
         return parts;
     }
 
-    /** A receiver for the responses to so many parts. It passes on the first failure, or else the last response. */
+    /**
+     * A receiver for the responses to so many parts. It passes on the last response, or the first failure. A refusal
+     * promises that nothing has changed, so it becomes unknown if another part may have been applied.
+     */
     static Consumer<Answer> joining(int partCount, Consumer<Answer> onResponse) {
         return partCount == 1 ? onResponse : Responses.like(onResponse, new NodeParts(partCount, onResponse));
     }
@@ -83,8 +87,20 @@ final class NodeParts implements Consumer<Answer> {
     public void accept(Answer response) {
         boolean isAccepted = response instanceof GatewayMessage.Accepted || response instanceof GatewayMessage.Applied;
         failure = failure == null && !isAccepted ? response : failure;
-        if (--openCount == 0) {
-            onResponse.accept(failure == null ? response : failure);
+        mayHaveEffect |= isAccepted || response instanceof GatewayMessage.Unknown;
+        if (--openCount > 0) {
+            return;
+        } else if (failure == null) {
+            onResponse.accept(response);
+        } else if (!mayHaveEffect || failure instanceof GatewayMessage.Unknown) {
+            onResponse.accept(failure);
+        } else {
+            String cause = failure instanceof GatewayMessage.Refused refused
+                    ? refused.refusal().message()
+                    : "the leader has changed";
+            onResponse.accept(new GatewayMessage.Unknown(
+                    failure.requestId(),
+                    "only some of the nodes may have changed: " + cause + "; send the request again"));
         }
     }
 }

@@ -1,154 +1,261 @@
 package dev.steppe.pipeline;
 
+import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
-import dev.steppe.pipeline.DependencyRows.Link;
-import dev.steppe.pipeline.DependencyRows.Role;
 import dev.steppe.state.StateReads;
 import dev.steppe.state.StateTx;
 import java.util.ArrayDeque;
-import java.util.HashSet;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out whether the dependencies that an edit adds to a job close a cycle. Used by one thread.
+ * Shows that an edit of dependencies closes no cycle, without reading the pipeline again. Owned by the apply agent.
  *
- * <p>They do if the job comes before one of the added jobs. Two searches take turns, and the first to end decides: one
- * collects the jobs before the added ones, the other the jobs behind the edited one. So an edit reads at most twice the
- * smaller side.
+ * <p>It keeps the edited jobs and all jobs before them in a topological order: a job has a higher rank than each job
+ * that it awaits. A new dependency on a job of lower rank closes no cycle, and costs nothing more. Otherwise two
+ * searches take turns among the ranks between both jobs, one backwards from the awaited job, one forwards from the
+ * edited job. The first that ends without meeting the other job moves what it has found past that job. This is the
+ * two-way search of incremental topological ordering, with gaps between the ranks in place of an ordered list.
  *
- * <p>Apply keeps what both have collected for the next edit. A set that has all jobs before its members still proves
- * that a job outside it comes before none of them. For example, let each job of a chain {@code a1 ... aN} get a
- * dependency on its counterpart in a chain {@code b1 ... bN}. The edit of {@code a7} finds {@code b1 ... b6} collected,
- * and reads only {@code b7}. So edits in the order of a pipeline, or against it, cost a few rows each. The sets only
- * save work: a search that meets its goal with the jobs of an earlier edit begins again without them.
+ * <p>For example, the chains {@code a1 a2 a3} and {@code b1 b2 b3} each have the ranks 10, 20 and 30. If {@code a3} is
+ * to await {@code a1} or {@code b2}, the ranks agree. If {@code a2} is to await {@code b3}, the backward search finds
+ * {@code b3} and {@code b2} but not {@code a2}. Both get ranks between that of {@code b1} and 20.
+ *
+ * <p>The order is no part of the state, and only saves work. Whenever it cannot rule out a cycle, the caller reads the
+ * jobs themselves.
  */
 public final class CycleSearch {
-    /** The rows that a search reads in one turn. */
-    private static final int PAGE_COUNT = 64;
+    /** Between new ranks. It can be halved thirty times before all jobs have to be ranked anew. */
+    private static final long GAP = 1L << 30;
+    /** Leaves room for the gaps of more jobs than a heap holds. */
+    private static final long RANK_MAX = 1L << 61;
 
-    private final Side before = new Side(Role.AWAITS, Role.FOLLOWS);
-    private final Side behind = new Side(Role.AWAITED_BY, Role.FOLLOWED_BY);
-    private long readCount;
+    private final StateReads state;
+    private Map<JobKey, Step> steps = new LinkedHashMap<>();
+    private long workCount;
 
-    private record Unread(JobKey job, Role role, String afterId) {}
+    /** A job in the order, which need not exist. All jobs that it awaits are in the order too. */
+    private static final class Step {
+        final JobKey key;
+        final List<Step> dependents = new ArrayList<>(1);
+        List<Step> awaited = new ArrayList<>(1);
+        long rank;
+        boolean isLoaded;
 
-    private CycleSearch() {}
-
-    /** The search of this state. A view gets a new one, since other threads share it. */
-    public static CycleSearch of(StateReads state) {
-        return state instanceof StateTx tx ? tx.cache(CycleSearch.class, CycleSearch::new) : new CycleSearch();
+        Step(JobKey key) {
+            this.key = key;
+        }
     }
 
-    /** How many jobs and rows it has read so far; a measure of its work. */
-    public long readCount() {
-        return readCount;
+    private record Loading(Step step, Iterator<String> awaitedIds) {}
+
+    private CycleSearch(StateReads state) {
+        this.state = state;
     }
 
-    /** Whether {@code next} would close a cycle in place of the current version of its job. */
-    public boolean isClosedBy(StateReads state, Job next) {
-        JobKey job = next.key();
-        if (DependencyRows.of(state, job, Role.AWAITED_BY, 1).isEmpty()
-                && DependencyRows.of(state, job, Role.FOLLOWED_BY, 1).isEmpty()) {
-            return false;
-        }
-        JobVersion current = state.job(job);
-        Set<JobKey> added = new LinkedHashSet<>(Binding.kindsOf(next).keySet());
-        if (current != null) {
-            Binding.kindsOf(current.spec()).keySet().forEach(added::remove);
-        }
-        if (added.isEmpty()) {
-            return false;
-        }
-        before.begin(added, Set.of(job));
-        behind.begin(Set.of(job), added);
-        Side side = before;
-        while (!side.hasEndedAfterTurn(state)) {
-            side = side == before ? behind : before;
-        }
-        return side.hasMetGoal;
+    /** The search that apply keeps with this state. */
+    public static CycleSearch of(StateTx state) {
+        CycleSearch known = state.cached(CycleSearch.class);
+        return known == null ? state.cache(new CycleSearch(state)) : known;
     }
 
-    /** Apply stores a dependency, which a set may lack. */
-    void onLink(JobKey dependent, JobKey awaited) {
-        before.clearIfItHas(dependent);
-        behind.clearIfItHas(awaited);
+    /** How many jobs and dependencies it has visited so far. */
+    public long workCount() {
+        return workCount;
     }
 
-    /** Apply removes a job. Its pipeline may go too, and the sets must not outlive it on the heap. */
+    /** False if {@code next} certainly is on no cycle in place of the current version of its job. */
+    public boolean mayBeOnCycle(Job next) {
+        return placeBefore(next) == null;
+    }
+
+    /** Apply is about to store {@code next} as the current version of its job. */
+    void onVersion(Job next) {
+        Step step = steps.get(next.key());
+        List<Step> awaited = step == null ? null : placeBefore(next);
+        if (step != null && awaited != null) {
+            link(step, awaited);
+        } else if (step != null) {
+            steps = new LinkedHashMap<>();
+        }
+    }
+
+    /** Apply removes the job. */
     void onRemoval(JobKey job) {
-        onLink(job, job);
+        Step step = steps.isEmpty() ? null : steps.get(job);
+        if (step != null) {
+            link(step, List.of());
+        }
     }
 
-    /** A breadth-first search in one direction. What is not {@link #unread} of a member leads to other members. */
-    private final class Side {
-        private final List<Role> roles;
-        private Set<JobKey> members = new HashSet<>(); // look-up only
-        private ArrayDeque<Unread> unread = new ArrayDeque<>();
-        private Set<JobKey> starts = Set.of();
-        private Set<JobKey> goals = Set.of();
-        private boolean hasEarlierMembers;
-        private boolean hasMetGoal;
-
-        Side(Role open, Role met) {
-            roles = List.of(open, met);
-        }
-
-        void begin(Set<JobKey> newStarts, Set<JobKey> newGoals) {
-            starts = newStarts;
-            goals = newGoals;
-            goals.forEach(this::clearIfItHas);
-            hasEarlierMembers = !members.isEmpty();
-            hasMetGoal = false;
-            starts.forEach(this::add);
-        }
-
-        boolean hasEndedAfterTurn(StateReads state) {
-            if (!unread.isEmpty()) {
-                read(state, unread.removeFirst());
+    /** Ranks the jobs that {@code next} awaits below its job, and returns them; null if it meets a cycle. */
+    private @Nullable List<Step> placeBefore(Job next) {
+        Step step = load(next.key());
+        List<Step> all = new ArrayList<>();
+        for (String id : Dependency.allOf(next)) {
+            Step awaited = step == null ? null : load(new JobKey(next.key().namespace(), id));
+            if (step == null || awaited == null || !placeBefore(awaited, step)) {
+                return null;
             }
-            if (hasMetGoal && hasEarlierMembers) {
-                clear();
-                begin(starts, goals);
+            all.add(awaited);
+        }
+        return step == null ? null : all;
+    }
+
+    /** Reads the job and those before it, as far as they are not in the order yet. Null if they have a cycle. */
+    private @Nullable Step load(JobKey job) {
+        ArrayDeque<Loading> path = new ArrayDeque<>();
+        Step first = stepOf(job, path);
+        while (!path.isEmpty()) {
+            Step step = path.getFirst().step;
+            Iterator<String> ids = path.getFirst().awaitedIds;
+            if (ids.hasNext()) {
+                int depth = path.size();
+                Step awaited = stepOf(new JobKey(job.namespace(), ids.next()), path);
+                if (!awaited.isLoaded && path.size() == depth) {
+                    steps = new LinkedHashMap<>(); // Only a level without the check can have stored the cycle.
+                    return null;
+                }
+                step.awaited.add(awaited);
+                awaited.dependents.add(step);
+            } else {
+                step.awaited.forEach(awaited -> step.rank = Math.max(step.rank, awaited.rank + GAP));
+                step.isLoaded = true;
+                path.removeFirst();
             }
-            return hasMetGoal || unread.isEmpty();
+        }
+        return first;
+    }
+
+    /** Adds a job that is not in the order yet to the path. */
+    private Step stepOf(JobKey job, ArrayDeque<Loading> path) {
+        workCount++;
+        Step step = steps.get(job);
+        if (step == null) {
+            step = new Step(job);
+            steps.put(job, step);
+            JobVersion stored = state.job(job);
+            List<String> ids = stored == null ? List.of() : Dependency.allOf(stored.spec());
+            path.addFirst(new Loading(step, ids.iterator()));
+        }
+        return step;
+    }
+
+    /** Changes ranks until that of {@code awaited} is the lower one; false if it comes behind {@code dependent}. */
+    private boolean placeBefore(Step awaited, Step dependent) {
+        while (awaited.rank >= dependent.rank) {
+            Search backwards = new Search(awaited, dependent, -1);
+            Search forwards = new Search(dependent, awaited, 1);
+            while (!backwards.hasEnded() && !forwards.hasEnded()) {
+                (backwards.nextCost() <= forwards.nextCost() ? backwards : forwards).visitNext();
+            }
+            Search ended = backwards.hasEnded() ? backwards : forwards;
+            if (ended.found.contains(ended.goal)) {
+                return false;
+            } else if (!ended.movePastGoal()) {
+                rankAnew();
+            }
+        }
+        return true;
+    }
+
+    private void rankAnew() {
+        List<Step> ordered = new ArrayList<>(steps.values());
+        ordered.sort(Comparator.comparingLong(step -> step.rank));
+        for (int i = 0; i < ordered.size(); i++) {
+            ordered.get(i).rank = i * GAP;
+        }
+        workCount += ordered.size();
+    }
+
+    /** Replaces the dependencies of a job. Forgets the jobs that are left without any, so the order ends with them. */
+    private void link(Step step, List<Step> awaited) {
+        Set<Step> dropped = new LinkedHashSet<>(step.awaited);
+        for (Step other : awaited) {
+            if (!dropped.remove(other)) {
+                other.dependents.add(step);
+            }
+        }
+        step.awaited = awaited;
+        for (Step other : dropped) {
+            other.dependents.remove(step);
+            forgetIfAlone(other);
+        }
+        forgetIfAlone(step);
+    }
+
+    private void forgetIfAlone(Step step) {
+        if (step.awaited.isEmpty() && step.dependents.isEmpty()) {
+            steps.remove(step.key);
+        }
+    }
+
+    /** Finds the jobs in one direction that are not past the goal yet. Ranks are multiplied by the direction. */
+    private final class Search {
+        final Step goal;
+        final Set<Step> found = new LinkedHashSet<>();
+        private final int direction;
+        private final ArrayDeque<Step> open = new ArrayDeque<>();
+        /** The nearest rank past the goal to which a found job leads. */
+        private long limit = Long.MAX_VALUE;
+
+        private long cost;
+
+        /** @param direction 1 towards dependents, -1 towards awaited jobs */
+        Search(Step start, Step goal, int direction) {
+            this.goal = goal;
+            this.direction = direction;
+            found.add(start);
+            open.add(start);
         }
 
-        private void read(StateReads state, Unread next) {
-            List<Link> links = DependencyRows.after(state, next.job, next.role, next.afterId, PAGE_COUNT);
-            readCount += 1 + links.size();
-            for (Link link : links) {
-                JobVersion dependent = state.job(next.role.isOfDependent() ? next.job : link.other());
-                if (dependent != null && DependencyRows.isCurrent(link, dependent)) {
-                    add(link.other());
+        boolean hasEnded() {
+            return open.isEmpty() || found.contains(goal);
+        }
+
+        long nextCost() {
+            return cost + 1 + neighboursOf(open.getFirst()).size();
+        }
+
+        void visitNext() {
+            workCount += nextCost() - cost;
+            cost = nextCost();
+            for (Step next : neighboursOf(open.removeFirst())) {
+                if (direction * next.rank > direction * goal.rank) {
+                    limit = Math.min(limit, direction * next.rank);
+                } else if (found.add(next)) {
+                    open.add(next);
                 }
             }
-            if (links.size() == PAGE_COUNT) {
-                unread.add(new Unread(
-                        next.job, next.role, links.get(PAGE_COUNT - 1).other().id()));
-            }
         }
 
-        private void add(JobKey job) {
-            hasMetGoal |= goals.contains(job);
-            if (members.add(job)) {
-                roles.forEach(role -> unread.add(new Unread(job, role, "")));
-            }
+        private List<Step> neighboursOf(Step step) {
+            return direction > 0 ? step.dependents : step.awaited;
         }
 
-        void clearIfItHas(JobKey job) {
-            if (members.contains(job)) {
-                clear();
+        /** Spreads the found jobs, in their order, between the goal and the limit; false if there is no room. */
+        boolean movePastGoal() {
+            long rank = direction * goal.rank;
+            long gap = (Math.min(limit, rank + (found.size() + 1) * GAP) - rank) / (found.size() + 1);
+            if (gap == 0 || Math.abs(rank) > RANK_MAX) {
+                return false;
             }
-        }
-
-        /** Emptied collections would keep their arrays, and each further clearing would walk them. */
-        private void clear() {
-            members = new HashSet<>();
-            unread = new ArrayDeque<>();
+            List<Step> ordered = new ArrayList<>(found);
+            ordered.sort(Comparator.comparingLong(step -> direction * step.rank));
+            for (Step step : ordered) {
+                rank += gap;
+                step.rank = direction * rank;
+            }
+            return true;
         }
     }
 }

@@ -37,6 +37,7 @@ public final class Dependencies {
         if (!hasAny(next) && (before == null || !hasAny(before))) {
             return;
         }
+        CycleSearch.of(state).onVersion(next.spec());
         List<Binding> bindings = Binding.allOf(state, next.spec(), isNewRun, resumed);
         int openCount = store(state, next.key(), bindings, isNewRun, entry.index());
         entry.spend(Math.max(
@@ -82,7 +83,6 @@ public final class Dependencies {
         for (Binding binding : unwritten.values()) {
             boolean isMet = binding.verdict() == Verdict.MET;
             put(state, job, isMet ? Role.FOLLOWS : Role.AWAITS, new Link(binding.awaited(), binding.kind(), index));
-            CycleSearch.of(state).onLink(job, binding.awaited());
             openCount += isMet ? 0 : 1;
         }
         return openCount;
@@ -100,6 +100,7 @@ public final class Dependencies {
     /** Records the dependencies of a job that runs already as met. */
     public static void adopt(ApplyTx entry, JobVersion job) {
         if (hasAny(job) && entry.state().follows(ApplyRule.RUNS_HAVE_OUTCOMES)) {
+            CycleSearch.of(entry.state()).onVersion(job.spec());
             List<Binding> bindings = new ArrayList<>();
             Binding.kindsOf(job.spec())
                     .forEach((awaited, kind) -> bindings.add(new Binding(awaited, kind, Verdict.MET, false)));

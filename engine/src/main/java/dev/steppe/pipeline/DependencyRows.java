@@ -97,6 +97,20 @@ public final class DependencyRows {
         return of(state, job, role, Integer.MAX_VALUE);
     }
 
+    /** Whether a job that exists awaits or follows this one. Mostly reads a single row. */
+    public static boolean hasDependent(StateReads state, JobKey job) {
+        for (Role role : List.of(Role.AWAITED_BY, Role.FOLLOWED_BY)) {
+            List<Link> next = of(state, job, role, 1);
+            while (!next.isEmpty() && state.job(next.get(0).other()) == null) {
+                next = after(state, job, role, next.get(0).other().id(), 1);
+            }
+            if (!next.isEmpty()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Whether the link is one of {@code dependent}, and not of a purged job with its key, whose met ones stay. */
     static boolean isCurrent(Link link, JobVersion dependent) {
         return link.index() >= dependent.indexes().createIndex();

@@ -1,6 +1,7 @@
 package dev.steppe.pipeline;
 
 import dev.steppe.apply.ApplyTx;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -166,7 +167,7 @@ public final class Pipeline {
             return notResumable(given, "it does not run to an end; name a batch job or one of its children");
         } else if (lost.contains(given) || (undone.isEmpty() && !lost.isEmpty())) {
             return Refusal.of(RefusalCode.STEP_GONE, lost.contains(given) ? given : lost.first());
-        } else if (undone.size() > ApplyTx.IDS_MAX) {
+        } else if (undone.size() > ApplyTx.IDS_MAX && !state.follows(ApplyRule.ENTRIES_ARE_BOUNDED)) {
             return Refusal.of(
                     RefusalCode.ENTRY_TOO_LARGE, undone.size(), "jobs", ApplyTx.IDS_MAX, "submit the jobs again");
         }

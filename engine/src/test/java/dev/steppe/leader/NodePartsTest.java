@@ -17,12 +17,13 @@ import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Held;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -69,15 +70,23 @@ final class NodePartsTest {
     }
 
     @Test
-    void aPartThatFailsDecidesTheResponse() {
+    void aRequestIsRefusedOnlyIfNoPartWasApplied() {
+        Answer accepted = new GatewayMessage.Accepted(1, 7, -1);
+        Answer lost = new GatewayMessage.Unknown(1, "lost");
+        Answer refused = new GatewayMessage.Refused(1, Refusal.of(RefusalCode.NODE_NOT_FOUND, "c"));
+        Answer partial = new GatewayMessage.Unknown(
+                1, "only some of the nodes may have changed: node c does not exist; send the request again");
+
+        assertEquals(List.of(lost), joined(accepted, lost, accepted));
+        assertEquals(List.of(refused), joined(refused, refused));
+        assertEquals(List.of(partial), joined(accepted, refused));
+        assertEquals(List.of(partial), joined(refused, lost));
+    }
+
+    private static List<Answer> joined(Answer... parts) {
         List<Answer> responses = new ArrayList<>();
-        Consumer<Answer> joined = NodeParts.joining(3, responses::add);
-
-        joined.accept(new GatewayMessage.Accepted(1, 7, -1));
-        joined.accept(new GatewayMessage.Unknown(1, "lost"));
-        joined.accept(new GatewayMessage.Accepted(1, 9, -1));
-
-        assertEquals(List.of(new GatewayMessage.Unknown(1, "lost")), responses);
+        List.of(parts).forEach(NodeParts.joining(parts.length, responses::add));
+        return responses;
     }
 
     private static void assertSplit(Function<List<String>, Command> commandOf, StateView view) {

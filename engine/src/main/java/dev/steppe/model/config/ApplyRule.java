@@ -447,7 +447,7 @@ public enum ApplyRule {
     ALLOCATIONS_HAVE_FIELDS(5),
     /**
      * An entry takes a bounded number of steps along dependencies, and later entries finish a release, a cancellation
-     * or a resumption; an edit checks only its new dependencies for a cycle. Before, one entry does all of it.
+     * or a resumption. Before, one entry does all of it.
      */
     ENTRIES_ARE_BOUNDED(5),
     /** Moves and outcomes store their reasons as codes with arguments. Before, they stored English sentences. */
