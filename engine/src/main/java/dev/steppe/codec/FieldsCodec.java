@@ -38,15 +38,6 @@ public final class FieldsCodec implements ValueCodec<Fields> {
 
     @Override
     public Fields take(WireReader in) throws MalformedBytes {
-        return take(in, false);
-    }
-
-    /** Like {@link #take}, but skips unknown fields. For readers that apply no log, such as the clients of nodes. */
-    public Fields takeKnown(WireReader in) throws MalformedBytes {
-        return take(in, true);
-    }
-
-    private Fields take(WireReader in, boolean skipsUnknown) throws MalformedBytes {
         Fields fields = Fields.NONE;
         int previousTag = 0;
         for (int left = in.count(2); left > 0; left--) {
@@ -57,13 +48,10 @@ public final class FieldsCodec implements ValueCodec<Fields> {
             previousTag = tag;
             int lengthBytes = in.count(1);
             Field<?> field = set.withTag(tag);
-            if (field != null) {
-                fields = withValue(fields, field, lengthBytes, in);
-            } else if (skipsUnknown) {
-                in.skip(lengthBytes);
-            } else {
+            if (field == null) {
                 throw MalformedBytes.unsupported("no field of " + set + " has the tag " + tag);
             }
+            fields = withValue(fields, field, lengthBytes, in);
         }
         return fields;
     }

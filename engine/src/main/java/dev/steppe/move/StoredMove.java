@@ -105,7 +105,7 @@ public record StoredMove(
     }
 
     /** The row for a state of this apply level. */
-    Opaque encodeAt(int level) {
+    public Opaque encodeAt(int level) {
         RowCodec<StoredMove> codec = ApplyRule.REASONS_ARE_CODES.holdsAt(level) ? TABLE.values() : SPELLED;
         return codec.encode(new StoredMove(position, toNodeId, terms, phase, reason.at(level), holdsRoom));
     }

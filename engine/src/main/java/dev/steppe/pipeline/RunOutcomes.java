@@ -103,7 +103,7 @@ public final class RunOutcomes {
     }
 
     /** The value for a state of this apply level. */
-    static Opaque encodeAt(Progress end, int level) {
+    public static Opaque encodeAt(Progress end, int level) {
         Progress known = end.codedReason().isSpelled()
                 ? end
                 : end.with(end.outcome(), end.codedReason().at(level));

@@ -72,11 +72,6 @@ class FieldsCodecTest {
     }
 
     @Test
-    void aClientSkipsTheFieldsOfALaterRelease() throws MalformedBytes {
-        assertEquals(Fields.NONE.with(NOTES, List.of("")), CODEC.takeKnown(readerOf("04" + "0604ffff" + "08040200")));
-    }
-
-    @Test
     void namesTheFirstFieldThatALevelLacks() {
         Fields fields = Fields.NONE.with(IS_URGENT, true).with(WEIGHT, 1L);
 

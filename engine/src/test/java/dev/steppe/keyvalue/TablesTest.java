@@ -11,6 +11,8 @@ import dev.steppe.fsm.AllTables;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.keyvalue.KeyValue;
+import dev.steppe.move.StoredMove;
+import dev.steppe.pipeline.RunOutcomes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -33,7 +35,11 @@ final class TablesTest {
     }
 
     private static List<KeyValue> golden(KeyValueTable<?, ?> table) throws IOException {
-        String name = "/keyvalue/" + String.join("-", table.prefix().split("/")) + ".rows";
+        return golden(table, ".rows");
+    }
+
+    private static List<KeyValue> golden(KeyValueTable<?, ?> table, String ending) throws IOException {
+        String name = "/keyvalue/" + String.join("-", table.prefix().split("/")) + ending;
         try (InputStream file = TablesTest.class.getResourceAsStream(name)) {
             assertNotNull(file, "a table needs the golden file " + name);
             return new String(file.readAllBytes(), StandardCharsets.UTF_8)
@@ -70,6 +76,16 @@ final class TablesTest {
             assertEquals(row.key(), write.key());
             assertEquals(row.value().text(), write.value().text());
             assertEquals(row.value(), write.value());
+        }
+    }
+
+    @Test
+    void writesReasonsAsLevel4DidWhileARegionIsAtThatLevel() throws IOException {
+        for (KeyValue row : golden(StoredMove.TABLE, ".level-4.rows")) {
+            assertEquals(row.value(), StoredMove.TABLE.decode(row).encodeAt(4));
+        }
+        for (KeyValue row : golden(RunOutcomes.TABLE, ".level-4.rows")) {
+            assertEquals(row.value(), RunOutcomes.encodeAt(RunOutcomes.TABLE.decode(row), 4));
         }
     }
 
