@@ -60,4 +60,14 @@ final class DeferredResponsesTest {
                 responses.get(0));
         assertTrue(deferred.isEmpty());
     }
+
+    @Test
+    void saysWhyTheEntryHasNotArrivedIfThatIsKnown() {
+        DeferredResponses onFullDisk = new DeferredResponses(() -> "the disk is full");
+        onFullDisk.add(new Accepted(1, 6, -1), responses::add, 5, 0);
+
+        onFullDisk.doWork(5, 10_000);
+
+        assertTrue(((Unknown) responses.get(0)).sentence().endsWith("do not repeat it; the disk is full"));
+    }
 }

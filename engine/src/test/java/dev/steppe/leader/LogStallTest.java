@@ -3,8 +3,12 @@ package dev.steppe.leader;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import dev.steppe.command.Command;
+import dev.steppe.gateway.GatewayMessage;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -39,6 +43,25 @@ final class LogStallTest {
         stall.check(clockMs + 3_600_000);
 
         assertNull(stall.reason());
+    }
+
+    @Test
+    void anOnlyServerThatCannotLeadOnItsFullDiskRefusesWritesWithoutAwaitingItsElection() {
+        ManualServer server = new ManualServer(log).follow(-1);
+        log.isDiskFull = true;
+        Command stop = new Command.StopJob(JobKey.of("web"));
+        server.leader.post(new LeaderMessage.ToLeader(new GatewayMessage.Propose(7, stop), server.responses::add));
+        server.leader.post(new LeaderMessage.ToLeader(new GatewayMessage.Read(8), server.responses::add));
+
+        for (long passedMs = 0; passedMs <= LogStall.DISK_FULL_MS + 100; passedMs += 100) {
+            server.pass(100);
+        }
+
+        assertEquals(
+                List.of(
+                        new GatewayMessage.Refused(7, Refusal.of(RefusalCode.DISK_FULL, 1)),
+                        new GatewayMessage.Busy(8)),
+                server.responses);
     }
 
     private void pass(long durationMs) {

@@ -77,6 +77,7 @@ final class ManualLog implements RaftServer<CommandOutcome> {
     boolean isRemoved;
     int snapshotCount;
     int uncommittedCount;
+    boolean isDiskFull;
     Consumer<StateView> onView = view -> {};
 
     private final ArrayDeque<Entry> open = new ArrayDeque<>();
@@ -365,7 +366,7 @@ final class ManualLog implements RaftServer<CommandOutcome> {
                 RaftStatus.Durability.FORCED,
                 new RaftStatus.TimingStatus(new RaftStatus.Broadcast(0, 0, 0), 1_000, 0, 0, false),
                 new RaftStatus.GroupStatus(0, membership, false, 0, 0, 1, isRemoved, ""),
-                RaftStatus.DiskStatus.ROOMY,
+                isDiskFull ? new RaftStatus.DiskStatus(true, true, 0, 0) : RaftStatus.DiskStatus.ROOMY,
                 StartStatus.BEGUN,
                 new ProgressStatus(followers, 0, ProgressStatus.SnapshotFailures.NONE));
     }
