@@ -91,6 +91,7 @@ public final class CommandTable {
             row(CommandFormats.RESUME_PIPELINE, Role.JOB_OWNER)
                     .grantedBy((command, rights, view) -> TokenRules.mayResume(rights, command.job(), view))
                     .since(ApplyRule.RUNS_HAVE_OUTCOMES, "resume a pipeline")
+                    .admittedByJobPolicy()
                     .appliedBy(PipelineCommands::resume),
             row(CommandFormats.FORGET_OUTCOMES, Role.LEADER)
                     .since(ApplyRule.RUNS_HAVE_OUTCOMES, "do that")

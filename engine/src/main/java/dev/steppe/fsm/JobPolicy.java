@@ -1,5 +1,6 @@
 package dev.steppe.fsm;
 
+import dev.steppe.apply.ApplyTx;
 import dev.steppe.command.ChildRequest;
 import dev.steppe.command.Command;
 import dev.steppe.command.Submission;
@@ -23,6 +24,7 @@ import dev.steppe.model.job.policy.Scaling;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.pipeline.Pipeline;
 import dev.steppe.state.StateReads;
 import java.util.List;
 import java.util.Objects;
@@ -78,6 +80,8 @@ public final class JobPolicy {
         } else if (command instanceof Command.AdoptWork adopt) {
             boolean isAdmitted = firstOf(adopt.jobs(), work -> checkAdopted(work.job(), state)) == null;
             return isAdmitted ? null : checkAdoption(state, adopt.jobs(), /* mayOverfill= */ false);
+        } else if (command instanceof Command.ResumePipeline resumption) {
+            return checkResumption(resumption, state);
         } else if (command instanceof Command.DeregisterJob stop) {
             return checkOptionalPriority(stop.evalPriority());
         }
@@ -115,6 +119,20 @@ public final class JobPolicy {
                         job.multiregion().regions().size())
                 : checkRegion(job, state, Request.SUBMIT);
         return refusal == null ? null : first(JobCommands.kindChange(state.job(job.key()), job), refusal);
+    }
+
+    /**
+     * Which jobs run again depends on the reports in flight. So apply may try only if the region admits every job of
+     * the pipeline. Below the level, apply checks the jobs that run again, between its other checks.
+     */
+    private static @Nullable Refusal checkResumption(Command.ResumePipeline command, StateReads state) {
+        if (!state.follows(ApplyRule.LEADERS_DECIDE)) {
+            return null;
+        }
+        Pipeline pipeline = new Pipeline(state, command.job(), spec -> null);
+        boolean isAdmitted = pipeline.read(ApplyTx.STEPS_MAX)
+                && pipeline.hasOnly(job -> checkRegion(job, state, Request.SCALE_UP) == null);
+        return isAdmitted ? null : PipelineCommands.inParts();
     }
 
     private @Nullable Refusal checkStage(Job spec, StateReads state) {

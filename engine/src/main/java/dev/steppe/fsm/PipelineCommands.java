@@ -31,15 +31,22 @@ import org.jspecify.annotations.Nullable;
 public final class PipelineCommands {
     private PipelineCommands() {}
 
-    /** The pipeline of {@code job}, not yet read, with the checks of a resumption. Any thread. */
+    /** The pipeline of {@code job}, not yet read, with all checks of a resumption. Any thread. */
     public static Pipeline pipelineOf(StateReads state, JobKey job) {
-        return new Pipeline(state, job, spec -> admission(state, spec));
+        return new Pipeline(state, job, spec -> {
+            Refusal refusal = JobPolicy.checkRegion(spec, state, Admission.Request.SCALE_UP);
+            return refusal != null ? refusal : admission(state, spec);
+        });
     }
 
-    /** Which jobs run again depends on the reports in flight, so apply checks the region's settings for each. */
     private static @Nullable Refusal admission(StateReads state, Job job) {
-        Refusal refusal = JobPolicy.checkRegion(job, state, Admission.Request.SCALE_UP);
-        return refusal != null ? refusal : Admission.check(state, job, Admission.Request.SCALE_UP);
+        return Admission.check(state, job, Admission.Request.SCALE_UP);
+    }
+
+    /** The refusal after which the leader decides on a resumption itself, on a later view, and applies it in parts. */
+    static Refusal inParts() {
+        return Refusal.of(
+                RefusalCode.ENTRY_TOO_LARGE, "more", "steps", ApplyTx.STEPS_MAX, "resume the pipeline in parts");
     }
 
     /**
@@ -48,13 +55,14 @@ public final class PipelineCommands {
      */
     static CommandOutcome resume(EntryTx entry, Command.ResumePipeline command) {
         StateReads state = entry.state();
-        Pipeline pipeline = pipelineOf(state, command.job());
+        Pipeline pipeline = state.follows(ApplyRule.LEADERS_DECIDE)
+                ? new Pipeline(state, command.job(), spec -> admission(state, spec))
+                : pipelineOf(state, command.job());
         boolean isSettled = !state.follows(ApplyRule.ENTRIES_ARE_BOUNDED)
                 || (Release.first(state) == null && OpenResumption.of(state) == null);
         if (!isSettled || !pipeline.read(entry.stepsLeft())) {
             entry.spend(isSettled ? ApplyTx.STEPS_MAX : 0);
-            return entry.refused(
-                    RefusalCode.ENTRY_TOO_LARGE, "more", "steps", ApplyTx.STEPS_MAX, "resume the pipeline in parts");
+            return entry.refused(inParts());
         }
         Refusal refusal = pipeline.refusal();
         if (refusal != null) {

@@ -22,7 +22,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request to resume a pipeline that is too large for an entry. Owned by the leader agent.
+ * One request to resume a pipeline that is too large for an entry, or has a job that the region would not admit. Owned
+ * by the leader agent.
  *
  * <p>It waits until earlier releases and resumptions have ended, and reads the pipeline in one view, a portion in each
  * duty cycle. Then it stores the ordered list of jobs, one part after the other. Nothing is resumed until the entry of
@@ -40,7 +41,7 @@ final class LargeResumption implements Proposals.OutcomeHandler {
     private int partCount;
     private long openIndex;
 
-    /** @param refusedIndex the entry that has found the pipeline too large */
+    /** @param refusedIndex the entry with which the plain command was refused */
     record Request(long id, Command.ResumePipeline command, long refusedIndex, Consumer<Answer> onResponse) {}
 
     private enum Stage {

@@ -57,7 +57,7 @@ final class PipelineRequests {
         });
     }
 
-    /** Proposes the command as it is, and resumes the pipeline in parts if apply finds it too large. */
+    /** Proposes the command as it is, and resumes the pipeline in parts if the job policy or apply ask for that. */
     void resume(long requestId, Command.ResumePipeline command, int entryMaxBytes, Consumer<Answer> onResponse) {
         proposals.propose(command, new Proposals.OutcomeHandler() {
             @Override

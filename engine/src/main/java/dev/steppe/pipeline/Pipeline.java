@@ -27,6 +27,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,7 +49,7 @@ public final class Pipeline {
     private final SortedSet<JobKey> lost = new TreeSet<>();
 
     private final Function<Job, @Nullable Refusal> admission;
-    private final Set<JobKey> found = new HashSet<>(); // look-up only
+    private final Set<JobKey> found = new HashSet<>(); // its order never matters
     private final ArrayDeque<Unread> unread = new ArrayDeque<>();
     private @Nullable Iterator<JobVersion> unchecked; // null until all jobs are found
     private @Nullable Refusal refusal;
@@ -131,6 +132,11 @@ public final class Pipeline {
                         || !progress.failed().isEmpty()
                         || !progress.drained().isEmpty()
                 : progress.outcome() != Outcome.SUCCEEDED;
+    }
+
+    /** Whether each job of the pipeline that exists meets the condition, whatever its outcome. */
+    public boolean hasOnly(Predicate<Job> condition) {
+        return found.stream().map(state::job).allMatch(job -> job == null || condition.test(job.spec()));
     }
 
     /** The jobs that would run again, ordered by key. */

@@ -11,6 +11,7 @@ import dev.steppe.api.Engine;
 import dev.steppe.api.EngineAnswer;
 import dev.steppe.api.Resumption;
 import dev.steppe.leader.Warnings;
+import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -346,6 +347,34 @@ final class PipelinesTest {
         manual.must(engine.scale(JobKey.of("first"), "g", 1));
         assertEquals(List.of("second"), resume("second"));
         runInOrder("first", "second");
+    }
+
+    @Test
+    void resumesNothingWhileTheRegionRejectsJobs() {
+        manual.submit(job("first"), SECOND);
+        manual.fail("first");
+        SchedulerConfig usual = SchedulerConfig.DEFAULT;
+
+        var rejection =
+                engine.configure(new SchedulerConfig(usual.algorithm(), usual.preemption(), false, true, false));
+        var resumption = engine.resumePipeline(SECOND.key());
+
+        manual.must(rejection);
+        assertEquals(RefusalCode.JOBS_REJECTED, codeOf(manual.done(resumption).answer()));
+        manual.must(engine.configure(usual));
+        assertEquals(List.of("first", "second"), resume("second"));
+    }
+
+    @Test
+    void aJobWithTheKeyOfAPurgedStepIsNoPartOfItsPipeline() {
+        manual.submit(job("first"), SECOND, job("other").afterSuccessOf("first"));
+        manual.complete("first");
+        manual.fail("other");
+        manual.must(engine.stop(SECOND.key(), true));
+        manual.submit(job("second"));
+        manual.must(engine.stop(SECOND.key()));
+
+        assertEquals(List.of("other"), resume("first"));
     }
 
     @Test
