@@ -373,6 +373,36 @@ final class PlanningTermsTest {
         assertTrue(plan.summary().contains("violations of the program's rules: 2 before, 0 after"), plan.summary());
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void onlyARepairFailsForARuleThatStaysBroken(boolean repairs) {
+        MovePlan plan = Planning.builder(nodes(1))
+                .running(on(job("web", 2, 10), 0, 0))
+                .rule("alone", PlanningTermsTest::alone)
+                .build()
+                .rebalance(repairs ? RebalanceGoal.repair() : RebalanceGoal.even(), 9);
+
+        assertEquals(!repairs, plan.isComplete());
+        assertEquals(repairs, plan.summary().contains("a rule of the program stays broken"));
+    }
+
+    @Test
+    void numbersTheAllocationsFromTheOldestAndKnowsAmountsThatNobodyNeeds() {
+        List<Object> seen = new ArrayList<>();
+        Planning.builder(nodes(3))
+                .running(on(jobs(10, 10, 10), 2, 0, 1))
+                .placementCost("witness", 1, inventory -> {
+                    IntStream.range(0, 3)
+                            .forEach(i -> seen.add(inventory.slot(i).job().id()));
+                    seen.add(inventory.need(0, inventory.measure("mbit")));
+                    return (allocation, node) -> 0;
+                })
+                .build()
+                .rebalance(RebalanceGoal.even(), 9);
+
+        assertEquals(List.of("j0", "j1", "j2", 0L), seen);
+    }
+
     /** No two allocations share a node. */
     private static ArrangementRule alone(Inventory inventory) {
         int[] counts = new int[inventory.nodeCount()];

@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Named.named;
 
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.MemberLoss;
 import dev.steppe.model.job.Resources;
@@ -32,6 +33,7 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Assignment;
 import dev.steppe.model.placement.Move;
+import dev.steppe.model.placement.MoveObstacle;
 import dev.steppe.model.placement.MovePlan;
 import dev.steppe.model.placement.RebalanceGoal;
 import dev.steppe.rank.Scorer;
@@ -365,5 +367,21 @@ final class RebalanceGoalsTest {
         assertEquals(
                 !isLeaving,
                 planning.rebalance(RebalanceGoal.even(), 9).summary().contains("overfull nodes"));
+    }
+
+    @Test
+    void namesTheObstacleThatHoldsBackTheMostAllocationsFirst() {
+        Job sticky = inRack("r1", withStickyDisk(/* migrates= */ false)).withKey(JobKey.of("sticky"));
+        Job gang = inRack("r1", gang(MemberLoss.RESTART));
+        for (List<Job> order : List.of(List.of(sticky, gang), List.of(gang, sticky))) {
+            List<Assignment> running = new ArrayList<>(on(order.get(0), 0));
+            running.addAll(on(order.get(1), 0, 0));
+
+            MovePlan plan = Planning.of(nodes(2), running).rebalance(RebalanceGoal.repair(), 9);
+
+            assertEquals(
+                    List.of(2, 1),
+                    plan.obstacles().stream().map(MoveObstacle::count).toList());
+        }
     }
 }

@@ -342,4 +342,20 @@ final class QueuePolicyTest {
 
         assertEquals(byAge, QueueReport.positionOf(large, world.view(), world.claims()));
     }
+
+    /** A 64th of the half-life would be longer than the five minutes that storing waits at most. */
+    @Test
+    void aChangeOfUseIsStoredOnlyAfterAWhile() {
+        remember();
+        world.register(1, 1);
+        world.run(in("a", batch("job", 1, 1)));
+        world.pass(299_000);
+        world.settle();
+        assertNull(StoredUse.of(world.view(), "a"));
+
+        world.pass(1_000);
+        world.settle();
+
+        assertNotNull(StoredUse.of(world.view(), "a"));
+    }
 }

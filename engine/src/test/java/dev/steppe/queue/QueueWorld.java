@@ -268,7 +268,15 @@ final class QueueWorld implements ServerWatch, AutoCloseable {
     }
 
     void register(Node... nodes) {
+        boolean isFirst = view.nodeCount() == 1 && view.node(Past.RETIRED.id()) != null && !hasJobs;
+        if (isFirst) { // The retired node is removed and comes again, so that the scene has the ordinal 0.
+            apply(new Command.PurgeNode(Past.RETIRED.id()));
+        }
         apply(new Command.RegisterNodes(List.of(nodes)));
+        if (isFirst) {
+            apply(new Command.RegisterNodes(List.of(Past.RETIRED)));
+            status(NodeStatus.DOWN, Past.RETIRED.id());
+        }
         if (!hasJobs) {
             String[] ids = Stream.of(nodes).map(Node::id).toArray(String[]::new);
             status(NodeStatus.DOWN, ids);

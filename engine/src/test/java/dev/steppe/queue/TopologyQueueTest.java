@@ -10,6 +10,7 @@ import dev.steppe.command.Command;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.Topology;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeStatus;
@@ -190,5 +191,21 @@ final class TopologyQueueTest {
         world.register(inRack("a1", "c"));
         world.settle();
         assertEquals(Set.of("b0", "b1"), world.reservations().keySet());
+    }
+
+    @Test
+    void replacesALostMemberOnceTheNodeOfTheOthersJoinsARackWithRoom() {
+        register("a0", "a1");
+        world.run(gang("gang", 2, ONE_RACK).withType(JobType.SERVICE));
+        register("b0");
+        world.status(NodeStatus.DOWN, "a1");
+        world.settle();
+        assertEquals(1, world.live("gang").size());
+
+        world.register(inRack("a0", "b"));
+        world.settle();
+
+        assertEquals(2, world.live("gang").size());
+        assertEquals(0, world.repairCount());
     }
 }

@@ -6,12 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import dev.steppe.api.AllocationReport;
 import dev.steppe.api.Engine;
 import dev.steppe.api.EngineConfig;
+import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Task;
+import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.Topology;
+import dev.steppe.model.job.need.GroupNeeds;
+import dev.steppe.model.job.need.NetworkAsk;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
@@ -36,6 +40,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -348,6 +353,51 @@ final class ExpectedStartTest {
 
         assertEquals(Map.of("endless", 10L), expectedMinutes());
         assertEquals(Optional.of(JobKey.of("endless")), startOf("last").obstacle());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"distinct_hosts, 1, true", "distinct_hosts, 2, false", "distinct_property, 1, false"})
+    void foretellsNoStartThatDependsOnTheNodesOfOtherGroupsOrTheirValues(
+            String operator, int groupCount, boolean isKnown) {
+        nodes(2);
+        submit(job("a", 2, WHOLE_NODE, 10));
+        Job next = job("next", 1, WHOLE_NODE, 10);
+        TaskGroup group = next.groups().get(0);
+        Constraint distinct = operator.equals("distinct_hosts")
+                ? new Constraint("", operator, "true")
+                : new Constraint("${node.unique.id}", operator, "1");
+
+        submit(next.withGroups(List.of(group, group.withName("other")).subList(0, groupCount))
+                .withConstraints(List.of(distinct)));
+
+        assertEquals(isKnown, startOf("next").time().isPresent(), startOf("next")::toString);
+    }
+
+    @Test
+    void waitsForTheJobThatHasItsStaticPort() {
+        nodes(1);
+        NetworkAsk http = new NetworkAsk("", List.of(new NetworkAsk.Port("http", 80, 0, "", false)));
+        for (String id : List.of("a", "next", "last")) {
+            Job job = job(id, 1, SMALL, 30);
+            submit(job.withGroups(
+                    List.of(job.groups().get(0).withNeeds(new GroupNeeds(http, List.of(), false, false)))));
+        }
+
+        assertEquals(Map.of("next", 30L, "last", 60L), comeTrue());
+    }
+
+    @Test
+    void startsNoGroupOfAGangUntilALimitHasRoomForAll() {
+        manual.must(engine.setReservation(ReservationConfig.OFF));
+        nodes(1);
+        manual.must(engine.putLimit("seats", 3));
+        Task seat = SMALL.withLimit("seats", 1);
+        Job gang = gang("gang", 1, seat, 30);
+        TaskGroup second = gang.groups().get(0).withName("second").withCount(2);
+        submit(job("a", 2, seat, 10), job("b", 1, seat, 60));
+        submit(gang.withGroups(List.of(gang.groups().get(0), second)), job("small", 2, seat, 20));
+
+        assertEquals(Map.of("small", 10L, "gang", 60L), comeTrue());
     }
 
     @Test

@@ -353,4 +353,17 @@ final class MoveSuccessorTest extends MoveScene {
 
         assertEquals("done done", states());
     }
+
+    @Test
+    void checksEachMoveOfAnEarlierLevelOnTheStateOfItsTurn(@TempDir Path directory) {
+        open(EngineConfig.builder().directory(directory).maxLevel(3));
+        adopt(service("web", 2, task()), "a", "a");
+        rebalance(move("web", 0, "c"), move("web", 1, "d"));
+        manual.submit(only("d", service("filler", 1, sized(8_000))));
+
+        startOn("c");
+
+        assertEquals("done skipped", states());
+        assertEquals(List.of("a", "c"), manual.nodesOf("web"));
+    }
 }
