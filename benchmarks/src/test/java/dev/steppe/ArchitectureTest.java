@@ -13,7 +13,7 @@ final class ArchitectureTest extends ArchitectureContract {
                 model.job.need model.job.policy model.node model.placement model.quota model.retention planner raft.api
                 raft.api.machine raft.log raft.snapshot raft.storage raft.storage.file replay runtime search.spi server
                 server.planning state state.page state.table transport transport.tcp transport.tls workload
-                claim
+                claim leader
                 """).packages("""
                 benchmarks.fixture  | IO |
                 benchmarks.api      | IO | benchmarks.fixture
