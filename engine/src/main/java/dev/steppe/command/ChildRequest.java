@@ -37,6 +37,8 @@ public record ChildRequest(
     public static final Field<Integer> PRIORITY =
             FIELDS.declare(2, FieldType.NUMBER, 0, 0, "dispatch a job with a priority");
 
+    private static final String INFIX = "/dispatch-";
+
     /** 2^64 / golden ratio: gives neighbouring indexes different digits. */
     private static final long GOLDEN = 0x9E3779B97F4A7C15L;
 
@@ -89,7 +91,12 @@ public record ChildRequest(
                         : submitTimeMs / 1_000 + "-" + String.format(Locale.ROOT, "%08x", (index * GOLDEN) >>> 32));
     }
 
+    /** Whether a dispatch could give its child this key. */
+    public static boolean mayBeChild(JobKey job) {
+        return job.id().contains(INFIX);
+    }
+
     private JobKey child(String name) {
-        return new JobKey(parent.namespace(), parent.id() + "/dispatch-" + name);
+        return new JobKey(parent.namespace(), parent.id() + INFIX + name);
     }
 }

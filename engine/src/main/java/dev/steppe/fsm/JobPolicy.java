@@ -149,19 +149,29 @@ public final class JobPolicy {
         return check(item, 0, state);
     }
 
+    /** Whether the region admits the child whether or not it exists, which spares most requests its look-up. */
+    public boolean admitsAsNew(ChildRequest item, StateReads state) {
+        return checkRequest(item) == null && checkNewChild(item, 0, state) == null;
+    }
+
     /** {@code index} is that of the entry, after which a child without a name is called; 0 = not known yet. */
     @Nullable
     Refusal check(ChildRequest item, long index, StateReads state) {
-        Refusal refusal = checkOptionalPriority(item.priority());
-        String name = item.name();
+        Refusal refusal = checkRequest(item);
         if (refusal != null) {
             return refusal;
-        } else if (name != null && (name.isEmpty() || name.length() > JobRules.NAME_MAX_CHARS)) {
-            return Refusal.of(RefusalCode.CHILD_NAME_INVALID, JobRules.NAME_MAX_CHARS, name.length());
         }
         refusal = checkNewChild(item, index, state);
         JobKey child = refusal == null ? null : item.namedChild();
         return child != null && state.job(child) != null ? null : refusal;
+    }
+
+    private static @Nullable Refusal checkRequest(ChildRequest item) {
+        Refusal refusal = checkOptionalPriority(item.priority());
+        String name = item.name();
+        return refusal == null && name != null && (name.isEmpty() || name.length() > JobRules.NAME_MAX_CHARS)
+                ? Refusal.of(RefusalCode.CHILD_NAME_INVALID, JobRules.NAME_MAX_CHARS, name.length())
+                : refusal;
     }
 
     private static @Nullable Refusal checkNewChild(ChildRequest item, long index, StateReads state) {

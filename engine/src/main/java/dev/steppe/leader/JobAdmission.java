@@ -126,6 +126,8 @@ final class JobAdmission {
             ChildRequest item = items.get(i);
             if ((i == 0 || !item.parent().equals(items.get(i - 1).parent())) && inFlight.changes(item.parent(), view)) {
                 return null;
+            } else if (policy.admitsAsNew(item, view)) {
+                continue;
             }
             Refusal refusal = policy.check(item, view);
             if (isChildChanging(item.namedChild(), refusal != null, view)) {

@@ -143,6 +143,8 @@ final class JobsInFlight {
                 return deployment == null || deployment.job().equals(job);
             } else if (command instanceof Command.ResumePipeline resumption) {
                 return resumption.job().namespace().equals(job.namespace());
+            } else if (command instanceof Command.Dispatch && !ChildRequest.mayBeChild(job)) {
+                return false; // Every dispatch asks for its parent, which need not cost the keys of all children.
             }
             jobs = jobs == null ? new HashSet<>(jobsOf(command)) : jobs;
             return jobs.contains(job);
