@@ -58,6 +58,16 @@ public record NodeReport(String nodeId, List<ReportItem> items) {
         return !items.isEmpty();
     }
 
+    /** Whether any item has an optional field. */
+    public boolean hasFields() {
+        for (int i = 0; i < items.size(); i++) {
+            if (!items.get(i).fields().isEmpty()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Whether any item has this field of {@link ReportItem}. */
     public boolean has(Field<?> field) {
         for (int i = 0; i < items.size(); i++) {

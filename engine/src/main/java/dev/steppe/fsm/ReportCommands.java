@@ -74,8 +74,10 @@ final class ReportCommands {
         for (NodeReport report : command.nodes()) {
             NodeRow node = entry.state().node(report.nodeId());
             if (node != null) {
-                storeStates(entry, report);
-                storeMessages(entry, report);
+                if (report.hasFields()) {
+                    storeStates(entry, report);
+                    storeMessages(entry, report);
+                }
                 reports.apply(report, node);
             } else if (report.hasOnlyStates()) {
                 storeStates(entry, report);
@@ -137,7 +139,8 @@ final class ReportCommands {
     }
 
     private void apply(NodeReport report, NodeRow node) {
-        for (ReportItem item : report.items()) {
+        for (int i = 0; i < report.items().size(); i++) {
+            ReportItem item = report.items().get(i);
             boolean isForClients = item.client() != ClientStatus.LOST && item.client() != ClientStatus.UNKNOWN;
             AllocationEdit row = isForClients ? entry.state().editAllocation(item.id()) : null;
             if (row != null && row.nodeId().equals(report.nodeId()) && !isTooLate(row, item, node)) {

@@ -2,11 +2,13 @@ package dev.steppe.fsm;
 
 import dev.steppe.command.DecisionFields;
 import dev.steppe.model.field.Fields;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
+import dev.steppe.model.placement.Allocation.DesiredStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.rollout.Deployment;
@@ -27,6 +29,7 @@ final class ReportDecision implements ReportTriggers {
     private final StateReads state;
     private final long viewIndex;
     private final Map<AllocationId, Trigger> decided = new HashMap<>(); // look-up only, never iterated
+    private @Nullable JobKey lastUnchanged;
 
     ReportDecision(StateReads state, Fields fields) {
         this.state = state;
@@ -38,23 +41,33 @@ final class ReportDecision implements ReportTriggers {
 
     @Override
     public @Nullable Trigger triggerOf(AllocationCursor row, Allocation.Status before, long beforeIndex, NodeRow node) {
-        JobVersion job = state.job(row.job());
-        if (job == null) {
-            return null;
-        }
         boolean hasRaced = beforeIndex > viewIndex
                 || node.modifyIndex() > viewIndex
-                || job.indexes().jobModifyIndex() > viewIndex
-                || endsInNewDeployment(row, job);
+                || hasChanged(row.job())
+                || endsInNewDeployment(row);
         if (hasRaced) {
-            return afterRace(row, before, job, node);
+            JobVersion job = state.job(row.job());
+            return job == null ? null : afterRace(row, before, job, node);
         }
         return decided.isEmpty() ? null : decided.get(row.id());
     }
 
-    private boolean endsInNewDeployment(AllocationCursor row, JobVersion job) {
-        boolean hasEnded = row.status().client().isTerminal() && !row.isServerTerminal();
-        Deployment active = hasEnded && row.origin().deploymentId() != 0 ? state.activeDeployment(job) : null;
+    /** Reports change no job, and neighbouring reports are mostly for the same job. */
+    private boolean hasChanged(JobKey job) {
+        if (job.equals(lastUnchanged)) {
+            return false;
+        } else if (state.jobModifyIndexOf(job) > viewIndex) {
+            return true;
+        }
+        lastUnchanged = job;
+        return false;
+    }
+
+    private boolean endsInNewDeployment(AllocationCursor row) {
+        Allocation.Status status = row.status();
+        boolean hasEnded = status.client().isTerminal() && status.desired() == DesiredStatus.RUN;
+        JobVersion job = hasEnded && row.origin().deploymentId() != 0 ? state.job(row.job()) : null;
+        Deployment active = job == null ? null : state.activeDeployment(job);
         return active != null && active.createIndex() > viewIndex;
     }
 

@@ -380,6 +380,13 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
         return job == null ? null : job.version(createIndex, version);
     }
 
+    /** The last entry that wrote the job's specification; 0 if there is no such job. Creates no record. */
+    @Internal
+    public final long jobModifyIndexOf(JobKey key) {
+        JobRow job = jobRow(key);
+        return job == null ? 0 : job.jobModifyIndex();
+    }
+
     /** Stored versions of the job, newest first; the first one is current. */
     public final List<JobVersion> jobVersions(JobKey key) {
         JobRow job = jobRow(key);

@@ -223,6 +223,15 @@ public final class JobRow extends RowCursor<Object> {
         return object() instanceof JobSlot slot ? slot.current() : plainVersion();
     }
 
+    /** The {@code jobModifyIndex} of the current version; 0 if there is none. Allocates nothing. */
+    public long jobModifyIndex() {
+        if (object() instanceof JobSlot slot) {
+            JobVersion current = slot.current();
+            return current == null ? 0 : current.indexes().jobModifyIndex();
+        }
+        return number(CREATE_INDEX) + number(JOB_MODIFY_INDEX);
+    }
+
     private JobVersion plainVersion() {
         JobVersion known = plainVersion;
         if (known == null) {
