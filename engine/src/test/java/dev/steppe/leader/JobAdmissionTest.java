@@ -20,6 +20,7 @@ import dev.steppe.keyvalue.Namespace.AllowList;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobRules;
 import dev.steppe.model.job.Lineage;
 import dev.steppe.model.job.Lineage.PayloadRule;
 import dev.steppe.model.job.OnFailure;
@@ -202,6 +203,16 @@ final class JobAdmissionTest {
 
         assertEquals(1, log.open().size());
         assertEquals(List.of("version 0", "version 0", "version 0"), responses());
+    }
+
+    @Test
+    void judgesWhatAJobPreservesOfTheVersionInFlight() {
+        open(5);
+        post(batch(WORK, "exec", JobRules.ALL_AT_ONCE_MAX + 1));
+        Submission gang = new Submission(batch(WORK, "exec", 1).withAllAtOnce(true), ANY, 0);
+        post(new Command.Submit(gang.with(Submission.PRESERVATION, new Preservation(true, false))));
+
+        assertEquals(List.of("version 0", "JOB_INVALID"), responses());
     }
 
     @Test
