@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Nodes with GPUs and the pods that ran on them, from the Alibaba GPU trace of 2023. Immutable. */
 public record GpuTrace(List<Machine> machines, List<Pod> pods) {
@@ -19,6 +20,9 @@ public record GpuTrace(List<Machine> machines, List<Pod> pods) {
     static final int WHOLE = 1_000;
 
     private static final int GPUS_MAX = 64; // of one node or pod
+    /** A pod is sorted and shuffled in two further lists. */
+    private static final long LISTS_LEAST_BYTES = 8;
+
     private static final long ROW_AMPLE_BYTES = 300;
     /** About so many pods of the published tables arrive for a node of eight GPUs. */
     private static final long PODS_PER_NODE = 15;
@@ -103,6 +107,7 @@ public record GpuTrace(List<Machine> machines, List<Pod> pods) {
         Set<String> names = new HashSet<>(); // looked up, never iterated
         List<Machine> machines = TableReader.all(
                 machineTable, List.of(SN, CPU, MEMORY, GPUS, MODEL), options, row -> machine(row, names));
+        AtomicLong podCount = new AtomicLong();
         Set<Boolean> isNamed = new HashSet<>();
         List<Pod> pods =
                 TableReader.all(podTable, List.of(NAME, CPU, MEMORY, NUM_GPU, GPU_MILLI, GPU_SPEC), options, row -> {
@@ -110,6 +115,9 @@ public record GpuTrace(List<Machine> machines, List<Pod> pods) {
                     if (isNamed.size() > 1) {
                         throw row.fault(
                                 NAME, "is there in some rows only; write it, or remove a line that sums up others");
+                    }
+                    if (podCount.incrementAndGet() % ReplayHeap.ROWS_PER_CHECK == 0) {
+                        HeapRoom.require(LISTS_LEAST_BYTES * podCount.get());
                     }
                     return pod(row);
                 });
@@ -122,7 +130,9 @@ public record GpuTrace(List<Machine> machines, List<Pod> pods) {
     }
 
     private static Machine machine(TableReader row, Set<String> names) throws OperatingFault {
-        HeapRoom.require(0);
+        if (names.size() % ReplayHeap.ROWS_PER_CHECK == 0) {
+            HeapRoom.require(ReplayHeap.NODE_LEAST_BYTES * names.size());
+        }
         Machine machine = new Machine(
                 row.text(SN),
                 (int) row.whole(CPU, 1, Integer.MAX_VALUE),
@@ -136,7 +146,6 @@ public record GpuTrace(List<Machine> machines, List<Pod> pods) {
     }
 
     private static Pod pod(TableReader row) throws OperatingFault {
-        HeapRoom.require(0);
         int gpuCount = (int) row.whole(NUM_GPU, 0, GPUS_MAX);
         String models = row.text(GPU_SPEC);
         return new Pod(
