@@ -1,5 +1,8 @@
 package dev.steppe.command;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.steppe.base.Internal;
 import dev.steppe.base.Invariant;
 import dev.steppe.base.Required;
@@ -17,6 +20,7 @@ import dev.steppe.model.node.DrainSpec;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
+import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
@@ -49,21 +53,25 @@ public sealed interface Command {
      * The tagged fields at the end of the command. A command gets options with a component {@code Fields options}, and
      * by overriding {@link #optionSet} and {@link #withOptions}; its bytes and its level then follow from these.
      */
+    @Internal
     default Fields options() {
         return Fields.NONE;
     }
 
     /** The declarations of the {@link #options}; null if the command has none. */
+    @Internal
     default @Nullable FieldSet optionSet() {
         return null;
     }
 
     /** The same command with other {@link #options}. */
+    @Internal
     default Command withOptions(Fields options) {
         throw Invariant.broken("a command without options", getClass().getSimpleName());
     }
 
     /** The first field of the command or its items that a region at {@code level} does not accept; null if none. */
+    @Internal
     default @Nullable Field<?> firstFieldAbove(int level) {
         return options().firstAbove(level);
     }
@@ -78,12 +86,13 @@ public sealed interface Command {
     sealed interface Combinable extends Command {}
 
     /** Registers nodes, or changes them. A known id keeps its ordinal and becomes ready. */
-    record RegisterNodes(List<Node> nodes, Fields options) implements OfClient {
+    record RegisterNodes(List<Node> nodes, @JsonIgnore Fields options) implements OfClient {
         /** The declarations of the options. */
         public static final FieldSet FIELDS = DecisionFields.OF_REGISTRATIONS;
 
         /** Without options. */
-        public RegisterNodes(List<Node> nodes) {
+        @JsonCreator
+        public RegisterNodes(@JsonProperty("nodes") List<Node> nodes) {
             this(nodes, Fields.NONE);
         }
 
@@ -129,6 +138,7 @@ public sealed interface Command {
      *     {@link CommandOutcome.JobsRegistered}. A batch has no job twice, because both would have the same indexes. A
      *     request has one job.
      */
+    @Internal
     record Submit(List<Submission> items, boolean isBatch) implements OfOperator {
         /** Takes an ordered copy. */
         public Submit {
@@ -270,6 +280,7 @@ public sealed interface Command {
      *
      * @param isBatch whether the leader has collected requests, so that they cost one entry. A request has one node.
      */
+    @Internal
     record Report(List<NodeReport> nodes, boolean isBatch, Fields fields) implements OfClient {
         public static final FieldSet FIELDS = DecisionFields.OF_REPORTS;
 
@@ -339,7 +350,12 @@ public sealed interface Command {
      * @param checkIndex the index that Probe returned for this region; refused if it has changed since
      */
     record StageJob(
-            Job spec, long version, long checkIndex, RolloutMembership membership, long submitTimeMs, Fields options)
+            Job spec,
+            long version,
+            long checkIndex,
+            RolloutMembership membership,
+            long submitTimeMs,
+            @JsonIgnore Fields options)
             implements Combinable {
         /** The declarations of the options. */
         public static final FieldSet FIELDS = new FieldSet("a staged job");
@@ -353,7 +369,13 @@ public sealed interface Command {
         }
 
         /** Without options. */
-        public StageJob(Job spec, long version, long checkIndex, RolloutMembership membership, long submitTimeMs) {
+        @JsonCreator
+        public StageJob(
+                @JsonProperty("spec") Job spec,
+                @JsonProperty("version") long version,
+                @JsonProperty("checkIndex") long checkIndex,
+                @JsonProperty("membership") RolloutMembership membership,
+                @JsonProperty("submitTimeMs") long submitTimeMs) {
             this(spec, version, checkIndex, membership, submitTimeMs, Fields.NONE);
         }
 
@@ -445,8 +467,13 @@ public sealed interface Command {
      *
      * @param checkIndex as for a {@link Submission}
      */
-    record ScaleGroup(JobKey job, String group, int count, long checkIndex, long submitTimeMs, Fields options)
-            implements OfClient {
+    record ScaleGroup(
+            JobKey job,
+            String group,
+            int count,
+            long checkIndex,
+            long submitTimeMs,
+            @JsonIgnore Fields options) implements OfClient {
         /** The declarations of the options. */
         public static final FieldSet FIELDS = new FieldSet("a scaling");
 
@@ -461,7 +488,13 @@ public sealed interface Command {
         }
 
         /** Without options. */
-        public ScaleGroup(JobKey job, String group, int count, long checkIndex, long submitTimeMs) {
+        @JsonCreator
+        public ScaleGroup(
+                @JsonProperty("job") JobKey job,
+                @JsonProperty("group") String group,
+                @JsonProperty("count") int count,
+                @JsonProperty("checkIndex") long checkIndex,
+                @JsonProperty("submitTimeMs") long submitTimeMs) {
             this(job, group, count, checkIndex, submitTimeMs, Fields.NONE);
         }
 
@@ -522,6 +555,7 @@ public sealed interface Command {
      *
      * @param isBatch as for {@link Submit}; each child of a batch has a name
      */
+    @Internal
     record Dispatch(List<ChildRequest> items, boolean isBatch) implements OfClient {
         /** Takes an ordered copy. */
         public Dispatch {
@@ -557,7 +591,8 @@ public sealed interface Command {
     }
 
     /** Starts the child of a periodic job for one launch time, Unix milliseconds; skipped if that child exists. */
-    record LaunchPeriodic(JobKey parent, long launchTimeMs, Fields options) implements OfOperator {
+    record LaunchPeriodic(
+            JobKey parent, long launchTimeMs, @JsonIgnore Fields options) implements OfOperator {
         /** The declarations of the options. */
         public static final FieldSet FIELDS = new FieldSet("a launch");
 
@@ -565,7 +600,8 @@ public sealed interface Command {
         public static final Field<Boolean> FORCED = FIELDS.declare(1, FieldType.FLAG, false, 3, "do that");
 
         /** Without options. */
-        public LaunchPeriodic(JobKey parent, long launchTimeMs) {
+        @JsonCreator
+        public LaunchPeriodic(@JsonProperty("parent") JobKey parent, @JsonProperty("launchTimeMs") long launchTimeMs) {
             this(parent, launchTimeMs, Fields.NONE);
         }
 
@@ -574,6 +610,7 @@ public sealed interface Command {
             return new JobKey(parent.namespace(), parent.id() + "/periodic-" + launchTimeMs / 1_000);
         }
 
+        @JsonIgnore
         public boolean isForced() {
             return options.get(FORCED);
         }
@@ -639,18 +676,19 @@ public sealed interface Command {
             List<Long> evaluations,
             List<Long> deployments,
             List<String> nodes,
-            Fields fields)
+            @JsonIgnore Fields fields)
             implements Command {
         public static final FieldSet FIELDS = DecisionFields.OF_COLLECTIONS;
 
         /** Without a decision. */
+        @JsonCreator
         public Collect(
-                Cutoffs cutoffs,
-                List<JobKey> jobs,
-                List<AllocationId> allocations,
-                List<Long> evaluations,
-                List<Long> deployments,
-                List<String> nodes) {
+                @JsonProperty("cutoffs") Cutoffs cutoffs,
+                @JsonProperty("jobs") List<JobKey> jobs,
+                @JsonProperty("allocations") List<AllocationId> allocations,
+                @JsonProperty("evaluations") List<Long> evaluations,
+                @JsonProperty("deployments") List<Long> deployments,
+                @JsonProperty("nodes") List<String> nodes) {
             this(cutoffs, jobs, allocations, evaluations, deployments, nodes, Fields.NONE);
         }
 
@@ -765,6 +803,7 @@ public sealed interface Command {
         public WithKeyValues {
             Required.value("WithKeyValues.command", command);
             Required.value("WithKeyValues.rows", rows);
+            command = command instanceof ReleasedForm released ? (Combinable) released.current() : command;
         }
 
         /** The options of its command. */
@@ -1059,6 +1098,313 @@ public sealed interface Command {
         /** Refuses a move with a reason. */
         public QueueMoves {
             ChangeMoves.Step.QUEUE.check(moves);
+        }
+    }
+
+    /**
+     * A command as programs of the releases up to 1.1.0 state it. It is translated where it enters a request, so no
+     * check, codec or handler sees it. Nothing is added here: a new option is a field of the {@link #current} command.
+     */
+    @Internal
+    sealed interface ReleasedForm extends Command {
+        /** The command that has replaced this form. */
+        Command current();
+    }
+
+    /**
+     * Submits a job of one region. An unchanged spec creates no new version, but still an evaluation.
+     *
+     * @param checkIndex {@link #ANY_INDEX}, 0 = the job must not exist, else its JobModifyIndex must be this
+     * @param submitTimeMs wall clock, for people only
+     */
+    record SubmitJob(Job job, long checkIndex, long submitTimeMs) implements ReleasedForm {
+        /** Refuses null. */
+        public SubmitJob {
+            Required.value("SubmitJob.job", job);
+        }
+
+        private Submission item() {
+            return new Submission(job, checkIndex, submitTimeMs);
+        }
+
+        @Override
+        public Command current() {
+            return new Submit(item());
+        }
+    }
+
+    /**
+     * Submits several jobs, each as if alone, in this order. The leader collects them, so that they cost one entry;
+     * none of them twice, because both would have the same indexes.
+     */
+    record SubmitJobs(List<SubmitJob> jobs) implements ReleasedForm {
+        /** Takes an ordered copy. */
+        public SubmitJobs {
+            jobs = Required.list("SubmitJobs.jobs", jobs);
+        }
+
+        @Override
+        public Command current() {
+            return new Submit(jobs.stream().map(SubmitJob::item).toList());
+        }
+    }
+
+    /**
+     * Submits a job, and stores the file that it was made of if it is accepted.
+     *
+     * @param source a value of the table of job sources
+     */
+    record SubmitWithSource(SubmitJob submission, Opaque source) implements ReleasedForm {
+        /** Refuses null. */
+        public SubmitWithSource {
+            Required.value("SubmitWithSource.submission", submission);
+            Required.value("SubmitWithSource.source", source);
+        }
+
+        private Submission item() {
+            return submission.item().with(Submission.SOURCE, source);
+        }
+
+        @Override
+        public Command current() {
+            return new Submit(item());
+        }
+    }
+
+    /** {@link SubmitJobs}, each with its source, which may be empty. */
+    record SubmitJobsWithSources(List<SubmitWithSource> jobs) implements ReleasedForm {
+        /** Takes an ordered copy. */
+        public SubmitJobsWithSources {
+            jobs = Required.list("SubmitJobsWithSources.jobs", jobs);
+        }
+
+        @Override
+        public Command current() {
+            return new Submit(jobs.stream().map(SubmitWithSource::item).toList());
+        }
+    }
+
+    /**
+     * {@link SubmitWithSource}, whose evaluation has {@code evalPriority} instead of the job's priority. The source may
+     * be empty.
+     */
+    record SubmitWithPriority(SubmitWithSource submission, int evalPriority) implements OfOperator, ReleasedForm {
+        /** Refuses null. */
+        public SubmitWithPriority {
+            Required.value("SubmitWithPriority.submission", submission);
+        }
+
+        @Override
+        public Command current() {
+            return new Submit(submission.item().with(Submission.EVAL_PRIORITY, evalPriority));
+        }
+    }
+
+    /** Like {@link SubmitWithSource}, for the version of a job of several regions. */
+    record StageWithSource(StageJob stage, Opaque source) implements Combinable, ReleasedForm {
+        /** Refuses null. */
+        public StageWithSource {
+            Required.value("StageWithSource.stage", stage);
+            Required.value("StageWithSource.source", source);
+        }
+
+        @Override
+        public Command current() {
+            return stage.withSource(source);
+        }
+    }
+
+    /**
+     * Scales a group, and adds an event to the job's scaling history if it is accepted.
+     *
+     * @param event an encoded scaling event
+     */
+    record ScaleWithEvent(ScaleGroup scaling, Opaque event) implements OfOperator, ReleasedForm {
+        /** Refuses null. */
+        public ScaleWithEvent {
+            Required.value("ScaleWithEvent.scaling", scaling);
+            Required.value("ScaleWithEvent.event", event);
+        }
+
+        @Override
+        public Command current() {
+            return scaling.withEvent(event);
+        }
+    }
+
+    /**
+     * Starts a child of a parameterized job.
+     *
+     * @param parent must be parameterized, and not stopped
+     * @param meta must have every required key, and only allowed ones
+     */
+    record DispatchJob(JobKey parent, SortedMap<String, String> meta, Opaque payload, long submitTimeMs)
+            implements OfClient, ReleasedForm {
+        /** Takes an ordered copy. */
+        public DispatchJob {
+            Required.value("DispatchJob.parent", parent);
+            Required.value("DispatchJob.payload", payload);
+            meta = Required.map("DispatchJob.meta", meta);
+        }
+
+        /** The key of the child that entry {@code index} creates: {@code PARENT/dispatch-SECONDS-DIGITS}. */
+        public JobKey childAt(long index) {
+            return item().childAt(index);
+        }
+
+        private ChildRequest item() {
+            return new ChildRequest(parent, meta, payload, submitTimeMs);
+        }
+
+        @Override
+        public Command current() {
+            return new Dispatch(item());
+        }
+    }
+
+    /**
+     * The same with a child that is called {@code PARENT/dispatch-NAME}. Does nothing if that exists, so that a request
+     * can be repeated.
+     */
+    record DispatchNamed(DispatchJob dispatch, String name) implements OfClient, ReleasedForm {
+        /** Refuses null. */
+        public DispatchNamed {
+            Required.value("DispatchNamed.dispatch", dispatch);
+            Required.value("DispatchNamed.name", name);
+        }
+
+        /** The key of the child. */
+        public JobKey child() {
+            return dispatch.item().named(name).childAt(0);
+        }
+
+        @Override
+        public Command current() {
+            return new Dispatch(dispatch.item().named(name));
+        }
+    }
+
+    /**
+     * Starts a child that has another priority than its parent.
+     *
+     * @param name as for {@link DispatchNamed}; empty = {@link DispatchJob#childAt}
+     */
+    record DispatchWithPriority(DispatchJob dispatch, String name, int priority) implements OfClient, ReleasedForm {
+        /** Refuses null. */
+        public DispatchWithPriority {
+            Required.value("DispatchWithPriority.dispatch", dispatch);
+            Required.value("DispatchWithPriority.name", name);
+        }
+
+        private ChildRequest item() {
+            return dispatch.item().with(ChildRequest.PRIORITY, priority);
+        }
+
+        @Override
+        public Command current() {
+            return new Dispatch(name.isEmpty() ? item() : item().named(name));
+        }
+    }
+
+    /**
+     * Starts several children, each as if alone, in this order. The leader collects them, so that they cost one entry.
+     * Each has a name; a priority of 0 is that of its parent.
+     */
+    record DispatchJobs(List<DispatchWithPriority> dispatches) implements ReleasedForm {
+        /** Takes an ordered copy. */
+        public DispatchJobs {
+            dispatches = Required.list("DispatchJobs.dispatches", dispatches);
+        }
+
+        @Override
+        public Command current() {
+            return new Dispatch(dispatches.stream()
+                    .map(each -> each.item().named(each.name))
+                    .toList());
+        }
+    }
+
+    /** What the client of a node reports about its allocations; allocations that are not on this node are skipped. */
+    record ReportAllocations(String nodeId, List<Report> reports) implements OfClient, ReleasedForm {
+        /** Takes an ordered copy. */
+        public ReportAllocations {
+            Required.value("ReportAllocations.nodeId", nodeId);
+            reports = Required.list("ReportAllocations.reports", reports);
+        }
+
+        /**
+         * Client status and health of one allocation; the statuses LOST and UNKNOWN are ignored.
+         *
+         * <p>An {@link #ending()} is spelled as a negative {@code tasks.runningSinceMs}, which an allocation that has
+         * ended does not need. So servers of every release decode the report, and act on its client status alone if
+         * they know no outcomes.
+         */
+        public record Report(
+                AllocationId id, Allocation.ClientStatus client, Allocation.Health health, History.Tasks tasks) {
+            /** Refuses null. */
+            public Report {
+                Required.value("Report.id", id);
+                Required.value("Report.client", client);
+                Required.value("Report.health", health);
+                Required.value("Report.tasks", tasks);
+            }
+
+            /** Without the state of tasks. */
+            public Report(AllocationId id, Allocation.ClientStatus client, Allocation.Health health) {
+                this(id, client, health, History.Tasks.UNHEARD);
+            }
+
+            /** The allocation has ended with this outcome. */
+            public static Report ended(AllocationId id, Allocation.Outcome outcome) {
+                Allocation.ClientStatus client = outcome == Allocation.Outcome.SUCCEEDED
+                        ? Allocation.ClientStatus.COMPLETE
+                        : Allocation.ClientStatus.FAILED;
+                return new Report(id, client, Allocation.Health.UNKNOWN).withEnding(outcome);
+            }
+
+            /** This report of an end, with {@code outcome} if that is an {@link #ending()}. */
+            public Report withEnding(Allocation.@Nullable Outcome outcome) {
+                int position = outcome == null ? -1 : ReportItem.ENDINGS.indexOf(outcome);
+                return position < 0
+                        ? this
+                        : new Report(
+                                id, client, health, new History.Tasks(tasks.finishedAtMs(), false, -1L - position));
+            }
+
+            /** TIMED_OUT, STOPPED or LOST; null if the client status says everything. */
+            public Allocation.@Nullable Outcome ending() {
+                long position = -1 - tasks.runningSinceMs();
+                return client.isTerminal() && position >= 0 && position < ReportItem.ENDINGS.size()
+                        ? ReportItem.ENDINGS.get((int) position)
+                        : null;
+            }
+
+            private ReportItem item() {
+                return new ReportItem(id, client, health, tasks).withEnding(ending());
+            }
+        }
+
+        private NodeReport item() {
+            return new NodeReport(nodeId, reports.stream().map(Report::item).toList());
+        }
+
+        @Override
+        public Command current() {
+            return Command.Report.of(item());
+        }
+    }
+
+    /** What the clients of several nodes report, in this order. The leader collects it, so that it costs one entry. */
+    record ReportNodes(List<ReportAllocations> reports) implements ReleasedForm {
+        /** Takes an ordered copy. */
+        public ReportNodes {
+            reports = Required.list("ReportNodes.reports", reports);
+        }
+
+        @Override
+        public Command current() {
+            return Command.Report.batch(
+                    reports.stream().map(ReportAllocations::item).toList());
         }
     }
 }

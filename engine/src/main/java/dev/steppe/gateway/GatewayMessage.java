@@ -63,9 +63,10 @@ public sealed interface GatewayMessage {
      * {@link Submit}.
      */
     record Propose(long requestId, Command command) implements Ask {
-        /** Refuses null. */
+        /** Refuses null. An earlier form of a command is replaced by the command that does the same today. */
         public Propose {
             Required.value("Propose.command", command);
+            command = command instanceof Command.ReleasedForm released ? released.current() : command;
         }
     }
 

@@ -356,7 +356,7 @@ final class EvaluationDispatcher {
             nextWarningMs = nowMs + WARNING_PERIOD_MS;
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "job " + job.key() + " and other batch jobs are not planned, since the state takes "
+                    "job " + evaluation.job() + " and other batch jobs are not planned, since the state takes "
                             + (state.sizeBytes() >> 20)
                             + " MiB, far above its budget: purge jobs, or give the servers a larger heap (-Xmx)");
         }

@@ -57,7 +57,11 @@ public final class GateCommands {
         }
     }
 
-    /** @param stop stops a job as its owner would; only levels below 4 call it */
+    /**
+     * Settles the gates of the command's jobs.
+     *
+     * @param stop stops a job as its owner would; only levels below 4 call it
+     */
     public static CommandOutcome settle(ApplyTx entry, Command.SettleDependencies command, Consumer<JobKey> stop) {
         if (!entry.state().follows(ApplyRule.RUNS_HAVE_OUTCOMES)) {
             return settleLists(entry, command, stop);

@@ -100,8 +100,8 @@ public final class Pipeline {
         if (links.size() == PAGE_COUNT) {
             unread.addFirst(new Unread(
                     next.job, next.role, links.get(PAGE_COUNT - 1).other().id()));
-        } else if (next.role.ordinal() + 1 < ROLES.size()) {
-            unread.addFirst(new Unread(next.job, ROLES.get(next.role.ordinal() + 1), ""));
+        } else if (ROLES.indexOf(next.role) + 1 < ROLES.size()) {
+            unread.addFirst(new Unread(next.job, ROLES.get(ROLES.indexOf(next.role) + 1), ""));
         } else {
             classify(next.job);
             stepsLeft -= 1 + state.allocationCountOf(next.job) / ApplyTx.READS_PER_STEP;

@@ -173,8 +173,8 @@ final class LeaderClient {
     /** Sends a request that depends on the state. */
     CompletableFuture<EngineAnswer> onceCurrent(Function<StateView, CompletableFuture<EngineAnswer>> request) {
         return current()
-                .handle((view, fault) -> fault == null ? request.apply(view) : completed(notSent()))
-                .thenCompose(response -> response)
+                .handle((view, fault) -> fault == null ? Optional.of(view) : Optional.<StateView>empty())
+                .thenCompose(view -> view.map(request).orElseGet(() -> completed(notSent())))
                 .exceptionally(fault -> busyOrEnded());
     }
 

@@ -84,7 +84,9 @@ final class AuthorizerTest {
 
     private static Stream<Class<?>> recordsOf(Class<?> type) {
         return type.isSealed()
-                ? Arrays.stream(type.getPermittedSubclasses()).flatMap(AuthorizerTest::recordsOf)
+                ? Arrays.stream(type.getPermittedSubclasses())
+                        .filter(kind -> !Command.ReleasedForm.class.isAssignableFrom(kind))
+                        .flatMap(AuthorizerTest::recordsOf)
                 : Stream.of(type);
     }
 

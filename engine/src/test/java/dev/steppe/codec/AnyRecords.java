@@ -159,7 +159,9 @@ public final class AnyRecords {
         } else if (plain.isEnum()) {
             return oneOf(Arrays.asList(plain.getEnumConstants()));
         } else if (plain.isSealed()) {
-            return draw(oneOf(Arrays.asList(plain.getPermittedSubclasses())));
+            return draw(oneOf(Arrays.stream(plain.getPermittedSubclasses())
+                    .filter(kind -> !Command.ReleasedForm.class.isAssignableFrom(kind))
+                    .toList()));
         }
         return record(plain);
     }

@@ -4,7 +4,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The records of {@link Command}. */
+/** The records of {@link Command}, without the released forms, which never get past a request. */
 public final class CommandTypes {
     private CommandTypes() {}
 
@@ -15,6 +15,8 @@ public final class CommandTypes {
     private static Stream<Class<?>> recordsOf(Class<?> type) {
         return type.isRecord()
                 ? Stream.of(type)
-                : Stream.of(type.getPermittedSubclasses()).flatMap(CommandTypes::recordsOf);
+                : Stream.of(type.getPermittedSubclasses())
+                        .filter(kind -> !Command.ReleasedForm.class.isAssignableFrom(kind))
+                        .flatMap(CommandTypes::recordsOf);
     }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.steppe.command.Command;
+import dev.steppe.command.CommandTypes;
 import dev.steppe.command.Role;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.refusal.Refusal;
@@ -13,7 +14,7 @@ import dev.steppe.model.rollout.StatusReason;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -22,13 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 final class CommandTableTest {
     static Stream<Class<?>> commands() {
-        return recordsOf(Command.class);
-    }
-
-    private static Stream<Class<?>> recordsOf(Class<?> type) {
-        return type.isSealed()
-                ? Arrays.stream(type.getPermittedSubclasses()).flatMap(CommandTableTest::recordsOf)
-                : Stream.of(type);
+        return CommandTypes.all().stream().sorted(Comparator.comparing(Class::getName));
     }
 
     /** A row cannot be built without a format, a role and a handler. */

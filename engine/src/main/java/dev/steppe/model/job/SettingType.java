@@ -21,7 +21,7 @@ public abstract class SettingType<T> {
     static final SettingType<Boolean> FLAG = new Scalar<>(
             Kind.FLAG,
             FieldType.FLAG,
-            text -> text.equals("true") || text.equals("false") ? Boolean.valueOf(text) : null,
+            text -> (text.equals("true") || text.equals("false")) ? Boolean.valueOf(text) : null,
             String::valueOf,
             "write true or false");
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.steppe.command.ChildRequest;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.command.CommandTypes;
 import dev.steppe.command.Submission;
 import dev.steppe.keyvalue.Receipts;
 import dev.steppe.keyvalue.Tables;
@@ -120,16 +121,10 @@ final class CommandGrowthTest {
     void everyCommandStatesItsGrowth() {
         assertEquals(
                 List.of(),
-                recordsOf(Command.class)
+                CommandTypes.all().stream()
                         .filter(type -> !GrowthTable.hasRow(type))
                         .toList(),
                 "add a row to GrowthTable");
-    }
-
-    private static Stream<Class<?>> recordsOf(Class<?> type) {
-        return type.isSealed()
-                ? Stream.of(type.getPermittedSubclasses()).flatMap(CommandGrowthTest::recordsOf)
-                : Stream.of(type);
     }
 
     @Test
