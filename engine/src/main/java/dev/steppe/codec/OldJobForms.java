@@ -41,8 +41,7 @@ final class OldJobForms {
     static Map<Integer, ValueCodec.Taker<Command>> readers() {
         Map<Integer, ValueCodec.Taker<Command>> readers = new TreeMap<>();
         readers.put(SUBMIT_WITH_SOURCE, in -> new Submit(takeWithSource(in)));
-        readers.put(
-                SUBMIT_WITH_PRIORITY, in -> new Submit(takeWithSource(in).with(Submission.EVAL_PRIORITY, in.number())));
+        readers.put(SUBMIT_WITH_PRIORITY, in -> new Submit(takePrioritizedJob(in)));
         readers.put(SUBMIT_PRESERVING, in -> new Submit(takePreserving(in)));
         readers.put(
                 SUBMIT_STEP,
@@ -52,7 +51,10 @@ final class OldJobForms {
         readers.put(DISPATCH_NAMED, in -> new Dispatch(takeChild(in).named(in.text())));
         readers.put(DISPATCH_WITH_PRIORITY, OldJobForms::takePrioritized);
         readers.put(DISPATCH_JOBS, OldJobForms::takeChildren);
-        readers.put(SCALE_WITH_EVENT, in -> CommandFormats.SCALING.take(in).withEvent(BasicCodecs.OPAQUE.take(in)));
+        readers.put(
+                SCALE_WITH_EVENT,
+                in -> new Command.ScaleWithEvent(CommandFormats.SCALING.take(in), BasicCodecs.OPAQUE.take(in))
+                        .current());
         readers.put(FORCE_LAUNCH, in -> CommandFormats.LAUNCH.take(in).forced());
         return readers;
     }
@@ -92,6 +94,13 @@ final class OldJobForms {
     private static void putPrioritized(Submission item, ValueWriter out) {
         putWithSource(item, out);
         out.var(item.evalPriority());
+    }
+
+    /** The releases refused the priority 0 in this form. The field takes 0 for none, so it gets another invalid one. */
+    private static Submission takePrioritizedJob(WireReader in) throws MalformedBytes {
+        Submission item = takeWithSource(in);
+        int priority = in.number();
+        return item.with(Submission.EVAL_PRIORITY, priority == 0 ? -1 : priority);
     }
 
     private static void putPreserving(Submission item, ValueWriter out) {

@@ -1228,7 +1228,8 @@ public sealed interface Command {
 
         @Override
         public Command current() {
-            return scaling.withEvent(event);
+            // The releases refused an empty event as unreadable, but the option would take it for none.
+            return scaling.withEvent(event.lengthBytes() == 0 ? Opaque.of("?") : event);
         }
     }
 

@@ -231,6 +231,10 @@ final class Proposals {
 
     /** Whether the first proposal needs no further attempt: it was accepted, halved, or refused for good. */
     private boolean offerFirst() {
+        if (!declined.isEmpty() && declined.getFirst().raisesLevel()) {
+            Repetition raise = declined.removeFirst();
+            waiting.addFirst(new Waiting(raise.command, level, raise));
+        }
         Waiting next = waiting.getFirst();
         if (admission == null || !admission.decides(next.command(), next.level())) {
             return offer(next, next.command(), next.handler());
@@ -342,6 +346,11 @@ final class Proposals {
             this.halves = halves;
         }
 
+        /** Later commands are written and decided for the new level, so a raise stays ahead and is never given up. */
+        private boolean raisesLevel() {
+            return command instanceof Command.RaiseLevel;
+        }
+
         /** Puts its halves ahead of all that waits; false if it has none. */
         private boolean halve() {
             List<Repetition> parts = halves.get();
@@ -361,7 +370,10 @@ final class Proposals {
 
         @Override
         public void lost(Loss loss, String reason) {
-            if (loss == Loss.NOT_LED && leadership == endedLeadershipCount && ++count <= REPETITIONS_MAX) {
+            boolean isDeclined = loss == Loss.NOT_LED && leadership == endedLeadershipCount;
+            if (isDeclined && raisesLevel()) {
+                declined.addFirst(this);
+            } else if (isDeclined && ++count <= REPETITIONS_MAX) {
                 declined.add(this);
             } else {
                 end(null);

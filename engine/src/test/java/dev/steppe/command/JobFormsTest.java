@@ -5,6 +5,7 @@ import static dev.steppe.command.CommandGoldenTest.job;
 import static dev.steppe.command.CommandGoldenTest.lines;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,12 +13,17 @@ import dev.steppe.codec.CommandCodec;
 import dev.steppe.codec.MalformedBytes;
 import dev.steppe.command.Command.Dispatch;
 import dev.steppe.command.Command.Submit;
+import dev.steppe.command.sbe.MessageHeaderDecoder;
+import dev.steppe.fsm.EngineFsm;
+import dev.steppe.fsm.HistorySink;
 import dev.steppe.model.field.Fields;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.OnFailure;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Preservation;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.RolloutMembership;
+import dev.steppe.raft.api.machine.EntryPosition;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -113,6 +119,31 @@ final class JobFormsTest {
 
         assertEquals(golden(form.file()), lines(written));
         assertEquals(form.command(), read(written));
+    }
+
+    /** The leaders of the releases let these entries into the log, and their apply refused them. */
+    @Test
+    void anOldFormWhoseOptionIsEmptyIsStillRefused() throws MalformedBytes {
+        byte[] submission = entry(new Submit(PLAIN.with(Submission.EVAL_PRIORITY, 1)), 4);
+        submission[submission.length - 1] = 0;
+        Command.ScaleGroup scaling = new Command.ScaleGroup(SHOP, "web", 4, Command.ANY_INDEX, 0);
+        byte[] withEvent = entry(scaling.withEvent(Opaque.of("x")), 4);
+        byte[] withoutEvent = Arrays.copyOf(withEvent, withEvent.length - 1);
+        withoutEvent[withoutEvent.length - 1] = 0;
+        withoutEvent[MessageHeaderDecoder.ENCODED_LENGTH]--; // the length of the content
+
+        assertEquals(RefusalCode.PRIORITY_INVALID, refusalAtLevel4(read(submission)));
+        assertEquals(RefusalCode.SCALING_EVENT_UNREADABLE, refusalAtLevel4(read(withoutEvent)));
+        assertEquals(
+                RefusalCode.SCALING_EVENT_UNREADABLE,
+                refusalAtLevel4(new Command.ScaleWithEvent(scaling, Opaque.NONE).current()));
+    }
+
+    private static RefusalCode refusalAtLevel4(Command command) {
+        EngineFsm fsm = EngineFsm.ofLog(view -> {}, HistorySink.NONE);
+        fsm.apply(new EntryPosition().at(1, 1, 0), new Command.RaiseLevel(4));
+        CommandOutcome outcome = fsm.apply(new EntryPosition().at(2, 1, 0), command);
+        return assertInstanceOf(CommandOutcome.Refused.class, outcome).refusal().code();
     }
 
     @Test

@@ -14,6 +14,32 @@ final class LevelUpgradeTest {
     private final LevelUpgrade upgrade = new LevelUpgrade(log, log.proposals);
 
     @Test
+    void nothingOvertakesARaiseThatTheLogHasDeclined() {
+        log.membersLevel = OptionalInt.of(5);
+        upgrade.lead(4, 1_000);
+        Command later = new Command.CreateEvaluations(List.of());
+        log.decline();
+
+        log.proposals.propose(later, Proposals.UNANSWERED);
+
+        assertEquals(List.of(new Command.RaiseLevel(5), later), log.open());
+    }
+
+    @Test
+    void neverGivesUpARaise() {
+        log.membersLevel = OptionalInt.of(5);
+        upgrade.lead(4, 1_000);
+
+        for (int second = 2; second < 1_000 && !log.open().isEmpty(); second++) {
+            log.decline();
+            log.proposals.repeat(second * 1_000L);
+            log.proposals.doWork();
+        }
+
+        assertEquals(List.of(new Command.RaiseLevel(5)), log.open());
+    }
+
+    @Test
     void raisesANewRegionAtOnceButNotBeyondItsOwnBuild() {
         log.membersLevel = OptionalInt.of(ApplyRule.NEWEST_LEVEL + 1);
 

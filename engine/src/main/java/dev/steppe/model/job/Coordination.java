@@ -15,23 +15,54 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Coordination {
     /** Awaits no job, replaces only the lost member, and has no topology. */
-    public static final Coordination NONE = new Coordination(List.of(), List.of(), MemberLoss.REPLACE, Topology.NONE);
+    public static final Coordination NONE = new Coordination(Ids.NONE, Ids.NONE, MemberLoss.REPLACE, Topology.NONE);
 
-    private final List<String> afterSuccess;
-    private final List<String> afterEnd;
+    private final Ids afterSuccess;
+    private final Ids afterEnd;
     private final MemberLoss onMemberLoss;
     private final Topology topology;
     private final List<String> awaited;
 
-    private Coordination(List<String> afterSuccess, List<String> afterEnd, MemberLoss onMemberLoss, Topology topology) {
+    /** Ids with their spelling, such as {@code a, b, a}. The hash of a job has the spelling, so its copies keep it. */
+    private record Ids(List<String> ids, String text) {
+        static final Ids NONE = new Ids(List.of(), "");
+
+        static Ids of(List<String> ids) {
+            for (String id : ids) {
+                if (!Dependency.isId(id)) {
+                    throw new IllegalArgumentException("no job can await \"" + id + "\": name an id without commas");
+                }
+            }
+            return ids.isEmpty()
+                    ? NONE
+                    : new Ids(ids.stream().map(String::strip).distinct().toList(), String.join(",", ids));
+        }
+
+        Ids orThatOf(Meta settings, Setting<List<String>> setting) {
+            List<String> stated = settings.valueOf(setting);
+            if (stated.isEmpty()) {
+                return NONE;
+            }
+            String spelling = Objects.requireNonNull(settings.get(setting.key()));
+            return spelling.equals(text) ? this : new Ids(stated, spelling);
+        }
+
+        Meta addedTo(Meta settings, Setting<List<String>> setting) {
+            return ids.isEmpty() || settings.containsKey(setting.key())
+                    ? settings
+                    : settings.withEntries("Job.meta", OrderedCopy.with(settings, setting.key(), text));
+        }
+    }
+
+    private Coordination(Ids afterSuccess, Ids afterEnd, MemberLoss onMemberLoss, Topology topology) {
         this.afterSuccess = afterSuccess;
         this.afterEnd = afterEnd;
         this.onMemberLoss = onMemberLoss;
         this.topology = topology;
-        if (afterSuccess.isEmpty() || afterEnd.isEmpty()) {
-            awaited = afterEnd.isEmpty() ? afterSuccess : afterEnd;
+        if (afterSuccess.ids.isEmpty() || afterEnd.ids.isEmpty()) {
+            awaited = afterEnd.ids.isEmpty() ? afterSuccess.ids : afterEnd.ids;
         } else {
-            awaited = Stream.concat(afterSuccess.stream(), afterEnd.stream())
+            awaited = Stream.concat(afterSuccess.ids.stream(), afterEnd.ids.stream())
                     .distinct()
                     .toList();
         }
@@ -40,20 +71,20 @@ public final class Coordination {
     /** These settings, without a topology; throws IllegalArgumentException if an id is blank or has a comma. */
     public static Coordination of(List<String> afterSuccess, List<String> afterEnd, MemberLoss onMemberLoss) {
         return NONE.with(
-                checked(Required.list("afterSuccess", afterSuccess)),
-                checked(Required.list("afterEnd", afterEnd)),
+                Ids.of(Required.list("afterSuccess", afterSuccess)),
+                Ids.of(Required.list("afterEnd", afterEnd)),
                 Required.value("onMemberLoss", onMemberLoss),
                 Topology.NONE);
     }
 
     /** The ids of the jobs that must have succeeded, each once. */
     public List<String> afterSuccess() {
-        return afterSuccess;
+        return afterSuccess.ids;
     }
 
     /** The ids of the jobs that must have ended in any way, each once. */
     public List<String> afterEnd() {
-        return afterEnd;
+        return afterEnd.ids;
     }
 
     /** As it was set; {@link MemberLoss#of} also considers whether the job is a gang. */
@@ -68,7 +99,7 @@ public final class Coordination {
 
     /** The same, but awaiting exactly these jobs in this way; an empty list removes the dependencies. */
     public Coordination with(Dependency kind, List<String> ids) {
-        List<String> given = checked(Required.list("ids", ids));
+        Ids given = Ids.of(Required.list("ids", ids));
         return Required.value("kind", kind) == Dependency.SUCCESS
                 ? with(given, afterEnd, onMemberLoss, topology)
                 : with(afterSuccess, given, onMemberLoss, topology);
@@ -85,7 +116,7 @@ public final class Coordination {
     }
 
     @SuppressWarnings("ReferenceEquality") // Only saves an object.
-    private Coordination with(List<String> success, List<String> end, MemberLoss reaction, Topology newTopology) {
+    private Coordination with(Ids success, Ids end, MemberLoss reaction, Topology newTopology) {
         return success == afterSuccess && end == afterEnd && reaction == onMemberLoss && newTopology == topology
                 ? this
                 : new Coordination(success, end, reaction, newTopology);
@@ -100,27 +131,17 @@ public final class Coordination {
         return settings.fields().isEmpty()
                 ? NONE
                 : with(
-                        settings.valueOf(SpecSettings.AFTER_SUCCESS),
-                        settings.valueOf(SpecSettings.AFTER_END),
+                        afterSuccess.orThatOf(settings, SpecSettings.AFTER_SUCCESS),
+                        afterEnd.orThatOf(settings, SpecSettings.AFTER_END),
                         settings.valueOf(SpecSettings.ON_MEMBER_LOSS),
                         topology.orThatOf(settings));
     }
 
     /** {@code settings} with those parts of this coordination that they do not state yet. */
     Meta addedTo(Meta settings) {
-        return topology.addedTo(settings.withComponent(SpecSettings.AFTER_SUCCESS, afterSuccess)
-                .withComponent(SpecSettings.AFTER_END, afterEnd)
+        Meta withSuccesses = afterSuccess.addedTo(settings, SpecSettings.AFTER_SUCCESS);
+        return topology.addedTo(afterEnd.addedTo(withSuccesses, SpecSettings.AFTER_END)
                 .withComponent(SpecSettings.ON_MEMBER_LOSS, onMemberLoss));
-    }
-
-    /** The ids as they are stored: without blanks around them, and each once. */
-    private static List<String> checked(List<String> ids) {
-        for (String id : ids) {
-            if (!Dependency.isId(id)) {
-                throw new IllegalArgumentException("no job can await \"" + id + "\": name an id without commas");
-            }
-        }
-        return ids.stream().map(String::strip).distinct().toList();
     }
 
     record Json(
@@ -131,7 +152,7 @@ public final class Coordination {
 
     @JsonValue
     Json toJson() {
-        return new Json(afterSuccess, afterEnd, onMemberLoss, topology);
+        return new Json(afterSuccess.ids, afterEnd.ids, onMemberLoss, topology);
     }
 
     @JsonCreator
@@ -146,18 +167,18 @@ public final class Coordination {
                 || (other instanceof Coordination that
                         && onMemberLoss == that.onMemberLoss
                         && topology.equals(that.topology)
-                        && afterSuccess.equals(that.afterSuccess)
-                        && afterEnd.equals(that.afterEnd));
+                        && afterSuccess.ids.equals(that.afterSuccess.ids)
+                        && afterEnd.ids.equals(that.afterEnd.ids));
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(afterSuccess, afterEnd, onMemberLoss.text(), topology);
+        return Objects.hash(afterSuccess.ids, afterEnd.ids, onMemberLoss.text(), topology);
     }
 
     @Override
     public String toString() {
-        return "Coordination[afterSuccess=" + afterSuccess + ", afterEnd=" + afterEnd + ", onMemberLoss=" + onMemberLoss
-                + ", topology=" + topology + "]";
+        return "Coordination[afterSuccess=" + afterSuccess.ids + ", afterEnd=" + afterEnd.ids + ", onMemberLoss="
+                + onMemberLoss + ", topology=" + topology + "]";
     }
 }

@@ -32,6 +32,21 @@ final class TypedSettingsTest {
         return new TreeMap<>(Map.of(key, value));
     }
 
+    /** Otherwise a program would submit another version of its job after an upgrade. */
+    @Test
+    void dependenciesKeepTheirSpelling() {
+        String key = Dependency.SUCCESS.metaKey();
+        Job plain = Job.batch("j", TaskGroup.of("g", 1, Task.of("t", "mock", 100, 100)));
+        Job repeating = plain.withCoordination(Coordination.of(List.of("a", "b", "a"), List.of(), MemberLoss.REPLACE));
+        Job relabelled =
+                plain.withMeta(new TreeMap<>(Map.of(key, "a, b"))).withMeta(new TreeMap<>(Map.of("team", "x")));
+
+        assertEquals(Map.of(key, "a,b,a"), repeating.meta());
+        assertEquals(Map.of(key, "a, b", "team", "x"), relabelled.meta());
+        assertEquals(List.of("a", "b"), repeating.coordination().afterSuccess());
+        assertEquals(repeating.coordination(), relabelled.coordination());
+    }
+
     @Test
     void labellingKeepsEverySetting() {
         Task task = TASK.withMeta(LABELS).with(TaskNeeds.NONE, TaskLife.MAIN);
