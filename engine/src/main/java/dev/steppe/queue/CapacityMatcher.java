@@ -208,7 +208,7 @@ final class CapacityMatcher {
     private void onAllocation(AllocationChanges change, boolean isNew, boolean hasFreed) {
         StateView view = parts.view();
         AllocationCursor now = change.now();
-        if (!isNew && !hasFreed && !FreedNodes.isRevived(change)) {
+        if (!isNew && !hasFreed) {
             return;
         }
         NodeRow node = view.node(now.nodeId());

@@ -36,12 +36,6 @@ final class FreedNodes {
         return now.isTerminal() || old.origin().jobVersion() != now.origin().jobVersion();
     }
 
-    /** Whether the allocation had ended, and is live again. */
-    static boolean isRevived(AllocationChanges change) {
-        AllocationCursor old = change.before();
-        return old != null && old.isTerminal() && !change.now().isTerminal();
-    }
-
     /** Whether the node was added, was opened or closed, or has changed. */
     static boolean isNewOrChanged(StateView before, StateView after, int ordinal) {
         NodeRow now = after.nodeAt(ordinal);

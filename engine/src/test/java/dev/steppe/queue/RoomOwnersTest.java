@@ -4,16 +4,24 @@ import static dev.steppe.queue.QueueWorld.batch;
 import static dev.steppe.queue.QueueWorld.seated;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.steppe.claim.MoveHold;
+import dev.steppe.claim.NodeAmounts;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ChangeMoves.Change;
 import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
+import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.state.StateView;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Races of the job that gets the room of moves with its own planner. */
 final class RoomOwnersTest {
@@ -43,6 +51,30 @@ final class RoomOwnersTest {
             world.finish("short");
 
             assertEquals(1, world.live("db").size());
+        }
+    }
+
+    /** The test asks a queue of its own, which no evaluation overtakes. */
+    @ParameterizedTest
+    @CsvSource({"ELIGIBLE, 1", "INELIGIBLE, 0"})
+    void wakesAJobOnEveryNodeOnlyForHeldRoomOnANodeThatTakesWork(NodeRow.Eligibility eligibility, int wokenCount) {
+        try (QueueWorld world = new QueueWorld()) {
+            world.register(QueueWorld.node("a", 8), QueueWorld.node("b", 2));
+            world.run(batch("filler", 1, 5), batch("agent", 1, 5).withType(JobType.SYSTEM));
+            world.apply(new Command.SetEligibility(List.of("a"), eligibility));
+            List<String> woken = new ArrayList<>();
+            CapacityMatcher matcher = world.matcher(woken);
+            assertEquals(List.of(), woken);
+            StateView before = world.view();
+            world.end(world.live("filler").get(0));
+            matcher.onView(before, world.view());
+
+            NodeAmounts whole = NodeAmounts.freeOn(0, world.view());
+            MoveHold hold = new MoveHold(NodeAmounts.NONE, whole, JobKey.of("db"), 50);
+            matcher.onHolds(new MoveHold[] {hold}, BitSet.valueOf(new long[] {1}));
+            matcher.match(Integer.MAX_VALUE, world.view().logTimeMs());
+
+            assertEquals(wokenCount, woken.size());
         }
     }
 

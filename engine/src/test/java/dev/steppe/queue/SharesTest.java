@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.steppe.claim.QueueSettings;
 import dev.steppe.command.Command;
+import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -177,6 +179,24 @@ final class SharesTest {
         world.register(node("common", 20));
         world.settle();
         assertEquals(List.of(105, 15), List.of(liveIn("a"), liveIn("b")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a, b", "b, a"})
+    void aNodeThatOnlyOneOfTwoRivalsMayUseDoesNotCountAlthoughTheyHadTheSameNodesBefore(String free, String bound) {
+        weigh(1, 1);
+        List<Constraint> notOnOwn = List.of(new Constraint("${node.unique.id}", "!=", "own"));
+        Stream.of("a", "b")
+                .map(name ->
+                        in(name, batch("large", 500, 1).withConstraints(name.equals(bound) ? notOnOwn : List.of())))
+                .forEach(world::run);
+
+        for (Node node : List.of(node("first", 10), node("own", 40), node("last", 10))) {
+            world.register(node);
+            world.settle();
+        }
+
+        assertEquals(List.of(50, 10), List.of(liveIn(free), liveIn(bound)));
     }
 
     private void weigh(int a, int b) {

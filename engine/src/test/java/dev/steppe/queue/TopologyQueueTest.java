@@ -15,6 +15,8 @@ import dev.steppe.model.job.Topology;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.state.StateView;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -207,5 +209,25 @@ final class TopologyQueueTest {
 
         assertEquals(2, world.live("gang").size());
         assertEquals(0, world.repairCount());
+    }
+
+    /** The change of the node evaluates the gang too, so the test asks a queue of its own. */
+    @Test
+    void theQueueItselfWakesAGangOnceTheNodeOfItsMembersJoinsARackWithRoom() {
+        register("a0", "a1");
+        world.run(gang("gang", 2, ONE_RACK).withType(JobType.SERVICE));
+        register("b0");
+        world.status(NodeStatus.DOWN, "a1");
+        world.settle();
+        List<String> woken = new ArrayList<>();
+        CapacityMatcher matcher = world.matcher(woken);
+        assertEquals(List.of(), woken);
+        StateView before = world.view();
+
+        world.register(inRack("a0", "b"));
+        matcher.onView(before, world.view());
+        matcher.match(Integer.MAX_VALUE, world.view().logTimeMs());
+
+        assertEquals(List.of("gang"), woken);
     }
 }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.api.AllocationReport;
 import dev.steppe.api.EngineConfig;
+import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -17,6 +18,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.JobState.Reason;
 import dev.steppe.model.placement.Restriction.Claim;
+import dev.steppe.planner.Past;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -127,6 +129,23 @@ final class TimeExtensionsTest {
         backfill(Scarce.CPU);
         manual.submit(timed("short", 1, Scarce.CPU.needing(2), 120).withPriority(95));
         assertEquals(List.of(1L), versions("short"));
+    }
+
+    /** Small jobs go first for ten minutes. */
+    @ParameterizedTest
+    @CsvSource({"1, 0", "11, 1"})
+    void aHigherLimitPassesTheReservationOfASmallerJobOnceItHasWaitedLongEnough(int waitedMinutes, long version) {
+        manual.pass(Past.AGE_MS);
+        manual.must(manual.engine.setQueuePolicy(QueuePolicy.ofMillis(10 * 60_000, 0)));
+        backfill(Scarce.CPU);
+        manual.must(manual.engine.setReservation(new ReservationConfig(0, true)));
+        manual.submit(timed("short", 1, Scarce.CPU.needing(2), 120));
+        manual.pass(waitedMinutes * 60_000L);
+        manual.submit(timed("small", 1, Scarce.CPU.needing(4), 1));
+
+        manual.must(manual.engine.stop(JobKey.of("big")));
+
+        assertEquals(List.of(version), versions("short"));
     }
 
     @Test
