@@ -75,6 +75,7 @@ public final class MoveRunner {
 
     private final UntrackedMoveRunner untracked;
     private final TargetCheck targets;
+    private final int readsMax;
     private final OpenMoves moves = new OpenMoves();
     private final NavigableSet<Item> due = OpenMoves.newSet();
     /** The line of the moves that could start first once other moves have given back their part of an account. */
@@ -94,6 +95,12 @@ public final class MoveRunner {
 
     /** {@code checks} are those of the planners; {@code reservations} are those of waiting jobs, by node id. */
     public MoveRunner(PluginChecks checks, Function<String, List<NodeClaim.Reservation>> reservations) {
+        this(checks, reservations, READS_MAX);
+    }
+
+    /** The same with another bound than {@link #READS_MAX}. */
+    MoveRunner(PluginChecks checks, Function<String, List<NodeClaim.Reservation>> reservations, int readsMax) {
+        this.readsMax = readsMax;
         untracked = new UntrackedMoveRunner(checks);
         targets = new TargetCheck(checks, reservations);
     }
@@ -292,7 +299,7 @@ public final class MoveRunner {
             if (!parties.isEmpty()) {
                 resume(forAccounts, 1);
             }
-            for (int count = 0; count < DUE_MAX && readCount < READS_MAX && !due.isEmpty(); count++) {
+            for (int count = 0; count < DUE_MAX && readCount < readsMax && !due.isEmpty(); count++) {
                 examine(due.first());
             }
             if (isSweep || mayKeptRoomBeUsed) {

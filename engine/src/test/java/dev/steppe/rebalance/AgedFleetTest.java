@@ -10,6 +10,7 @@ import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.policy.Disconnect;
 import dev.steppe.model.job.policy.Reschedule;
 import dev.steppe.model.job.policy.Update;
 import dev.steppe.model.node.Node;
@@ -99,11 +100,7 @@ final class AgedFleetTest {
         run(inRack("old", web(1)));
         world.nodes(A.withMeta("rack", "other"), B.withMeta("rack", "old"));
         world.status(NodeStatus.INITIALIZING, "a");
-        assertEquals(
-                List.of("its node is not ready"),
-                plan(RebalanceGoal.repair()).obstacles().stream()
-                        .map(MoveObstacle::reason)
-                        .toList());
+        assertEquals(List.of("its node is not ready"), obstaclesToRepair());
 
         world.status(NodeStatus.READY, "a");
 
@@ -119,6 +116,44 @@ final class AgedFleetTest {
 
         assertEquals(List.of(), plan(RebalanceGoal.repair()).obstacles());
         assertTrue(plan(RebalanceGoal.repair()).isComplete());
+    }
+
+    private List<String> obstaclesToRepair() {
+        return plan(RebalanceGoal.repair()).obstacles().stream()
+                .map(MoveObstacle::reason)
+                .toList();
+    }
+
+    @Test
+    void repairsNothingOfAJobThatIsStopped() {
+        run(inRack("old", web(1)));
+        world.nodes(A.withMeta("rack", "other"), B.withMeta("rack", "old"));
+
+        world.apply(new Command.StopJob(web(1).key()));
+
+        assertEquals(List.of(), obstaclesToRepair());
+        assertTrue(plan(RebalanceGoal.repair()).isComplete());
+    }
+
+    @Test
+    void movesNoReplacementWhileTheOriginalMayReconnect() {
+        TaskGroup group = web(1).groups().get(0);
+        Disconnect patient = new Disconnect(Past.AGE_MS, 0, true, Disconnect.Keep.BEST_SCORE);
+        Job job =
+                inRack("old", Job.of("web", group.withPolicies(group.policies().withDisconnect(patient))));
+        Allocation original = run(job).get(0);
+        world.nodes(B.withMeta("rack", "old"));
+        world.status(NodeStatus.DISCONNECTED, "a");
+        settle();
+        world.live(job.key()).stream()
+                .filter(row -> !row.id().equals(original.id()))
+                .forEach(row -> world.report(row, ClientStatus.RUNNING, Health.HEALTHY));
+        assertEquals(2, world.live(job.key()).size());
+
+        world.nodes(B, EngineWorld.node("c", 1_000).withMeta("rack", "old"));
+
+        assertEquals(List.of(), targets(RebalanceGoal.repair()));
+        assertEquals(List.of("it runs beside another allocation of its name"), obstaclesToRepair());
     }
 
     private void assertLacks(int count, Job job) {
@@ -158,5 +193,19 @@ final class AgedFleetTest {
 
         assertLacks(3, job);
         assertEquals(3, run(job).size(), "that is what the engine places");
+    }
+
+    @Test
+    void makesRoomForWorkThatHasSucceededJustBeforeItsStop() {
+        Allocation last = run(batch(3, 100)).get(2);
+        world.submit(batch(2, 100));
+        List<Command> shrinking = Past.plansOf(world.view(), EngineWorld.TERM);
+        world.report(last, ClientStatus.COMPLETE, Health.UNKNOWN);
+        shrinking.forEach(world::apply);
+        Allocation stopped = world.view().allocation(last.id());
+        assertTrue(stopped.hasSucceeded() && stopped.isServerTerminal());
+
+        assertLacks(1, batch(3, 100));
+        assertEquals(3, run(batch(3, 100)).size(), "that is what the engine places");
     }
 }

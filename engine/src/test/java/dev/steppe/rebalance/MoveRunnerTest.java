@@ -2,6 +2,7 @@ package dev.steppe.rebalance;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.command.Command;
@@ -254,6 +255,25 @@ final class MoveRunnerTest {
         assertTrue(isCollectable(predecessor));
     }
 
+    @Test
+    void applyKeepsAnEndedPredecessorWhateverTheLeaderSays() {
+        Allocation predecessor = run(web(1, 10, Update.NONE)).get(0);
+        change(ChangeMoves.Step.FORCE, List.of(predecessor));
+        world.commit(nextPlan());
+        world.report(predecessor, ClientStatus.COMPLETE, Health.UNKNOWN);
+
+        world.apply(new Command.Collect(
+                        new Cutoffs(0, 0, 0, 0, 0),
+                        List.of(),
+                        List.of(predecessor.id()),
+                        List.of(),
+                        List.of(),
+                        List.of())
+                .decidedAt(world.view().index(), List.of()));
+
+        assertNotNull(world.view().allocation(predecessor.id()));
+    }
+
     private boolean isCollectable(Allocation row) {
         long index = world.view().index();
         return new CollectionPolicy(world.view(), new Cutoffs(index, index, index, index, index), world.nowMs())
@@ -326,5 +346,27 @@ final class MoveRunnerTest {
         if (isMarkFirst) {
             assertEquals(1, nextPlan().stops().size(), "the update counts the allocation of the drain");
         }
+    }
+
+    @Test
+    void leavesNewMovesToTheNextRoundOnceItHasReadEnoughAllocations() {
+        world.nodes(EngineWorld.node("a", 1 << 24));
+        List<Allocation> moving = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            Job job = web(5, 10, Update.NONE).withKey(JobKey.of("web-" + i));
+            world.commit(planOf(world.submit(job)).concludingAt(world.view().index()));
+            world.heal(job.key());
+            moving.add(world.live(job.key()).get(0));
+        }
+        world.nodes(EngineWorld.node("b", 1 << 24));
+        change(ChangeMoves.Step.QUEUE, moving);
+        MoveRunner bounded = new MoveRunner(new PluginChecks(List.of()), nodeId -> List.of(), 10);
+        bounded.start(world.view());
+
+        bounded.doWork(world.view(), world.nowMs(), world::apply);
+        assertEquals(2, countIn(MoveStatus.State.MOVING));
+
+        bounded.doWork(world.view(), world.nowMs(), world::apply);
+        assertEquals(3, countIn(MoveStatus.State.MOVING));
     }
 }

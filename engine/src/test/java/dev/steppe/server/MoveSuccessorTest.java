@@ -339,6 +339,21 @@ final class MoveSuccessorTest extends MoveScene {
     }
 
     @Test
+    void doesNotWaitForThePartOfALimitThatOverdueWorkKeeps() {
+        manual.must(engine().putLimit("seats", 3));
+        adopt(service("web", 2, task().withLimit("seats", 1)), "a", "b");
+        TaskGroup timed = TaskGroup.of("g", 1, task().withLimit("seats", 1)).withMaxRunDuration(Duration.ofMinutes(1));
+        manual.submit(only("c", Job.batch("late", timed)));
+        manual.start("late");
+        idle(Duration.ofMinutes(3));
+        assertTrue(engine().view().stoppingOn("c").get(0).status().overdue());
+
+        rebalance(move("web", 0, "d"));
+
+        assertEquals("moving", states());
+    }
+
+    @Test
     void finishesTheMovesOfAnEarlierLevelAfterTheUpgrade(@TempDir Path directory) {
         open(EngineConfig.builder().directory(directory).maxLevel(3));
         adopt(service("web", 2, task()), "a", "a");
