@@ -21,6 +21,7 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.retention.Cutoffs;
+import dev.steppe.model.volume.Volume;
 import dev.steppe.state.StateSamples;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -205,14 +206,113 @@ final class CollectionDecisionTest {
         assertNull(world.state().job(WEB.key()));
     }
 
+    @Test
+    void keepsAJobWithAStagedVersion() {
+        run(WEB, ClientStatus.FAILED);
+        world.stage(FsmWorld.overRegions(WEB), 1, "r1");
+        concludeAll();
+
+        world.applyAsItIs(ofJob());
+
+        assertNotNull(world.state().job(WEB.key()));
+    }
+
+    @Test
+    void collectsADeploymentOnlyIfItHadEndedInTheView() {
+        world.nodes(StateSamples.node("n1", 1_000));
+        long deploymentId = world.runAll(WEB, "n1");
+        Collect ofDeployment = new Collect(NONE, List.of(), List.of(), List.of(), List.of(deploymentId), List.of());
+        Collect early = ofDeployment.decidedAt(world.index(), List.of());
+        world.applyAsItIs(early);
+        assertNotNull(world.state().deployment(deploymentId));
+
+        world.completeDeployment(evaluationIds().get(0), WEB.key());
+        world.applyAsItIs(early);
+        assertNotNull(world.state().deployment(deploymentId));
+
+        world.applyAsItIs(ofDeployment.decidedAt(world.index(), List.of()));
+        assertNull(world.state().deployment(deploymentId));
+    }
+
+    @Test
+    void keepsAJobWhoseDeploymentHasChangedSinceTheView() {
+        world.nodes(StateSamples.node("n1", 1_000));
+        long deploymentId = world.runAll(WEB, "n1");
+        world.report(world.state().allocationsOfJob(WEB.key()).get(0), ClientStatus.FAILED, Health.UNKNOWN);
+        concludeAll();
+        Collect decision = ofJob();
+        world.apply(new Command.PauseDeployment(deploymentId, true));
+
+        world.applyAsItIs(decision);
+        assertNotNull(world.state().job(WEB.key()));
+
+        world.applyAsItIs(ofJob());
+        assertNull(world.state().job(WEB.key()));
+    }
+
+    @Test
+    void keepsAJobWhoseAllocationHasReportedItsEndSinceTheView() {
+        run(WEB, ClientStatus.RUNNING);
+        world.apply(new Command.StopJob(WEB.key()));
+        stopAllocation();
+        Collect decision = ofJob();
+        world.report(allocation(), ClientStatus.COMPLETE, Health.UNKNOWN);
+
+        world.applyAsItIs(decision);
+        assertNotNull(world.state().job(WEB.key()));
+
+        world.applyAsItIs(ofJob());
+        assertNull(world.state().job(WEB.key()));
+    }
+
+    @Test
+    void keepsANodeThatHasGotAVolume() {
+        run(WEB, ClientStatus.FAILED);
+        Collect decision = everything();
+        world.apply(new Command.PutVolume(new Volume(
+                "default", "data", Volume.Kind.HOST, "data", "n1", true, true, true, List.of(), List.of(), List.of())));
+
+        world.applyAsItIs(decision);
+
+        assertEquals(List.of(false, false, false, true), presence());
+    }
+
+    /** Earlier levels have collected a node without ending such an allocation. */
+    @Test
+    void collectsAnAllocationThatShutsDownOnANodeThatIsGone() {
+        run(WEB, ClientStatus.RUNNING);
+        stopAllocation();
+        world.state().removeNode(world.state().node("n1"));
+        world.applyAsItIs(ofAllocation(List.of(id)));
+        assertTrue(allocation().isShuttingDown());
+
+        world.applyAsItIs(ofAllocation(List.of()));
+
+        assertNull(allocation());
+    }
+
+    @Test
+    void keepsTheFailureOfAServiceThatHasGotAVersion() {
+        run(WEB, ClientStatus.FAILED);
+        Collect decision = ofAllocation(List.of());
+        world.submit(WEB.withPriority(60));
+
+        world.applyAsItIs(decision);
+
+        assertNotNull(allocation());
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"nothing", "node", "session"})
+    @ValueSource(strings = {"nothing", "node", "session", "mark"})
     void endsASilentAllocationUnlessItsEndMayYetBeReported(String change) {
         run(WEB, ClientStatus.RUNNING);
         stopAllocation();
         Collect decision = ofAllocation(List.of(id));
         switch (change) {
             case "node" -> world.apply(new Command.SetNodeStatus(List.of("n1"), NodeStatus.DISCONNECTED));
+            case "mark" ->
+                world.apply(new Command.MarkAllocations(
+                        List.of(id), new History.Transition(true, false, false, false), Evaluation.Trigger.ALLOC_STOP));
             case "session" -> world.apply(new Command.OpenSession("n1", "first", world.index(), List.of(id)));
             default -> {}
         }

@@ -23,6 +23,7 @@ import dev.steppe.model.job.OnFailure;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Preservation;
 import dev.steppe.model.job.RolloutStrategy;
+import dev.steppe.model.job.SpecSettings;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.ValidJobs;
 import dev.steppe.model.node.DrainSpec;
@@ -43,6 +44,7 @@ import dev.steppe.state.StateSamples;
 import dev.steppe.state.StateView;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -255,6 +257,34 @@ final class CommandRulesTest {
         world.submit(withTask(FsmSamples.periodic("p", false), task -> task.withLimit("solver", 1)));
 
         commands.forEach(command -> assertEquals(NEEDS_AMOUNTS, levelOf(command, 2), command::toString));
+    }
+
+    /** An earlier release has stored the bound as a label, and has started the job without it. */
+    @Test
+    void aStoppedJobThatBoundsItsLossesStartsAgainBelowLevel4ButDoesNotChange() {
+        world = FsmWorld.atLevel(3);
+        Job bounded = FsmSamples.withGroup(WEB, group -> group.withMaxLosses(2));
+        world.submit(bounded);
+        world.apply(new Command.StopJob(WEB.key()));
+
+        assertNull(levelOf(submission(bounded), 3));
+        assertEquals(
+                Refusal.of(RefusalCode.LEVEL_TOO_LOW, "bound losses"),
+                levelOf(submission(bounded.withPriority(60)), 3));
+    }
+
+    @Test
+    void aParentThatBoundsItsLossesStartsAChildBelowLevel4UnlessTheDispatchAddsATopology() {
+        world = FsmWorld.atLevel(3);
+        world.submit(FsmSamples.withGroup(FsmSamples.periodic("p", false), group -> group.withMaxLosses(2)));
+        var meta = new TreeMap<>(Map.of(SpecSettings.TOPOLOGY_REQUIRE.key(), "${meta.rack}"));
+        Command withTopology = new Command.Dispatch(JobKey.of("p"), meta, Opaque.NONE, 0);
+
+        assertNull(levelOf(new Command.Dispatch(JobKey.of("p"), new TreeMap<>(), Opaque.NONE, 0), 3));
+        assertEquals(
+                Refusal.of(RefusalCode.LEVEL_TOO_LOW, "keep a gang on one value of an attribute"),
+                levelOf(withTopology, 3));
+        assertNull(levelOf(withTopology, 4));
     }
 
     @Test

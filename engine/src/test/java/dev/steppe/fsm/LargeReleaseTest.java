@@ -10,6 +10,7 @@ import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.Multiregion;
 import dev.steppe.model.job.OnFailure;
 import dev.steppe.model.job.Opaque;
@@ -32,6 +33,9 @@ import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Ends that reach more jobs than one entry has steps for. The test proposes the further parts, as a leader would. */
 final class LargeReleaseTest {
@@ -106,15 +110,121 @@ final class LargeReleaseTest {
     void aWithdrawnRunCancelsAllItsDependentsAlthoughTheRunBeforeHasSucceeded() {
         world.submit(job("first"));
         succeed();
-        Job changed = FsmWorld.withEnv(job("first"), "changed");
-        var regions = FsmWorld.overRegions(changed).multiregion().regions();
-        world.stage(changed.withMultiregion(new Multiregion(0, OnFailure.DEFAULT, regions)), 1, "r1");
+        stage("changed", 1, "r1");
         submit(i -> job("job-" + i).afterSuccessOf("first"));
 
         world.move(RolloutVerb.UNSTAGE, "r1", FIRST, 1);
 
         finish();
         assertEquals(COUNT, count(this::isCanceled));
+    }
+
+    @Test
+    void aFailureCancelsAllEvenIfItsOutcomeIsForgottenMeanwhile() {
+        fanOut();
+        world.apply(new Command.PurgeJob(FIRST, 0));
+        world.view();
+        world.apply(new Command.ForgetOutcomes(List.of(FIRST), world.index()));
+        assertNull(RunOutcomes.last(world.state(), FIRST));
+        assertTrue(count(this::isCanceled) < COUNT);
+
+        finish();
+
+        assertEquals(COUNT, count(this::isCanceled));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSuccessReleasesNoMoreJobsOnceANewRunWasStopped(boolean isPurged) {
+        fanOut();
+        succeed();
+        long freeCount = count(this::isFree);
+        world.view();
+        world.submit(FsmWorld.withEnv(job("first"), "changed"));
+        world.apply(isPurged ? new Command.PurgeJob(FIRST, 0) : new Command.StopJob(FIRST));
+        assertTrue(freeCount + count(this::isCanceled) < COUNT);
+
+        finish();
+
+        assertEquals(COUNT - freeCount, count(this::isCanceled));
+    }
+
+    /** A service has no runs, so it tells nothing about the success. A batch job has begun a new run. */
+    @ParameterizedTest
+    @CsvSource({"SERVICE, true", "BATCH, false"})
+    void aForgottenSuccessCountsUnlessAStoppedJobOfTheSameIdHasRuns(JobType type, boolean isReleased) {
+        fanOut();
+        submit(i -> job("more-" + i).afterSuccessOf("first"));
+        world.submit(job("very-last").afterSuccessOf("first"));
+        succeed();
+        world.view();
+        world.apply(new Command.PurgeJob(FIRST, 0));
+        world.view();
+        world.apply(new Command.ForgetOutcomes(List.of(FIRST), world.index()));
+        world.submit(job("first").withType(type));
+        place();
+        world.apply(new Command.StopJob(FIRST));
+        assertWaits("very-last");
+
+        finish();
+
+        assertEquals(isReleased, isFree(JobKey.of("very-last")));
+    }
+
+    @Test
+    void aReleaseEndsAtOnceWhenANewRunHasBegun() {
+        fanOut();
+        submit(i -> job("more-" + i).afterSuccessOf("first"));
+        submit(i -> job("yet-more-" + i).afterSuccessOf("first"));
+        world.apply(new Command.StopJob(FIRST));
+        world.submit(job("first"));
+
+        world.apply(new Command.SettleDependencies(List.of()));
+
+        assertNull(Release.first(world.state()));
+    }
+
+    @Test
+    void aWithdrawalCancelsOnlyTheJobsThatAwaitedTheSuccessOfTheStagedRun() {
+        world.submit(job("first"));
+        world.submit(job("waits-before").afterSuccessOf("first"));
+        stage("changed", 1, "r1");
+        world.submit(job("waits-for-end").afterEndOf("first"));
+        submit(i -> job("job-" + i).afterSuccessOf("first"));
+        world.move(RolloutVerb.UNSTAGE, "r1", FIRST, 1);
+        assertTrue(count(this::isCanceled) < COUNT);
+        world.submit(job("waits-after").afterSuccessOf("first"));
+
+        finish();
+
+        assertEquals(COUNT, count(this::isCanceled));
+        List.of("waits-before", "waits-for-end", "waits-after").forEach(this::assertWaits);
+    }
+
+    @Test
+    void aWithdrawalCancelsNothingWhileAnEarlierRunIsStillStaged() {
+        world.submit(job("first"));
+        stage("changed", 1, "r1");
+        stage("changed again", 2, "r2");
+        world.submit(job("next").afterSuccessOf("first"));
+
+        world.move(RolloutVerb.UNSTAGE, "r2", FIRST, 2);
+        assertWaits("next");
+
+        world.move(RolloutVerb.UNSTAGE, "r1", FIRST, 1);
+        assertTrue(isCanceled(JobKey.of("next")));
+    }
+
+    @Test
+    void aDependentThatWasStoppedIsNotCanceled() {
+        world.submit(job("first"));
+        world.submit(job("next").afterSuccessOf("first"));
+        world.apply(new Command.StopJob(JobKey.of("next")));
+
+        world.apply(new Command.StopJob(FIRST));
+
+        assertFalse(isCanceled(JobKey.of("next")));
+        assertEquals("", JobGate.of(world.state(), JobKey.of("next")).failed());
     }
 
     @Test
@@ -171,6 +281,18 @@ final class LargeReleaseTest {
         }
     }
 
+    /** Stages a version of the first job that would begin a run. */
+    private void stage(String env, long version, String rolloutId) {
+        Job changed = FsmWorld.withEnv(job("first"), env);
+        var regions = FsmWorld.overRegions(changed).multiregion().regions();
+        world.stage(changed.withMultiregion(new Multiregion(0, OnFailure.DEFAULT, regions)), version, rolloutId);
+    }
+
+    private void assertWaits(String id) {
+        assertFalse(world.state().job(JobKey.of(id)).stopped(), id);
+        assertEquals(1, JobGate.of(world.state(), JobKey.of(id)).openCount(), id);
+    }
+
     private void fanOut() {
         world.submit(job("first"));
         submit(i -> job("job-" + i).afterSuccessOf("first"));
@@ -182,12 +304,16 @@ final class LargeReleaseTest {
     }
 
     private void succeed() {
+        place();
+        world.report(world.state().allocationsOfJob(FIRST).get(0), ClientStatus.COMPLETE, Health.UNKNOWN);
+    }
+
+    private void place() {
         world.nodes(StateSamples.node("n1", 1_000));
         long version = world.state().job(FIRST).version();
         Plan.Place place = new Plan.Place("g", 0, "n1", world.state().node("n1").specIndex(), version, false, null, 0);
         long evalId = world.state().lastEvaluationOf(FIRST).id();
         world.commitFully(world.plan(evalId, FIRST, List.of(place), List.of(), Plan.DeploymentChange.NONE));
-        world.report(world.state().allocationsOfJob(FIRST).get(0), ClientStatus.COMPLETE, Health.UNKNOWN);
     }
 
     private long count(Predicate<JobKey> condition) {
