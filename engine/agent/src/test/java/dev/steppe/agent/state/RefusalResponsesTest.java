@@ -13,6 +13,7 @@ import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 final class RefusalResponsesTest {
@@ -51,6 +52,18 @@ final class RefusalResponsesTest {
         Refusal refusal = Refusal.of(RefusalCode.JOB_NOT_FOUND, JobKey.of("web"));
         Operation hold = Operation.of(new GatewayMessage.Propose(1, new Command.HoldJob(JobKey.of("web"), true)));
         assertEquals(404, RefusalResponses.of(refusal, hold, ids, "global").status());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"DISK_FULL, 507", "LOG_STALLED, 503"})
+    void aLogWithoutProgressHasTheSameStatusInEveryOperation(RefusalCode code, int status) {
+        for (Operation operation : Operation.values()) {
+            assertEquals(
+                    status,
+                    RefusalResponses.of(Refusal.of(code, 1), operation, ids, "global")
+                            .status(),
+                    operation.name());
+        }
     }
 
     @Test
