@@ -8,6 +8,9 @@ import org.jspecify.annotations.Nullable;
 /** An operator with a prepared right side ({@code engine/docs/jobs/constraints.md#operators}). */
 @FunctionalInterface
 interface ValuePredicate {
+    /** A list or a bound that is longer has a prepared form of some kilobytes. */
+    int PINNED_MAX_CHARS = 64;
+
     /** Whether the operator holds for this left side. */
     boolean accepts(String left);
 
@@ -16,6 +19,14 @@ interface ValuePredicate {
      * itself.
      */
     static ValuePredicate of(Operator operator, String right, ConditionParser conditionParser) {
+        boolean isLarge =
+                operator == Operator.REGEXP || (operator != Operator.EQUAL && right.length() > PINNED_MAX_CHARS);
+        return isLarge
+                ? new WeakPredicate(() -> prepared(operator, right, conditionParser))
+                : prepared(operator, right, conditionParser);
+    }
+
+    private static ValuePredicate prepared(Operator operator, String right, ConditionParser conditionParser) {
         return switch (operator) {
             case EQUAL -> right::equals;
             case LESS -> left -> ValueOrder.compare(left, right) < 0;
@@ -51,7 +62,7 @@ interface ValuePredicate {
             default ->
                 left != null
                         && right != null
-                        && (ready == null ? of(operator, right, conditionParser) : ready).accepts(left);
+                        && (ready == null ? prepared(operator, right, conditionParser) : ready).accepts(left);
         };
     }
 

@@ -13,8 +13,9 @@ import java.util.List;
  *
  * @param groupCount the groups of the jobs to place, and of the running work
  * @param allocationCount those that run, and the most that could be placed
+ * @param amountCount the distinct named amounts of the nodes, each of which is a dimension of the search
  */
-public record PlanningSize(int nodeCount, long groupCount, long allocationCount) {
+public record PlanningSize(int nodeCount, long groupCount, long allocationCount, long amountCount) {
     private static final long NODE_LEAST_BYTES = 150;
     private static final long ROW_LEAST_BYTES = 50;
     private static final long ITEM_LEAST_BYTES = 250;
@@ -25,6 +26,8 @@ public record PlanningSize(int nodeCount, long groupCount, long allocationCount)
     private static final long NODE_AMPLE_BYTES = 1_500;
     private static final long GROUP_AMPLE_BYTES = 1_500;
     private static final long ALLOCATION_AMPLE_BYTES = 1_700;
+    /** For each named amount, a node and a group have a number in several arrays. */
+    private static final long DIMENSION_AMPLE_BYTES = 32;
 
     public static PlanningSize of(List<Node> nodes, List<Assignment> running, List<Job> jobs) {
         FleetCapacity capacity = FleetCapacity.of(nodes);
@@ -37,7 +40,11 @@ public record PlanningSize(int nodeCount, long groupCount, long allocationCount)
                 allocationCount += (long) capacity.countMax(group) * (job.type().isOnEveryNode() ? nodes.size() : 1);
             }
         }
-        return new PlanningSize(nodes.size(), groupCount, allocationCount);
+        long amountCount = nodes.stream()
+                .flatMap(node -> node.amountNames().stream())
+                .distinct()
+                .count();
+        return new PlanningSize(nodes.size(), groupCount, allocationCount, amountCount);
     }
 
     /** The least that an {@link OfflineRegion} takes. */
@@ -55,6 +62,7 @@ public record PlanningSize(int nodeCount, long groupCount, long allocationCount)
         return BASE_AMPLE_BYTES
                 + NODE_AMPLE_BYTES * nodeCount
                 + GROUP_AMPLE_BYTES * groupCount
-                + ALLOCATION_AMPLE_BYTES * allocationCount;
+                + ALLOCATION_AMPLE_BYTES * allocationCount
+                + DIMENSION_AMPLE_BYTES * amountCount * (nodeCount + groupCount);
     }
 }

@@ -10,6 +10,7 @@ import dev.steppe.feasible.PluginChecks;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;
+import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.PlannedWork;
 import dev.steppe.model.placement.RebalanceGoal;
 import dev.steppe.offline.BatchPlanner;
@@ -50,6 +51,18 @@ final class PlanningHeapTest {
     }
 
     @Test
+    void theAmpleHeapHasANumberForEachNodeAndEachNamedAmount() {
+        List<Node> nodes = nodes(1_000).stream()
+                .map(node -> node.withAmount("of-" + node.id(), 1))
+                .toList();
+
+        long addedBytes = PlanningSize.of(nodes, List.of(), List.of()).ampleBytes()
+                - PlanningSize.of(nodes(1_000), List.of(), List.of()).ampleBytes();
+
+        assertTrue(addedBytes >= 1_000L * 1_000 * Long.BYTES, addedBytes + " bytes");
+    }
+
+    @Test
     void asksForTheRoomOfItsSearchBeforeThatBegins() {
         List<Long> askedBytes = new ArrayList<>();
         OfflineRegion region =
@@ -68,7 +81,7 @@ final class PlanningHeapTest {
         List<Job> jobs = List.of(job("huge", 50_000, 100), job("agent", 1, 100).withType(JobType.SYSTEM));
 
         assertEquals(
-                new PlanningSize(10, 3, 3 + 100 + 10),
+                new PlanningSize(10, 3, 3 + 100 + 10, 1),
                 PlanningSize.of(nodes(10), PlanningFixture.on(running, 0, 1, 2), jobs));
     }
 

@@ -21,6 +21,7 @@ public final class HeapSize {
     private static final int JOB_BYTES = 72;
     private static final int GROUP_BYTES = 320;
     private static final int TASK_BYTES = 128;
+    private static final int SCHEDULE_BYTES = 1_024;
     /** The smallest region of the G1 collector. No array shares its end with the next region. */
     private static final long REGION_BYTES = 1 << 20;
     /** Shorter texts are not searched for characters that take two bytes. */
@@ -113,12 +114,17 @@ public final class HeapSize {
                 + ofTexts(job.datacenters())
                 + ofConditions(job.constraints(), job.preferences())
                 + (multiregion == null ? 0 : ofRegions(multiregion))
-                + (periodic == null ? 0 : ofTexts(periodic.crons()))
+                + (periodic == null ? 0 : of(periodic.crons(), HeapSize::ofCron))
                 + (parameters == null ? 0 : ofTexts(parameters.metaRequired()) + ofTexts(parameters.metaOptional()));
     }
 
     public static long ofGroups(Job job) {
         return of(job.groups(), HeapSize::ofGroup);
+    }
+
+    /** The leader keeps each expression parsed: sets of bits, and objects for parts such as {@code 5L}. */
+    private static long ofCron(String cron) {
+        return of(cron) + SCHEDULE_BYTES + (long) SMALL_RECORD_BYTES * cron.length();
     }
 
     private static long ofGroup(TaskGroup group) {

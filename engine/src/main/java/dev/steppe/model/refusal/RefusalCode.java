@@ -361,8 +361,8 @@ public enum RefusalCode {
     DEPENDENCY_REFUSED(
             4,
             Category.INVALID_JOB,
-            "job {job} was not submitted, because it awaits job {other}, which was refused; correct that job, and"
-                    + " submit all of them again"),
+            "job {job} was not submitted, because it awaits job {other}, which was refused; see the refusal of"
+                    + " that job, and then submit all of them again"),
     NOT_RESUMABLE(4, Category.WRONG_STATE, "job {job} cannot be resumed: {reason}"),
     STEP_GONE(
             4,

@@ -11,6 +11,7 @@ import dev.steppe.leader.retention.Growth.Limit;
 import dev.steppe.model.job.HeapSize;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.Lineage;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Preservation;
 import dev.steppe.model.job.Task;
@@ -27,6 +28,16 @@ final class GrowthTest {
     private static final String KEY = Tables.VARIABLES.prefix() + "default/a";
 
     private final StateStore store = new StateStore();
+
+    @Test
+    void aPeriodicJobCountsTheParsedFormOfEachExpression() {
+        Job plain = Job.batch("report");
+        Lineage.Periodic times = new Lineage.Periodic(true, List.of("1 * * * *", "2 * * * *"), false, "UTC");
+
+        long addedBytes = HeapSize.of(plain.withLineage(new Lineage(times, null, "", false))) - HeapSize.of(plain);
+
+        assertTrue(addedBytes > 2 * 1_100, addedBytes + " bytes");
+    }
 
     @Test
     void aNewVariableIsNewWorkUnlessItIsLocked() {
