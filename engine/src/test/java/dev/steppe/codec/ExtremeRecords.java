@@ -9,6 +9,8 @@ import dev.steppe.model.job.MemberLoss;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.placement.PackedTaskStates;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
 import java.lang.reflect.AnnotatedType;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
@@ -125,6 +127,10 @@ public final class ExtremeRecords {
         } else if (value instanceof Coordination own) {
             List.of(own.with(Dependency.SUCCESS, List.of("nobody")), own.with(MemberLoss.RESTART))
                     .forEach(other -> changes.add(change(other, other)));
+        } else if (value instanceof CodedReason reason) {
+            List.of(ReasonCode.NONE.reason(), ReasonCode.NODE_LOST.reason(), ReasonCode.GATED.with(reason))
+                    .forEach(other -> changes.add(change(other.code(), other)));
+            some(TEXTS).forEach(text -> changes.add(change(text, CodedReason.ofText(text))));
         } else if (value instanceof Fields fields) {
             for (int i = 0; i < fields.size(); i++) {
                 changesOfField(fields, fields.fieldAt(i), changes);

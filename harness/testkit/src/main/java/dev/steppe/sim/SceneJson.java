@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.model.field.Fields;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Opaque;
 import java.lang.reflect.Constructor;
@@ -41,6 +42,7 @@ final class SceneJson {
             Map.entry(boolean.class, false),
             Map.entry(String.class, ""),
             Map.entry(Opaque.class, Opaque.NONE),
+            Map.entry(Fields.class, Fields.NONE),
             Map.entry(List.class, List.of()),
             Map.entry(SortedMap.class, Collections.emptySortedMap()));
 
@@ -82,6 +84,8 @@ final class SceneJson {
         } else if (value instanceof Opaque opaque) {
             // One character for each byte, so that text is readable and other bytes survive.
             return NODES.textNode(new String(opaque.bytes(), StandardCharsets.ISO_8859_1));
+        } else if (value instanceof Fields options) {
+            throw new IllegalArgumentException("a scene cannot hold the options of a command: " + options);
         } else if (value instanceof List<?> list) {
             ArrayNode array = NODES.arrayNode();
             list.forEach(element -> array.add(write(element, null)));
@@ -143,6 +147,7 @@ final class SceneJson {
             require(json.isBoolean(), name, "true or false");
             return json.booleanValue();
         }
+        require(type != Fields.class, name, "left out");
         require(json.isTextual(), name, "a string");
         String text = json.textValue();
         if (type.isEnum()) {
@@ -190,7 +195,7 @@ final class SceneJson {
 
     /** Whether the meta of the record spells the component, so that a scene need not. */
     private static boolean isInMeta(RecordComponent component) {
-        return component.getAccessor().isAnnotationPresent(JsonIgnore.class);
+        return component.getType() != Fields.class && component.getAccessor().isAnnotationPresent(JsonIgnore.class);
     }
 
     private static Object construct(Class<?> type, List<@Nullable Object> values) {
