@@ -47,7 +47,7 @@ final class SwfHeap {
     }
 
     private static double endS(BatchJob job, double earlierEndS, SwfLog log) {
-        return Math.max(earlierEndS, job.submitS()) + (double) job.runS() * job.nodeCount() / log.nodeCount();
+        return Math.max(earlierEndS, (double) job.submitS()) + (double) job.runS() * job.nodeCount() / log.nodeCount();
     }
 
     private static long openBytesOf(BatchJob job) {
