@@ -8,7 +8,7 @@ final class ArchitectureTest extends ArchitectureContract {
     protected PackageTable table() {
         return PackageTable.under("dev.steppe").ofOtherModules("""
             api applier client client.fingerprint client.machine client.driver client.link client.session codec command feasible fsm gateway
-            jobspec leader model.config model.job model.job.need model.job.policy model.node model.placement
+            jobspec leader model.config model.field model.job model.job.need model.job.policy model.node model.placement
             model.retention model.rollout multiregion planner raft.api raft.api.machine raft.core raft.log
             raft.message raft.node raft.node.flight raft.quorum raft.snapshot
             raft.storage.memory rank region region.spi runtime server.planning state state.proposal
