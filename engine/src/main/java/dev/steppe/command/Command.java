@@ -599,6 +599,10 @@ public sealed interface Command {
         /** Starts the child even if the job prohibits overlap; a child of the same second is submitted again. */
         public static final Field<Boolean> FORCED = FIELDS.declare(1, FieldType.FLAG, false, 3, "do that");
 
+        /** The leader has found a running child of a job that prohibits overlap, so the launch is skipped. */
+        public static final Field<Boolean> OVERLAPS =
+                FIELDS.declare(2, FieldType.FLAG, false, Field.TAGGED_LEVEL, DecisionFields.ACTION);
+
         /** Without options. */
         @JsonCreator
         public LaunchPeriodic(@JsonProperty("parent") JobKey parent, @JsonProperty("launchTimeMs") long launchTimeMs) {
@@ -1108,7 +1112,9 @@ public sealed interface Command {
     @Internal
     sealed interface ReleasedForm extends Command {
         /** The command that has replaced this form. */
-        Command current();
+        default Command current() {
+            return ReleasedForms.current(this);
+        }
     }
 
     /**
@@ -1122,15 +1128,6 @@ public sealed interface Command {
         public SubmitJob {
             Required.value("SubmitJob.job", job);
         }
-
-        private Submission item() {
-            return new Submission(job, checkIndex, submitTimeMs);
-        }
-
-        @Override
-        public Command current() {
-            return new Submit(item());
-        }
     }
 
     /**
@@ -1141,11 +1138,6 @@ public sealed interface Command {
         /** Takes an ordered copy. */
         public SubmitJobs {
             jobs = Required.list("SubmitJobs.jobs", jobs);
-        }
-
-        @Override
-        public Command current() {
-            return new Submit(jobs.stream().map(SubmitJob::item).toList());
         }
     }
 
@@ -1160,15 +1152,6 @@ public sealed interface Command {
             Required.value("SubmitWithSource.submission", submission);
             Required.value("SubmitWithSource.source", source);
         }
-
-        private Submission item() {
-            return submission.item().with(Submission.SOURCE, source);
-        }
-
-        @Override
-        public Command current() {
-            return new Submit(item());
-        }
     }
 
     /** {@link SubmitJobs}, each with its source, which may be empty. */
@@ -1176,11 +1159,6 @@ public sealed interface Command {
         /** Takes an ordered copy. */
         public SubmitJobsWithSources {
             jobs = Required.list("SubmitJobsWithSources.jobs", jobs);
-        }
-
-        @Override
-        public Command current() {
-            return new Submit(jobs.stream().map(SubmitWithSource::item).toList());
         }
     }
 
@@ -1193,11 +1171,6 @@ public sealed interface Command {
         public SubmitWithPriority {
             Required.value("SubmitWithPriority.submission", submission);
         }
-
-        @Override
-        public Command current() {
-            return new Submit(submission.item().with(Submission.EVAL_PRIORITY, evalPriority));
-        }
     }
 
     /** Like {@link SubmitWithSource}, for the version of a job of several regions. */
@@ -1206,11 +1179,6 @@ public sealed interface Command {
         public StageWithSource {
             Required.value("StageWithSource.stage", stage);
             Required.value("StageWithSource.source", source);
-        }
-
-        @Override
-        public Command current() {
-            return stage.withSource(source);
         }
     }
 
@@ -1224,12 +1192,6 @@ public sealed interface Command {
         public ScaleWithEvent {
             Required.value("ScaleWithEvent.scaling", scaling);
             Required.value("ScaleWithEvent.event", event);
-        }
-
-        @Override
-        public Command current() {
-            // The releases refused an empty event as unreadable, but the option would take it for none.
-            return scaling.withEvent(event.lengthBytes() == 0 ? Opaque.of("?") : event);
         }
     }
 
@@ -1250,16 +1212,7 @@ public sealed interface Command {
 
         /** The key of the child that entry {@code index} creates: {@code PARENT/dispatch-SECONDS-DIGITS}. */
         public JobKey childAt(long index) {
-            return item().childAt(index);
-        }
-
-        private ChildRequest item() {
-            return new ChildRequest(parent, meta, payload, submitTimeMs);
-        }
-
-        @Override
-        public Command current() {
-            return new Dispatch(item());
+            return ReleasedForms.item(this).childAt(index);
         }
     }
 
@@ -1276,12 +1229,7 @@ public sealed interface Command {
 
         /** The key of the child. */
         public JobKey child() {
-            return dispatch.item().named(name).childAt(0);
-        }
-
-        @Override
-        public Command current() {
-            return new Dispatch(dispatch.item().named(name));
+            return ReleasedForms.item(dispatch).named(name).childAt(0);
         }
     }
 
@@ -1296,15 +1244,6 @@ public sealed interface Command {
             Required.value("DispatchWithPriority.dispatch", dispatch);
             Required.value("DispatchWithPriority.name", name);
         }
-
-        private ChildRequest item() {
-            return dispatch.item().with(ChildRequest.PRIORITY, priority);
-        }
-
-        @Override
-        public Command current() {
-            return new Dispatch(name.isEmpty() ? item() : item().named(name));
-        }
     }
 
     /**
@@ -1315,13 +1254,6 @@ public sealed interface Command {
         /** Takes an ordered copy. */
         public DispatchJobs {
             dispatches = Required.list("DispatchJobs.dispatches", dispatches);
-        }
-
-        @Override
-        public Command current() {
-            return new Dispatch(dispatches.stream()
-                    .map(each -> each.item().named(each.name))
-                    .toList());
         }
     }
 
@@ -1379,19 +1311,6 @@ public sealed interface Command {
                         ? ReportItem.ENDINGS.get((int) position)
                         : null;
             }
-
-            private ReportItem item() {
-                return new ReportItem(id, client, health, tasks).withEnding(ending());
-            }
-        }
-
-        private NodeReport item() {
-            return new NodeReport(nodeId, reports.stream().map(Report::item).toList());
-        }
-
-        @Override
-        public Command current() {
-            return Command.Report.of(item());
         }
     }
 
@@ -1400,12 +1319,6 @@ public sealed interface Command {
         /** Takes an ordered copy. */
         public ReportNodes {
             reports = Required.list("ReportNodes.reports", reports);
-        }
-
-        @Override
-        public Command current() {
-            return Command.Report.batch(
-                    reports.stream().map(ReportAllocations::item).toList());
         }
     }
 }

@@ -14,7 +14,7 @@ import java.util.List;
  * since.
  */
 public final class DecisionFields {
-    private static final String ACTION = "follow the decisions of its leader";
+    static final String ACTION = "follow the decisions of its leader";
 
     private static final FieldType<AllocationId> ID = FieldType.of(
             (id, out) -> out.var(id.term()).var(id.sequence()), in -> new AllocationId(in.var(), in.var()));

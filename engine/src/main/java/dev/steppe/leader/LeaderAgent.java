@@ -67,11 +67,12 @@ public final class LeaderAgent implements WakeableAgent {
     private final RequestHandler handler;
     private final SubmissionChecks submissionChecks;
     private final SettledJobs settled = new SettledJobs();
-    private final DeferredResponses deferredResponses = new DeferredResponses(this::lagReason);
+    private final DeferredResponses deferredResponses;
     private final NodeWatches nodeWatches = new NodeWatches();
     private final ReportCadence cadence = new ReportCadence(() -> queueView() != null, nodeWatches);
     private final GroupRequests group;
     private final LogStall stall;
+    private final StalledWaits stalledWaits;
     private final LeadershipCheck leadership;
     private final Autopilot autopilot;
     private final StateBudget budget;
@@ -141,6 +142,8 @@ public final class LeaderAgent implements WakeableAgent {
         submissionChecks = new SubmissionChecks(validator().maxEntryBytes());
         group = new GroupRequests(raft, inbox, published);
         stall = new LogStall(raft);
+        stalledWaits = new StalledWaits(stall, settled, leaderTasks.pipelines(), proposals, group);
+        deferredResponses = new DeferredResponses(stall::message);
         leadership = new LeadershipCheck(this::holdsLease, group::read, this::serveIfLeading);
         // The other requests of this server have ids from 1.
         registration = new NonVoterRegistration(
@@ -463,27 +466,11 @@ public final class LeaderAgent implements WakeableAgent {
             toLeader.ask(
                     request.message(),
                     response -> deferredResponses.add(
-                            explained(request.message(), response),
+                            leading ? response : stall.explained(request.message(), response),
                             request.onResponse(),
                             published.get().index(),
                             members.clockMs()));
         }
-    }
-
-    /** A request that found no leader names this server's full disk, which may be why none is elected. */
-    private Answer explained(Ask request, Answer response) {
-        if (leading || !(response instanceof GatewayMessage.Busy) || !stall.isDiskFull()) {
-            return response;
-        }
-        RaftStatus status = raft.status();
-        boolean isLeaderless = status.leaderId() <= 0 || status.leaderId() == status.memberId();
-        Answer declined = isLeaderless ? stall.decline(request, Principal.SERVER) : null;
-        return declined == null ? response : declined;
-    }
-
-    private String lagReason() {
-        Refusal reason = stall.reason();
-        return reason == null ? "" : reason.message();
     }
 
     void onServerEvent(LinkEvent event) {
@@ -530,7 +517,7 @@ public final class LeaderAgent implements WakeableAgent {
         workCount += onViews() + onRequests();
         long clockMs = members.clockMs();
         federation.onTime(clockMs);
-        endStalledWaits(clockMs);
+        stalledWaits.doWork(clockMs, !leading && !seen.config().pausesPlanning());
         workCount += registration.doWork(seen, clockMs) + relay.doWork();
         workCount += isNonVoting ? proxyRights.doWork(relay, clockMs) : 0;
         workCount += budget.doWork(seen, clockMs, ownRequests);
@@ -556,29 +543,6 @@ public final class LeaderAgent implements WakeableAgent {
                 + proposeReports(proposals.acceptedCount() > entryCount)
                 + proposals.doWork()
                 + deferredResponses.doWork(published.get().index(), clockMs);
-    }
-
-    /** A command that the log has not taken goes back to its sender, whose next attempt learns the reason. */
-    private void endStalledWaits(long clockMs) {
-        long passedMs = stall.check(clockMs);
-        if (passedMs == 0) {
-            return;
-        }
-        if (!leading && !seen.config().pausesPlanning()) {
-            settled.onSilence(passedMs);
-        }
-        Refusal reason = stall.reason();
-        if (reason == null) {
-            return;
-        }
-        settled.giveUp(reason.message());
-        leaderTasks.pipelines().giveUp("the pipeline is resumed in part so far; " + reason.message());
-        proposals.returnWaiting(reason.message());
-        if (stall.isCommitOverdue()) {
-            String unknown = "the request is not committed yet, and may still be; " + reason.message();
-            proposals.abandonOpen(unknown);
-            group.abandonChanges(unknown);
-        }
     }
 
     /** A leader is never dormant, so it notices within a millisecond that reports are due. */
@@ -673,9 +637,7 @@ public final class LeaderAgent implements WakeableAgent {
                 onRequest(new LeaderMessage.Request(request, Principal.SERVER, onResponse));
                 return true;
             }
-            // An only server waits for its own election without a time-out, but cannot win it on a full disk.
-            boolean isHopeless =
-                    stall.isDiskFull() && raft.status().group().membership().serverCount() == 1;
+            boolean isHopeless = stall.cannotBeElected();
             if (isHopeless) {
                 onResponse.accept(new GatewayMessage.Busy(request.requestId()));
             }

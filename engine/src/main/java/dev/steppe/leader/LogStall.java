@@ -59,7 +59,7 @@ final class LogStall {
     }
 
     /** Whether the disk has been full for {@link #DISK_FULL_MS}, and still is. */
-    boolean isDiskFull() {
+    private boolean isDiskFull() {
         return diskFullMs >= DISK_FULL_MS && raft.status().disk().isFull();
     }
 
@@ -77,6 +77,28 @@ final class LogStall {
         return isCommitOverdue()
                 ? Refusal.of(RefusalCode.LOG_STALLED, raft.status().memberId())
                 : null;
+    }
+
+    /** The {@link #reason} for people; empty if there is none. */
+    String message() {
+        Refusal reason = reason();
+        return reason == null ? "" : reason.message();
+    }
+
+    /** An only server waits for its own election without a time-out, but cannot win it on a full disk. */
+    boolean cannotBeElected() {
+        return isDiskFull() && raft.status().group().membership().serverCount() == 1;
+    }
+
+    /** A request that found no leader names this server's full disk, which may be why none is elected. */
+    Answer explained(Ask request, Answer response) {
+        if (!(response instanceof GatewayMessage.Busy) || !isDiskFull()) {
+            return response;
+        }
+        RaftStatus status = raft.status();
+        boolean isLeaderless = status.leaderId() <= 0 || status.leaderId() == status.memberId();
+        Answer declined = isLeaderless ? decline(request, Principal.SERVER) : null;
+        return declined == null ? response : declined;
     }
 
     /**

@@ -1,0 +1,83 @@
+package dev.steppe.command;
+
+import dev.steppe.command.Command.Dispatch;
+import dev.steppe.command.Command.DispatchJob;
+import dev.steppe.command.Command.DispatchJobs;
+import dev.steppe.command.Command.DispatchNamed;
+import dev.steppe.command.Command.DispatchWithPriority;
+import dev.steppe.command.Command.ReleasedForm;
+import dev.steppe.command.Command.ReportAllocations;
+import dev.steppe.command.Command.ReportNodes;
+import dev.steppe.command.Command.ScaleWithEvent;
+import dev.steppe.command.Command.StageWithSource;
+import dev.steppe.command.Command.Submit;
+import dev.steppe.command.Command.SubmitJob;
+import dev.steppe.command.Command.SubmitJobs;
+import dev.steppe.command.Command.SubmitJobsWithSources;
+import dev.steppe.command.Command.SubmitWithPriority;
+import dev.steppe.command.Command.SubmitWithSource;
+import dev.steppe.model.job.Opaque;
+
+/** Translates each {@link ReleasedForm} into the command that has replaced it. Stateless, any thread. */
+final class ReleasedForms {
+    private ReleasedForms() {}
+
+    static Command current(ReleasedForm form) {
+        if (form instanceof SubmitJob submit) {
+            return new Submit(item(submit));
+        } else if (form instanceof SubmitJobs batch) {
+            return new Submit(batch.jobs().stream().map(ReleasedForms::item).toList());
+        } else if (form instanceof SubmitWithSource submit) {
+            return new Submit(item(submit));
+        } else if (form instanceof SubmitJobsWithSources batch) {
+            return new Submit(batch.jobs().stream().map(ReleasedForms::item).toList());
+        } else if (form instanceof SubmitWithPriority submit) {
+            return new Submit(item(submit.submission()).with(Submission.EVAL_PRIORITY, submit.evalPriority()));
+        } else if (form instanceof StageWithSource stage) {
+            return stage.stage().withSource(stage.source());
+        } else if (form instanceof ScaleWithEvent scale) {
+            // The releases refused an empty event as unreadable, but the option would take it for none.
+            return scale.scaling().withEvent(scale.event().lengthBytes() == 0 ? Opaque.of("?") : scale.event());
+        } else if (form instanceof DispatchJob dispatch) {
+            return new Dispatch(item(dispatch));
+        } else if (form instanceof DispatchNamed named) {
+            return new Dispatch(item(named.dispatch()).named(named.name()));
+        } else if (form instanceof DispatchWithPriority dispatch) {
+            return new Dispatch(
+                    dispatch.name().isEmpty() ? item(dispatch) : item(dispatch).named(dispatch.name()));
+        } else if (form instanceof DispatchJobs batch) {
+            return new Dispatch(batch.dispatches().stream()
+                    .map(dispatch -> item(dispatch).named(dispatch.name()))
+                    .toList());
+        } else if (form instanceof ReportAllocations report) {
+            return Command.Report.of(item(report));
+        }
+        return Command.Report.batch(
+                ((ReportNodes) form).reports().stream().map(ReleasedForms::item).toList());
+    }
+
+    private static Submission item(SubmitJob form) {
+        return new Submission(form.job(), form.checkIndex(), form.submitTimeMs());
+    }
+
+    private static Submission item(SubmitWithSource form) {
+        return item(form.submission()).with(Submission.SOURCE, form.source());
+    }
+
+    static ChildRequest item(DispatchJob form) {
+        return new ChildRequest(form.parent(), form.meta(), form.payload(), form.submitTimeMs());
+    }
+
+    private static ChildRequest item(DispatchWithPriority form) {
+        return item(form.dispatch()).with(ChildRequest.PRIORITY, form.priority());
+    }
+
+    private static NodeReport item(ReportAllocations form) {
+        return new NodeReport(
+                form.nodeId(), form.reports().stream().map(ReleasedForms::item).toList());
+    }
+
+    private static ReportItem item(ReportAllocations.Report form) {
+        return new ReportItem(form.id(), form.client(), form.health(), form.tasks()).withEnding(form.ending());
+    }
+}
