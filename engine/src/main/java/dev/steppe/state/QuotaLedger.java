@@ -3,15 +3,19 @@ package dev.steppe.state;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.placement.Usage;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the {@link QuotaAccounts} of a transaction. They are summed anew from all live allocations after a namespace
- * got or lost a quota, and otherwise follow each change. Owned by {@link StateTx}.
+ * Keeps the {@link QuotaAccounts} of a transaction. A region without quotas counts nothing. When its first namespace
+ * gets one, all live allocations are read once. From then on the usage of every namespace follows each change, so a
+ * namespace gets or loses a quota without another reading. Owned by {@link StateTx}.
  */
 final class QuotaLedger {
-    private @Nullable QuotaAccounts accounts; // null = to be summed anew
+    private @Nullable Map<String, Usage> byNamespace; // look-up only; null = nothing is counted
+    private @Nullable QuotaAccounts accounts; // null = to be summed anew from the namespaces
     private boolean isPublished;
 
     /** A key-value was written or removed. */
@@ -23,17 +27,20 @@ final class QuotaLedger {
 
     /** Whether {@link #onAllocation} has an effect. */
     boolean isCounting() {
-        return accounts != null && !accounts.isEmpty();
+        return byNamespace != null;
     }
 
     /** An allocation was written; {@code wasLive} is false if it is new. */
     void onAllocation(boolean wasLive, AllocationCursor now) {
-        QuotaAccounts current = accounts;
-        if (current == null || current.isEmpty()) {
+        if (byNamespace == null || wasLive != now.isTerminal()) {
             return;
         }
-        String quota = current.quotaOf(now.job().namespace());
-        if (quota == null || wasLive != now.isTerminal()) {
+        String namespace = now.job().namespace();
+        Usage own = Usage.of(now.resources(), now.held());
+        count(byNamespace, namespace, own, wasLive);
+        QuotaAccounts current = accounts;
+        String quota = current == null ? null : current.quotaOf(namespace);
+        if (current == null || quota == null) {
             return;
         }
         if (isPublished) {
@@ -41,29 +48,38 @@ final class QuotaLedger {
             accounts = current;
             isPublished = false;
         }
-        Usage used = current.usageOf(quota);
-        Usage own = Usage.of(now.resources(), now.held());
-        current.usages.put(quota, wasLive ? used.minus(own) : used.plus(own));
+        count(current.usages, quota, own, wasLive);
+    }
+
+    private static void count(Map<String, Usage> usages, String name, Usage own, boolean hasEnded) {
+        Usage used = usages.getOrDefault(name, Usage.NONE);
+        Usage next = hasEnded ? used.minus(own) : used.plus(own);
+        if (next.equals(Usage.NONE)) {
+            usages.remove(name);
+        } else {
+            usages.put(name, next);
+        }
     }
 
     QuotaAccounts accounts(StateTx state) {
-        QuotaAccounts current = accounts;
-        if (current != null) {
-            return current;
+        if (accounts != null) {
+            return accounts;
         }
-        Map<String, String> quotas = new HashMap<>();
-        for (KeyValue row : state.keyValues(QuotaAccounts.ASSIGNMENT_PREFIX, "", Integer.MAX_VALUE)) {
-            quotas.put(
-                    row.key().substring(QuotaAccounts.ASSIGNMENT_PREFIX.length()),
-                    row.value().text());
-        }
-        current = new QuotaAccounts(quotas, new HashMap<>());
-        accounts = current;
-        isPublished = false;
-        if (!quotas.isEmpty()) {
+        List<KeyValue> assignments = state.keyValues(QuotaAccounts.ASSIGNMENT_PREFIX, "", Integer.MAX_VALUE);
+        if (byNamespace == null && !assignments.isEmpty()) {
+            byNamespace = new HashMap<>();
             state.forEachLiveAllocation(live -> onAllocation(false, live));
         }
-        return current;
+        QuotaAccounts summed = new QuotaAccounts(new HashMap<>(), new HashMap<>());
+        for (KeyValue row : assignments) {
+            String namespace = row.key().substring(QuotaAccounts.ASSIGNMENT_PREFIX.length());
+            String quota = row.value().text();
+            summed.quotas.put(namespace, quota);
+            count(summed.usages, quota, Objects.requireNonNull(byNamespace).getOrDefault(namespace, Usage.NONE), false);
+        }
+        accounts = summed;
+        isPublished = false;
+        return summed;
     }
 
     /** The accounts, which become immutable because a view keeps them. */

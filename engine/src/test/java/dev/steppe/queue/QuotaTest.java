@@ -74,6 +74,22 @@ final class QuotaTest {
     }
 
     @Test
+    void aNamespaceBringsItsUsageIntoAQuotaAndTakesItAlong() {
+        world.register(node("n", 100));
+        world.run(
+                batch("ended", 1, 1),
+                batch("own", 1, 1),
+                batch("joining", 2, 1).withKey(new JobKey("other", "joining")));
+        world.finish("ended");
+        assertEquals(CORE_MHZ, world.view().quotaUsage("q").cpuMhz());
+
+        world.write(Quota.ASSIGNMENTS.put("other", "q", Command.ANY_INDEX));
+        assertEquals(3L * CORE_MHZ, world.view().quotaUsage("q").cpuMhz());
+        world.write(Quota.ASSIGNMENTS.delete("default", Command.ANY_INDEX));
+        assertEquals(2L * CORE_MHZ, world.view().quotaUsage("q").cpuMhz());
+    }
+
+    @Test
     void oneEndWakesOneJobAndWritesOnlyItsPlan() {
         world.register(node("a", 100), node("b", 100));
         limitCores(1);
