@@ -127,7 +127,7 @@ final class ChildCommands {
         if (unadmitted != null) {
             return entry.refused(unadmitted);
         }
-        if (!isForced && periodic.prohibitOverlap() && isAnyRunning(entry, parent)) {
+        if (!isForced && periodic.prohibitOverlap() && overlaps(entry, command)) {
             entry.state()
                     .noteLaunch(
                             parent.key(), command.launchTimeMs()); // Otherwise the next leader would launch it late.
@@ -145,8 +145,11 @@ final class ChildCommands {
         return jobs.register(entry, child, -1, command.launchTimeMs(), Trigger.PERIODIC_JOB);
     }
 
-    private static boolean isAnyRunning(EntryTx entry, JobVersion parent) {
-        return entry.state().childrenOf(parent.key()).stream()
+    private static boolean overlaps(EntryTx entry, Command.LaunchPeriodic command) {
+        if (entry.state().follows(ApplyRule.LEADERS_DECIDE)) {
+            return command.options().get(Command.LaunchPeriodic.OVERLAPS);
+        }
+        return entry.state().childrenOf(command.parent()).stream()
                 .anyMatch(child -> entry.state().isUnderWay(child.key()) || isOverdue(entry.state(), child));
     }
 

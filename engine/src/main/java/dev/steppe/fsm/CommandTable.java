@@ -201,11 +201,11 @@ public final class CommandTable {
                     .grantedBy(
                             Capability.NODE_POOL_WRITE,
                             command -> command.pool().name())
-                    .appliedBy(SettingCommands::pool),
+                    .appliedBy(NodePools::put),
             row(CommandFormats.DROP_NODE_POOL, Role.OPERATOR)
                     .grantedBy(Capability.NODE_POOL_DELETE, Command.DropNodePool::name)
                     .since(ApplyRule.KEEPS_KEY_VALUES, "do that")
-                    .appliedBy(SettingCommands::dropPool),
+                    .appliedBy(NodePools::drop),
             row(CommandFormats.PUT_VOLUME, Role.OPERATOR)
                     .grantedBy(TokenRules::putVolume)
                     .appliedBy(SettingCommands::volume),

@@ -66,6 +66,11 @@ public final class Namespaces {
                 : Refusal.of(RefusalCode.VARIABLE_NAMESPACE_MISSING, variable.name(), variable.namespace());
     }
 
+    /** The refusal to delete a namespace in which something runs. */
+    public static Refusal hasLiveJobs(String name) {
+        return Refusal.of(RefusalCode.NAMESPACE_IN_USE, name, "non-terminal jobs");
+    }
+
     static @Nullable KeyValue stored(StateReads state, String name) {
         return name.equals(Namespace.DEFAULT) ? state.keyValue(DEFAULT_KEY) : Namespace.TABLE.stored(state, name);
     }
@@ -99,8 +104,9 @@ public final class Namespaces {
         if (name.equals(Namespace.DEFAULT)) {
             return Refusal.of(RefusalCode.NAMESPACE_BUILT_IN, name);
         }
-        if (ofLiveJobs(state).contains(name)) {
-            return Refusal.of(RefusalCode.NAMESPACE_IN_USE, name, "non-terminal jobs");
+        boolean hasLeaderSearched = areDeclared(state) && state.follows(ApplyRule.LEADERS_DECIDE);
+        if (!hasLeaderSearched && ofLiveJobs(state).contains(name)) {
+            return hasLiveJobs(name);
         }
         if (state.volumes().stream().anyMatch(volume -> volume.namespace().equals(name))) {
             return Refusal.of(RefusalCode.NAMESPACE_IN_USE, name, "volumes");

@@ -6,16 +6,11 @@ import dev.steppe.command.CommandOutcome;
 import dev.steppe.keyvalue.KnownAmounts;
 import dev.steppe.keyvalue.Tables;
 import dev.steppe.model.config.ApplyRule;
-import dev.steppe.model.job.Job;
-import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Opaque;
-import dev.steppe.model.node.Node;
 import dev.steppe.model.refusal.RefusalCode;
-import dev.steppe.model.rollout.StagedSpec;
 import dev.steppe.model.volume.Volume;
 import dev.steppe.pipeline.Dependencies;
 import dev.steppe.state.StateTx;
-import org.jspecify.annotations.Nullable;
 
 /** Commands that change region-wide settings. */
 final class SettingCommands {
@@ -64,79 +59,6 @@ final class SettingCommands {
         if (!wasSwept && state.follows(ApplyRule.LEADERS_SWEEP_JOBS) && state.hasJobs()) {
             state.putKeyValue(Tables.SWEPT_SINCE.storedKey(""), Opaque.NONE, index);
         }
-    }
-
-    /** The built-in pools {@code default} and {@code all} cannot be changed. */
-    static CommandOutcome pool(EntryTx entry, Command.PutNodePool command) {
-        String name = command.pool().name();
-        if (name.isEmpty() || name.equals(Job.ALL_POOL) || name.equals(Job.DEFAULT_POOL)) {
-            return entry.refused(RefusalCode.POOL_NOT_WRITABLE, name);
-        }
-        entry.state().putPool(command.pool());
-        return entry.done();
-    }
-
-    /** A pool exists as long as a node is in it, whether it is stored or not. */
-    static CommandOutcome dropPool(EntryTx entry, Command.DropNodePool command) {
-        String name = command.name();
-        if (!entry.state().follows(ApplyRule.KEEPS_KEY_VALUES)) {
-            return entry.refused(RefusalCode.LEVEL_TOO_LOW, "do that");
-        }
-        // Tools expect every use of the pool in the refusal; level 1 names the first reason only.
-        boolean namesAllUses = entry.state().follows(ApplyRule.JOBS_PASS_ADMISSION);
-        boolean isBuiltIn = name.equals(Job.ALL_POOL) || name.equals(Job.DEFAULT_POOL);
-        String nodeId = firstNodeIn(entry, name);
-        JobKey user = userOf(entry, name);
-        if (isBuiltIn && (!namesAllUses || (nodeId == null && user == null))) {
-            return entry.refused(RefusalCode.POOL_BUILT_IN, name);
-        }
-        if (nodeId != null) {
-            return user != null && namesAllUses
-                    ? entry.refused(RefusalCode.POOL_HAS_JOBS_AND_NODES, name, user, nodeId)
-                    : entry.refused(RefusalCode.POOL_HAS_NODES, name, nodeId);
-        }
-        if (user != null) {
-            return entry.refused(RefusalCode.POOL_HAS_JOBS, name, user);
-        }
-        if (entry.state().pools().stream().noneMatch(pool -> pool.name().equals(name))) {
-            return entry.refused(RefusalCode.POOL_NOT_FOUND, name);
-        }
-        entry.state().dropPool(name);
-        return entry.done();
-    }
-
-    private static @Nullable String firstNodeIn(EntryTx entry, String pool) {
-        for (int ordinal = 0; ordinal < entry.state().nodeCount(); ordinal++) {
-            Node node = entry.state().nodeAt(ordinal).node();
-            if (pool.equals(Job.ALL_POOL) || node.nodePool().equals(pool)) {
-                return node.id();
-            }
-        }
-        return null;
-    }
-
-    /** The first job that names the pool and is under way, staged, or a running parent; null if there is none. */
-    private static @Nullable JobKey userOf(EntryTx entry, String pool) {
-        JobKey[] first = new JobKey[1];
-        entry.state().forEachJob(spec -> spec.nodePool().equals(pool), job -> {
-            if (first[0] == null
-                    && (entry.state().isUnderWay(job.key())
-                            || (job.spec().lineage().isParent() && !job.stopped()))) {
-                first[0] = job.key();
-            }
-        });
-        if (entry.state().follows(ApplyRule.JOBS_PASS_ADMISSION)) {
-            entry.state().forEachOpenDeployment(deployment -> {
-                StagedSpec newest = entry.state().staged(deployment.job());
-                StagedSpec staged = newest == null ? null : newest.of(deployment.id());
-                if (first[0] == null
-                        && staged != null
-                        && staged.spec().nodePool().equals(pool)) {
-                    first[0] = deployment.job();
-                }
-            });
-        }
-        return first[0];
     }
 
     /** Keeps the claims of an existing volume: only the state knows which allocations use it. */

@@ -1,17 +1,21 @@
 package dev.steppe.leader;
 
 import dev.steppe.command.Command;
+import dev.steppe.fsm.JobPolicy;
 import dev.steppe.leader.retention.CollectionPolicy;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.refusal.Refusal;
 import dev.steppe.state.StateReads;
+import org.jspecify.annotations.Nullable;
 
 /** Decides like a leader, for whoever writes commands to a log without one. Holds nothing. */
 public final class Decisions {
     private Decisions() {}
 
     /**
-     * A report with the evaluations that it causes, a collection with those of its rows that may go, or a registration
-     * with what its nodes have lost. Other commands stay, as do those that carry a decision, and all below level 5.
+     * A report with the evaluations that it causes, a collection with those of its rows that may go, a registration
+     * with what its nodes have lost, or a launch with whether it overlaps. Other commands stay, as do those that carry
+     * a decision, and all below level 5.
      *
      * @param viewIndex the last entry that {@code view} has
      * @param nowMs log time
@@ -29,6 +33,17 @@ public final class Decisions {
                 && register.options().isEmpty()) {
             return ShrinkPolicy.decided(register, view);
         }
-        return command;
+        JobSearch search = command instanceof Command.LaunchPeriodic ? JobSearch.of(command, view) : null;
+        return search == null ? command : search.finish().decided();
+    }
+
+    /** Why a leader would keep the command out of the log; null if it would not, as always below level 5. */
+    public static @Nullable Refusal refusal(Command command, StateReads view, JobPolicy policy) {
+        if (!view.follows(ApplyRule.LEADERS_DECIDE)) {
+            return null;
+        }
+        Refusal refusal = policy.check(command, view);
+        JobSearch search = refusal == null && JobSearch.deletes(command) ? JobSearch.of(command, view) : null;
+        return search == null ? refusal : search.finish().refusal();
     }
 }

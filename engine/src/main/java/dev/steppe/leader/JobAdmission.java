@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * submits a parameterized job and dispatches it without waiting, the dispatch is decided one commit later. A plain
  * submission reads no job, and waits only for a change of settings.
  *
+ * <p>A command that needs a {@link JobSearch} also waits while that reads a portion in each duty cycle. So no job is
+ * admitted between the view of the search and the command's entry.
+ *
  * <p>A refused job never reaches the log. Its refusal is delivered with the commit of the rest of its batch, or of an
  * empty entry: a deposed leader must not refuse by its stale view.
  */
@@ -35,6 +38,8 @@ final class JobAdmission {
     private final JobsInFlight inFlight = new JobsInFlight();
     private final Supplier<StateView> views;
     private final BooleanSupplier isLeading;
+    private @Nullable JobSearch search;
+    private int readsLeft = JobSearch.READS_MAX;
 
     /** What goes to the log in place of a command, and who gets its outcome. */
     record Admitted(Command command, Proposals.OutcomeHandler handler) {}
@@ -51,8 +56,19 @@ final class JobAdmission {
 
     /** Whether the leader decides on the command if the region has {@code level} or that of the view. */
     boolean decides(Command command, int level) {
-        return JobPolicy.concerns(command)
+        return (JobPolicy.concerns(command) || JobSearch.deletes(command))
                 && ApplyRule.LEADERS_DECIDE.holdsAt(Math.max(level, views.get().level()));
+    }
+
+    /** Begins a duty cycle, in which searches may read again; returns whether one is open. */
+    boolean beginCycle() {
+        readsLeft = JobSearch.READS_MAX;
+        return search != null;
+    }
+
+    /** The command that was next for the log may no longer be, so the view of its search is of no more use. */
+    void dropSearch() {
+        search = null;
     }
 
     /** Whether the view is fit for a decision. */
@@ -60,7 +76,7 @@ final class JobAdmission {
         return isLeading.getAsBoolean();
     }
 
-    /** Decides on a command that {@link #decides} accepts; null if it has to wait for an entry in flight. */
+    /** Decides on a command that {@link #decides} accepts; null if it has to wait. */
     @Nullable
     Admitted admit(Command command, Proposals.OutcomeHandler handler) {
         if (inFlight.changesSettings()) {
@@ -78,7 +94,27 @@ final class JobAdmission {
         if (readsChangingJob(command, refusal != null, view)) {
             return null;
         }
-        return refusal == null ? new Admitted(command, handler) : new Admitted(EMPTY, new Whole(refusal, handler));
+        return refusal == null ? searched(command, handler, view) : new Admitted(EMPTY, new Whole(refusal, handler));
+    }
+
+    private @Nullable Admitted searched(Command command, Proposals.OutcomeHandler handler, StateView view) {
+        JobSearch open = search != null && search.isFor(command) ? search : JobSearch.of(command, view);
+        if (open == null) {
+            return new Admitted(command, handler);
+        } else if (command instanceof Command.LaunchPeriodic launch
+                ? inFlight.launches(launch.parent())
+                : inFlight.changesAnyJob()) {
+            return null;
+        }
+        readsLeft -= open.advance(readsLeft);
+        search = open.isOver() ? null : open;
+        if (!open.isOver()) {
+            return null;
+        }
+        Refusal refusal = open.refusal();
+        return refusal == null
+                ? new Admitted(open.decided(), handler)
+                : new Admitted(EMPTY, new Whole(refusal, handler));
     }
 
     /** A refusal may name a fault of the stored job instead, so it reads that job even if an admission does not. */

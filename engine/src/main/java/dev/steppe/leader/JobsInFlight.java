@@ -37,6 +37,23 @@ final class JobsInFlight {
         return false;
     }
 
+    /** Whether an entry may create, change, stop or remove any job. */
+    boolean changesAnyJob() {
+        return !entries.isEmpty();
+    }
+
+    /** Whether an entry may launch a child of the periodic job. */
+    boolean launches(JobKey parent) {
+        for (Entry entry : entries) {
+            if (!entry.hasEnded
+                    && entry.command instanceof Command.LaunchPeriodic launch
+                    && launch.parent().equals(parent)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** The handler for the outcome of {@code command}, which is in flight from now until that handler is called. */
     Proposals.OutcomeHandler track(Command command, Proposals.OutcomeHandler handler) {
         boolean isOfSettings = isOfSettings(command);
@@ -73,6 +90,7 @@ final class JobsInFlight {
                 || command instanceof Command.Dispatch
                 || command instanceof Command.FailDeployment
                 || command instanceof Command.ResumePipeline
+                || command instanceof Command.SettleDependencies
                 || !jobsOf(command).isEmpty();
     }
 

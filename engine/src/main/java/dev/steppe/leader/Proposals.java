@@ -123,7 +123,7 @@ final class Proposals {
     /** Proposes the command at once, or as soon as a proposal in flight ends. */
     void propose(Command command, OutcomeHandler handler) {
         waiting.add(new Waiting(command, level, isOwn(handler) ? handler : new Awaited(handler)));
-        doWork();
+        offerAll();
     }
 
     /** Whether the command is of the owner's tasks, so that no request waits for its outcome. */
@@ -139,6 +139,7 @@ final class Proposals {
         List<Waiting> returned =
                 waiting.stream().filter(waiter -> !isOwn(waiter.handler())).toList();
         waiting.removeIf(waiter -> !isOwn(waiter.handler()));
+        dropSearch();
         returned.forEach(waiter -> waiter.handler().lost(Loss.NOT_LED, reason));
     }
 
@@ -208,14 +209,26 @@ final class Proposals {
      */
     void dropOwn() {
         waiting.removeIf(waiter -> isOwn(waiter.handler()));
+        dropSearch();
         declined.clear();
         repeatMs = 0;
         repetitionCount = 0;
         endedLeadershipCount++;
     }
 
-    /** Proposes waiting commands, in order; returns how many need no further attempt. */
+    private void dropSearch() {
+        if (admission != null) {
+            admission.dropSearch();
+        }
+    }
+
+    /** Proposes waiting commands, in order, once in each duty cycle; returns the amount of work. */
     int doWork() {
+        return (admission != null && admission.beginCycle() ? 1 : 0) + offerAll();
+    }
+
+    /** Returns how many commands need no further attempt. */
+    private int offerAll() {
         int takenCount = 0;
         while (openCount < openMax && !waiting.isEmpty() && offerFirst()) {
             takenCount++;
@@ -239,6 +252,7 @@ final class Proposals {
         if (admission == null || !admission.decides(next.command(), next.level())) {
             return offer(next, next.command(), next.handler());
         } else if (!admission.isLeading()) {
+            admission.dropSearch();
             waiting.removeFirst();
             openCount++;
             new OutcomeListener(next.handler()).onLost(NOT_LEADING);

@@ -285,8 +285,7 @@ public final class SteppedRegion implements AutoCloseable {
 
     /** Below level 5, apply has the policy for jobs. */
     private @Nullable Refusal check(Command command) {
-        StateView view = view();
-        return view.follows(ApplyRule.LEADERS_DECIDE) ? jobPolicy.check(command, view) : null;
+        return Decisions.refusal(command, view(), jobPolicy);
     }
 
     private void awaitOutcomes(Outcomes outcomes, int count) {

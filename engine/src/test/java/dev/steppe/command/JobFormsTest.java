@@ -168,7 +168,7 @@ final class JobFormsTest {
     @Test
     void anOptionOfALaterBuildIsUnsupported() {
         byte[] bytes = entry(FORCED, 5);
-        bytes[bytes.length - 3] += 2; // The tag, before the length and the value.
+        bytes[bytes.length - 3] += 100; // The tag, before the length and the value.
 
         assertTrue(assertThrows(MalformedBytes.class, () -> read(bytes)).isUnsupported());
     }

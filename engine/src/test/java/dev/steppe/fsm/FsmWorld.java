@@ -8,7 +8,6 @@ import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.command.ReportItem;
 import dev.steppe.leader.Decisions;
-import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -82,7 +81,7 @@ final class FsmWorld {
 
     /** Applies the command with what a leader would decide now. */
     CommandOutcome apply(Command command) {
-        Refusal refusal = state().follows(ApplyRule.LEADERS_DECIDE) ? new JobPolicy().check(command, state()) : null;
+        Refusal refusal = Decisions.refusal(command, state(), new JobPolicy());
         if (refusal != null) {
             return new CommandOutcome.Refused(
                     apply(new Command.CreateEvaluations(List.of()), CommandOutcome.Done.class)

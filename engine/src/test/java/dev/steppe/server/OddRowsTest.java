@@ -18,6 +18,7 @@ import dev.steppe.command.ReportItem;
 import dev.steppe.command.Submission;
 import dev.steppe.effort.Effort;
 import dev.steppe.fsm.JobPolicy;
+import dev.steppe.leader.Decisions;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.NodePool;
 import dev.steppe.model.config.SchedulerConfig;
@@ -407,7 +408,7 @@ final class OddRowsTest {
     }
 
     private void propose(Command command) {
-        if (view().follows(ApplyRule.LEADERS_DECIDE) && new JobPolicy().check(command, view()) != null) {
+        if (Decisions.refusal(command, view(), new JobPolicy()) != null) {
             return; // No leader has ever admitted it.
         }
         int lengthBytes = codec.encode(command, scratch, 0);

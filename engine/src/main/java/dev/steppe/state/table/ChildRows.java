@@ -31,12 +31,17 @@ public final class ChildRows {
         this.families = families;
     }
 
-    /** The current versions of the children, given the jobs of the same state. O(children). */
-    public List<JobVersion> of(JobKey parent, Rows<Object> jobs) {
+    /** The row numbers of the children, of which up to half are no longer children. */
+    public OrdinalRun ordinalsOf(JobKey parent) {
         int ordinal = ordinals.get(parent);
-        OrdinalRun run = ordinal == NameIndex.ABSENT
+        return ordinal == NameIndex.ABSENT
                 ? OrdinalRun.EMPTY
                 : families.at(ordinal).jobs();
+    }
+
+    /** The current versions of the children, given the jobs of the same state. O(children). */
+    public List<JobVersion> of(JobKey parent, Rows<Object> jobs) {
+        OrdinalRun run = ordinalsOf(parent);
         List<JobVersion> children = new ArrayList<>();
         JobRow row = new JobRow(jobs);
         for (int i = 0; i < run.rowCount(); i++) {
