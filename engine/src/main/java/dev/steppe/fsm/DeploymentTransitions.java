@@ -335,19 +335,32 @@ final class DeploymentTransitions {
         }
         Job spec = ScaledCounts.keep(entry.state(), current, stable.spec());
         long hash = spec.equals(stable.spec()) ? stable.specHash() : entry.specHash(spec);
-        if (hash == current.specHash()) {
+        boolean isUnhindered = entry.state().follows(ApplyRule.WAITING_REGIONS_ROLL_BACK);
+        if (hash == current.specHash() && !(isUnhindered && hasLeftOthers(entry, deployment, stable))) {
             return ReasonCode.STABLE_VERSION_SAME.with(cause, stable.version());
         }
         StagedSpec staged = entry.state().staged(deployment.job());
-        if (staged != null) {
+        if (staged != null && !isUnhindered) {
             // A new version would supersede the staged one and end its rollout in every region.
             return ReasonCode.VERSION_STAGED.with(cause, staged.version());
         }
         long version = entry.nextVersion(deployment.job());
+        StagedVersions.numberFrom(entry, deployment.job(), version + 1);
         JobVersion row = JobRows.next(current, spec, version, stable.specVersion(), hash, entry.index());
         Opaque source = JobRecords.sourceOf(entry, deployment.job(), stable.version());
         JobRecords.putCurrent(entry, JobRows.submittedAt(row, stable.submitTimeMs()));
         JobRecords.putSource(entry, deployment.job(), version, source);
         return ReasonCode.ROLLING_BACK.with(cause, stable.version());
+    }
+
+    /** Whether a failed rollout leaves allocations of a third version, which a halted version would never replace. */
+    private static boolean hasLeftOthers(EntryTx entry, Deployment failed, JobVersion stable) {
+        return failed.membership() != null
+                && !entry.state()
+                        .cursorOfJob(failed.job())
+                        .records(row -> !row.isServerTerminal()
+                                && row.origin().jobVersion() != failed.version().jobVersion()
+                                && row.origin().jobVersion() != stable.version())
+                        .isEmpty();
     }
 }

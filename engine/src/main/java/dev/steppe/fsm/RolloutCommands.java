@@ -87,7 +87,7 @@ final class RolloutCommands {
             return drop(entry, command);
         }
         Deployment deployment = find(entry, command.job(), command.rolloutId());
-        if (deployment == null || deployment.version().jobVersion() != command.version()) {
+        if (deployment == null || !hasVersion(entry, deployment, command.version())) {
             boolean isOver = entry.highestVersion(command.job()) >= command.version();
             return moved(entry, isOver ? VerbOutcome.SUPERSEDED : VerbOutcome.REFUSED, null);
         }
@@ -118,6 +118,12 @@ final class RolloutCommands {
             case HOLD, RESUME, DROP ->
                 throw Invariant.broken("no status follows", command.verb().name());
         };
+    }
+
+    /** The number of a version may be higher here than in other regions; see {@link StagedVersions}. */
+    private static boolean hasVersion(EntryTx entry, Deployment deployment, long version) {
+        long own = deployment.version().jobVersion();
+        return own == version || (own > version && entry.state().follows(ApplyRule.WAITING_REGIONS_ROLL_BACK));
     }
 
     /** Ends the wait of a region that is complete; an operator need not wait for its time. */

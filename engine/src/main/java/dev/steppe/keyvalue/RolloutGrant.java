@@ -37,13 +37,15 @@ public record RolloutGrant(String coordinator, String tokenHash) {
         return null;
     }
 
-    /** A row that was not written with the deployment belongs to a purged job of the same name. */
+    /** The row that was written with the deployment, whose version may have had a lower number then. */
     private static @Nullable RolloutGrant of(StateReads state, Deployment deployment) {
         try {
-            KeyValueTable.Row<JobSource.Key, RolloutGrant> row = TABLE.get(
-                    state,
-                    new JobSource.Key(deployment.job(), deployment.version().jobVersion()));
-            return row != null && row.modifyIndex() == deployment.createIndex() ? row.value() : null;
+            String prefix = TABLE.prefix() + KeyCodec.ofJob(deployment.job());
+            return state.keyValues(prefix, "", Integer.MAX_VALUE).stream()
+                    .filter(row -> row.modifyIndex() == deployment.createIndex())
+                    .findFirst()
+                    .map(TABLE::decode)
+                    .orElse(null);
         } catch (UnreadableRow unreadable) {
             return null;
         }

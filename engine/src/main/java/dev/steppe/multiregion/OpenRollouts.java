@@ -49,6 +49,10 @@ final class OpenRollouts {
             if (!rollout.equals(byId.get(rollout.id()))) {
                 continue; // A late response to a rollout that is done.
             }
+            for (RolloutEvaluator other :
+                    Objects.requireNonNull(byJob.get(rollout.job())).values()) {
+                other.learnFrom(rollout);
+            }
             if (rollout.isDone()) {
                 remove(rollout.id(), rollout.job());
             } else {

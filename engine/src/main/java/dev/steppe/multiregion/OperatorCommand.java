@@ -121,8 +121,9 @@ final class OperatorCommand implements IntentOutbox.ResponseHandler {
         isMoved = true;
         for (String region : wanted.isEmpty() ? rollout.regions() : List.of(wanted)) {
             Seen seen = newest.regions().get(region);
-            RolloutVerb verb = seen == null ? null : verb(seen.view().deployment(), rollout);
-            if (verb != null) {
+            Deployment part = seen == null ? null : seen.view().deployment();
+            RolloutVerb verb = verb(part, rollout);
+            if (part != null && verb != null) {
                 open.add(region);
                 intentOutbox.request(
                         this,
@@ -132,7 +133,7 @@ final class OperatorCommand implements IntentOutbox.ResponseHandler {
                                 verb,
                                 rollout.rolloutId(),
                                 command.job(),
-                                newest.deployment().version().jobVersion(),
+                                part.version().jobVersion(),
                                 StatusReason.OPERATOR));
             }
         }

@@ -77,9 +77,14 @@ record RegionStatus(String region, boolean isRead, @Nullable Deployment deployme
         return deployment == null ? StatusReason.NONE : deployment.reason();
     }
 
+    /** Whether the version failed there, and was not merely abandoned for a newer one. */
+    boolean hasFailed() {
+        return is(DeploymentStatus.FAILED) && reason() != StatusReason.SUPERSEDED;
+    }
+
     /** Why the end of the rollout in this region ends it everywhere; NONE if it does not. */
     StatusReason ending() {
-        if (isOvertaken) {
+        if (isOvertaken || reason() == StatusReason.SUPERSEDED) {
             return StatusReason.SUPERSEDED;
         }
         return is(DeploymentStatus.CANCELLED) && !isDetached() ? reason() : StatusReason.NONE;

@@ -24,6 +24,9 @@ final class RolloutEvaluator implements IntentOutbox.ResponseHandler {
      */
     private static final int IMMEDIATE_PASSES_MAX = 16;
 
+    /** How many ticks a superseded region waits for a newer version that it has not seen yet. */
+    private static final int SUCCESSOR_TICKS = 2;
+
     private final WatcherSettings settings;
     private final IntentOutbox intentOutbox;
     private final RolloutMembership rollout;
@@ -41,6 +44,8 @@ final class RolloutEvaluator implements IntentOutbox.ResponseHandler {
     private boolean isDone;
     private long nextPassMs;
     private long barrierSinceMs = Long.MAX_VALUE;
+    private long abandonMs = Long.MAX_VALUE;
+    private long version;
 
     /**
      * @param seen gets what every look shows
@@ -60,6 +65,7 @@ final class RolloutEvaluator implements IntentOutbox.ResponseHandler {
         this.own = own;
         this.rollout = rollout;
         job = own.job();
+        version = own.version().jobVersion();
         stall = new StallDetector(settings, rollout);
     }
 
@@ -94,6 +100,16 @@ final class RolloutEvaluator implements IntentOutbox.ResponseHandler {
         }
     }
 
+    /** Learns from another rollout of the job. One that was staged later and has begun anywhere supersedes this one. */
+    void learnFrom(RolloutEvaluator other) {
+        boolean isSuperseded = other.own.id() > own.id() && other.memory.hasBegun();
+        if (isSuperseded && (!memory.isSuperseded() || other.isDone)) {
+            memory.setSuperseded();
+            passListener.accept(this);
+            nextPassMs = 0;
+        }
+    }
+
     /** Something may have changed: starts a pass, or another one after the current pass. */
     void wake(long nowMs) {
         immediatePassCount = 0;
@@ -118,6 +134,7 @@ final class RolloutEvaluator implements IntentOutbox.ResponseHandler {
         passListener.accept(this);
         unansweredCount--;
         RolloutStatus status = RolloutStatus.of(own, rollout, looked);
+        version = Math.min(version, status.version());
         memory.observe(status);
         seen.add(job, looked, nowMs);
         stall.observe(status, nowMs);
@@ -137,6 +154,10 @@ final class RolloutEvaluator implements IntentOutbox.ResponseHandler {
             isDone = true;
         } else if (step instanceof RolloutStep.Cancel cancel) {
             move(rollout.region(), RolloutVerb.CANCEL, cancel.reason());
+        } else if (step instanceof RolloutStep.Keep) {
+            abandonMs = nowMs;
+        } else if (step instanceof RolloutStep.Abandon) {
+            abandon(nowMs);
         } else if (step instanceof RolloutStep.FailSelf) {
             move(rollout.region(), RolloutVerb.FAIL, StatusReason.PEER);
         } else if (step instanceof RolloutStep.FailOthers failure) {
@@ -195,6 +216,19 @@ final class RolloutEvaluator implements IntentOutbox.ResponseHandler {
         }
     }
 
+    /**
+     * Fails the own region, at once if the newer version was staged here. Otherwise it may still arrive: regions are
+     * not read at the same instant, and a region that was cut off gets it after its return.
+     */
+    private void abandon(long nowMs) {
+        abandonMs = Math.min(abandonMs, nowMs + SUCCESSOR_TICKS * settings.tickMs());
+        if (nowMs >= abandonMs) {
+            move(rollout.region(), RolloutVerb.FAIL, StatusReason.SUPERSEDED);
+        } else {
+            nextPassMs = Math.min(nextPassMs, abandonMs);
+        }
+    }
+
     private void startNext() {
         String region = toStart.poll();
         if (region != null) {
@@ -204,7 +238,6 @@ final class RolloutEvaluator implements IntentOutbox.ResponseHandler {
 
     private void move(String region, RolloutVerb verb, StatusReason reason) {
         unansweredCount++;
-        long version = own.version().jobVersion();
         intentOutbox.request(
                 this, id -> new RolloutIntent.Move(id, region, verb, rollout.rolloutId(), job, version, reason));
     }

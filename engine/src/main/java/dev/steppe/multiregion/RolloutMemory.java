@@ -10,6 +10,8 @@ final class RolloutMemory {
     private final List<String> started = new ArrayList<>();
     private final TreeSet<String> dropped = new TreeSet<>();
     private boolean hasFailedOthers;
+    private boolean hasBegun;
+    private boolean isSuperseded;
 
     /**
      * @param inheritsSubmission whether an earlier leader of this region coordinated the submission, so that nobody
@@ -31,10 +33,25 @@ final class RolloutMemory {
     /** Adds what a look shows. */
     void observe(RolloutStatus status) {
         for (RegionStatus regionStatus : status.regions()) {
+            hasBegun |= regionStatus.hasRun();
             if (regionStatus.isPastPending() && !started.contains(regionStatus.region())) {
                 started.add(regionStatus.region());
             }
         }
+    }
+
+    /** Whether some region was seen to have run the version. */
+    boolean hasBegun() {
+        return hasBegun;
+    }
+
+    /** Whether a newer rollout of this region has begun anywhere, even if that has cancelled no part of this one. */
+    boolean isSuperseded() {
+        return isSuperseded;
+    }
+
+    void setSuperseded() {
+        isSuperseded = true;
     }
 
     /** Whether this region has failed those that its failure reaches. */

@@ -44,7 +44,11 @@ final class RolloutRules {
     }
 
     private static RolloutStep whileOpen(RolloutStatus status, RolloutMemory memory) {
-        StatusReason ending = status.ending();
+        // A rollout that is complete everywhere only has to be committed.
+        StatusReason ending = memory.isSuperseded() && !status.isComplete() ? StatusReason.SUPERSEDED : status.ending();
+        if (ending == StatusReason.SUPERSEDED && !status.self().is(DeploymentStatus.PENDING)) {
+            return whileSuperseded(status);
+        }
         if (ending != StatusReason.NONE) {
             return new RolloutStep.Cancel(ending);
         }
@@ -62,6 +66,22 @@ final class RolloutRules {
             return memory.inheritsSubmission() ? completeStart(status, memory) : AWAIT;
         }
         return status.isComplete() ? new RolloutStep.Prepare() : handOff(status, memory);
+    }
+
+    /**
+     * The version has started here, and a newer one elsewhere. This region starts and releases no other. Its deployment
+     * stays, with its repairs, its deadline and its rollback, until the start of the newer version cancels it.
+     */
+    private static RolloutStep whileSuperseded(RolloutStatus status) {
+        if (status.isStrict()
+                && status.self().is(DeploymentStatus.UNBLOCKING)
+                && status.any(DeploymentStatus.SUCCESSFUL)) {
+            return new RolloutStep.Finish();
+        }
+        if (status.isReachedByFailure(status.rollout().position())) {
+            return new RolloutStep.FailSelf();
+        }
+        return status.hasStagedVersion() ? new RolloutStep.Keep() : new RolloutStep.Abandon();
     }
 
     /**

@@ -10,14 +10,21 @@ import dev.steppe.region.spi.RegionView;
 import dev.steppe.region.spi.RolloutEvent.Looked;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** The status of every region in a rollout, in list order, as of one look. Immutable. */
 final class RolloutStatus {
     private final RolloutMembership rollout;
     private final List<RegionStatus> regions;
+    private final @Nullable RegionView ownView;
 
     RolloutStatus(RolloutMembership rollout, List<RegionStatus> statuses) {
+        this(rollout, statuses, null);
+    }
+
+    private RolloutStatus(RolloutMembership rollout, List<RegionStatus> statuses, @Nullable RegionView ownView) {
         if (statuses.size() != rollout.regions().size()) {
             throw Invariant.broken(
                     "a status has every region: found, listed",
@@ -26,6 +33,7 @@ final class RolloutStatus {
         }
         this.rollout = rollout;
         this.regions = List.copyOf(statuses);
+        this.ownView = ownView;
     }
 
     /** Builds the status of the rollout of {@code own} from {@code looked}; a missing region counts as unread. */
@@ -41,7 +49,7 @@ final class RolloutStatus {
             statuses.add(
                     RegionStatus.of(region, views.get(region), own.version().jobVersion()));
         }
-        return new RolloutStatus(rollout, statuses);
+        return new RolloutStatus(rollout, statuses, views.get(rollout.region()));
     }
 
     RolloutMembership rollout() {
@@ -56,6 +64,24 @@ final class RolloutStatus {
     /** The region that read the status. */
     RegionStatus self() {
         return regions.get(rollout.position());
+    }
+
+    /** Whether a version awaits its turn in the region that read the status. */
+    boolean hasStagedVersion() {
+        return ownView != null && ownView.stagedVersion() >= 0;
+    }
+
+    /**
+     * The number with which the version was submitted, as far as it is known; {@code Long.MAX_VALUE} if it is not. A
+     * region that rolled back while the version was staged has a higher number.
+     */
+    long version() {
+        return regions.stream()
+                .map(RegionStatus::deployment)
+                .filter(Objects::nonNull)
+                .mapToLong(deployment -> deployment.version().jobVersion())
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 
     boolean allRead() {
@@ -118,8 +144,7 @@ final class RolloutStatus {
     /** Whether the failure policy fails the region at {@code position} with a failed one. */
     boolean isReachedByFailure(int position) {
         for (int failed = 0; failed < regions.size(); failed++) {
-            if (regions.get(failed).is(DeploymentStatus.FAILED)
-                    && FailurePolicy.reaches(rollout.onFailure(), failed, position)) {
+            if (regions.get(failed).hasFailed() && FailurePolicy.reaches(rollout.onFailure(), failed, position)) {
                 return true;
             }
         }

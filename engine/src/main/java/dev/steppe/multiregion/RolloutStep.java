@@ -14,6 +14,12 @@ sealed interface RolloutStep {
     /** The rollout has ended elsewhere: cancel here. */
     record Cancel(StatusReason reason) implements RolloutStep {}
 
+    /** A newer version has superseded the rollout, and awaits its turn here: keep the deployment until then. */
+    record Keep() implements RolloutStep {}
+
+    /** The rollout is superseded, and no newer version will start here: fail, and so return to the stable version. */
+    record Abandon() implements RolloutStep {}
+
     /** The policy fails this region with a failed one. */
     record FailSelf() implements RolloutStep {}
 

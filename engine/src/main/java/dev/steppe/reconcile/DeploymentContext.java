@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param current latest deployment of the current version unless it succeeded; null if there is none
  * @param others the other deployments of the job, without those of staged versions
  * @param cancelId id of an active deployment that is no longer wanted; 0 if there is none
- * @param isHalted whether the version was given up in a multiregion rollout: it gets no new allocations, and lost ones
- *     are replaced with the newest stable version
+ * @param isHalted whether the version was given up in a multiregion rollout: it gets no new allocations, and lost or
+ *     failed ones are replaced with the newest stable version
  * @param isDeployed whether the version has, or had, a deployment
  * @param isStable whether the version has proven itself, so that a further deployment only catches up with it
  */

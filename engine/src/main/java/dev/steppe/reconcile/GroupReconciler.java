@@ -406,9 +406,13 @@ final class GroupReconciler extends GroupStep {
                 && (allocation.status().cause() == StopCause.RESCHEDULED || draft.isStopped(allocation.id()));
     }
 
+    /** Not in a halted version, whose allocations are replaced in the stable version. */
     private boolean isOfFailedDeployment(Allocation allocation) {
         Deployment current = context.current();
-        return context.isFailed() && current != null && allocation.origin().deploymentId() == current.id();
+        return context.isFailed()
+                && !context.isHalted()
+                && current != null
+                && allocation.origin().deploymentId() == current.id();
     }
 
     /**

@@ -189,13 +189,19 @@ final class GlobalStops {
 
     /**
      * A later version that lists this region is staged here before it runs anywhere. So a number that this region has
-     * not reached was lost here, as in a restore, and must not spare its version.
+     * not reached was lost here, as in a restore, and must not spare its version. Nor must the higher number that the
+     * other region has given to a rollout which the stop covers.
      */
     private static StopGlobally covering(StopGlobally command, RegionView other, StateView own) {
         long knownVersion = Math.max(command.version(), GlobalStopCommands.highestVersion(own, other.job()));
-        return other.version() > knownVersion
-                ? new StopGlobally(command.stop(), other.version(), command.timeMs(), command.fromRegion())
-                : command;
+        long version = other.version() > knownVersion ? other.version() : command.version();
+        Deployment theirs = other.deployment();
+        RolloutMembership rollout = theirs == null ? null : theirs.membership();
+        Deployment ours = rollout == null ? null : RegionViews.rolloutDeployment(own, other.job(), rollout.rolloutId());
+        if (theirs != null && ours != null && ours.version().jobVersion() <= command.version()) {
+            version = Math.max(version, theirs.version().jobVersion());
+        }
+        return new StopGlobally(command.stop(), version, command.timeMs(), command.fromRegion());
     }
 
     private void onView(Attempt attempt, RegionView view, StateView own, long nowMs, FederationOutput output) {

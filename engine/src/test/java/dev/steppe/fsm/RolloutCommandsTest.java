@@ -300,9 +300,6 @@ final class RolloutCommandsTest {
         assertEquals(VerbOutcome.SUPERSEDED, other.outcome());
         assertNull(other.deployment());
         assertEquals(
-                VerbOutcome.SUPERSEDED,
-                world.move(RolloutVerb.RUN, "r1", KEY, 2).outcome());
-        assertEquals(
                 VerbOutcome.REFUSED, world.move(RolloutVerb.RUN, "r1", KEY, 4).outcome());
         assertEquals(
                 VerbOutcome.REFUSED,
@@ -460,39 +457,24 @@ final class RolloutCommandsTest {
     }
 
     @Test
-    void leavesANewerStagedVersionAloneAndRevertsOnceThatIsGone() {
-        blocked("r1", 0);
-        world.move(RolloutVerb.UNBLOCK, "r1", KEY, 0);
-        world.stage(withEnv(WEB, "2"), 1, "r2");
-        world.move(RolloutVerb.RUN, "r2", KEY, 1);
-        long newer = assertInstanceOf(JobStaged.class, world.stage(withEnv(WEB, "3"), 2, "r3"))
-                .deploymentId();
-        Deployment failed = world.move(RolloutVerb.FAIL, "r2", KEY, 1).deployment();
-        assertEquals(
-                "an operator said so: said by west; not rolling back: version 2 waits to be run", failed.description());
-        assertEquals(DeploymentStatus.PENDING, world.state().deployment(newer).status());
-        assertEquals(1, world.state().job(KEY).version());
-        world.move(RolloutVerb.UNSTAGE, "r3", KEY, 2);
-        assertEquals(3, world.state().job(KEY).version());
-        assertEquals(WEB, world.state().job(KEY).spec());
-        assertEquals(
-                failed.description() + "; rolling back to version 0",
-                world.state().deployment(failed.id()).description());
-        List<Evaluation> requested = world.state().evaluationsOfJob(KEY);
-        assertEquals(world.index(), requested.get(requested.size() - 1).createIndex());
-    }
-
-    @Test
-    void runsANewerStagedVersionAfterTheCurrentOneFailed() {
+    void rollsBackBelowTheStagedVersionsWhichStillRunUnderTheirOldNumbers() {
         blocked("r1", 0);
         world.move(RolloutVerb.UNBLOCK, "r1", KEY, 0);
         world.stage(withEnv(WEB, "2"), 1, "r2");
         world.move(RolloutVerb.RUN, "r2", KEY, 1);
         world.stage(withEnv(WEB, "3"), 2, "r3");
-        world.move(RolloutVerb.FAIL, "r2", KEY, 1);
-        assertEquals(
-                VerbOutcome.APPLIED, world.move(RolloutVerb.RUN, "r3", KEY, 2).outcome());
-        assertEquals(2, world.state().job(KEY).version());
+        world.stage(withEnv(WEB, "4"), 3, "r4");
+        Deployment failed = world.move(RolloutVerb.FAIL, "r2", KEY, 1).deployment();
+        assertEquals("an operator said so: said by west; rolling back to version 0", failed.description());
+        assertEquals(4, world.state().job(KEY).version());
+        assertEquals(WEB, world.state().job(KEY).spec());
+
+        Deployment covered = world.move(RolloutVerb.RUN, "r3", KEY, 2).deployment();
+        assertEquals(5, world.state().job(KEY).version());
+        assertEquals(covered, world.state().activeDeployment(world.state().job(KEY)));
+        world.move(RolloutVerb.RUN, "r4", KEY, 3);
+        assertEquals(6, world.state().job(KEY).version());
+        assertEquals(withEnv(WEB, "4"), world.state().job(KEY).spec());
     }
 
     @Test

@@ -148,8 +148,9 @@ final class RolloutRulesTest {
 
     @Test
     void endsWhereTheRolloutIsOverElsewhere() {
-        assertEquals(new RolloutStep.Cancel(StatusReason.SUPERSEDED), step("C [R] P", 1, OnFailure.DEFAULT));
-        assertEquals(new RolloutStep.Cancel(StatusReason.SUPERSEDED), step("B [B] C", 1, OnFailure.FAIL_LOCAL));
+        assertEquals(new RolloutStep.Cancel(StatusReason.SUPERSEDED), step("C R [P]", 1, OnFailure.DEFAULT));
+        assertEquals(new RolloutStep.Abandon(), step("C [R] P", 1, OnFailure.DEFAULT));
+        assertEquals(new RolloutStep.Abandon(), step("B [B] C", 1, OnFailure.FAIL_LOCAL));
         assertEquals(new RolloutStep.Cancel(StatusReason.ABORTED), step("[P] A -", 1, OnFailure.DEFAULT));
         assertInstanceOf(RolloutStep.Done.class, step("[C] R P", 1, OnFailure.DEFAULT));
     }

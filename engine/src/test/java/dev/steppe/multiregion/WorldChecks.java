@@ -81,7 +81,7 @@ final class WorldChecks {
         History history = rollouts.computeIfAbsent(
                 membership.rolloutId(),
                 id -> new History(membership, now.version().jobVersion()));
-        boolean isSame = history.version == now.version().jobVersion()
+        boolean isSame = (then != null || history.version == now.version().jobVersion())
                 && history.any.sourceHash() == membership.sourceHash()
                 && history.any.regions().equals(membership.regions())
                 && history.any.maxParallel() == membership.maxParallel()
@@ -209,7 +209,7 @@ final class WorldChecks {
             }
         }
         boolean isStale = part == null
-                || part.version().jobVersion() != move.version()
+                || part.version().jobVersion() < move.version()
                 || part.status().isTerminal();
         if (isStale && before.stateHash() != after.stateHash()) {
             throw new AssertionError("S12 a stale " + move.verb() + " changed " + region.name);

@@ -450,6 +450,11 @@ public enum ApplyRule {
      * or a resumption. Before, one entry does all of it.
      */
     ENTRIES_ARE_BOUNDED(5),
+    /**
+     * A region rolls a failed version back although a later one is staged, which then gets a higher number there, and
+     * also if only allocations of an earlier version differ from the stable one. Before, it stays on them.
+     */
+    WAITING_REGIONS_ROLL_BACK(5),
     /** Moves and outcomes store their reasons as codes with arguments. Before, they stored English sentences. */
     REASONS_ARE_CODES(5),
     /**

@@ -47,6 +47,11 @@ final class EntryChecker {
         for (long id : after.journal().deployments()) {
             Deployment then = before.deployment(id);
             Deployment now = after.deployment(id);
+            if (now != null
+                    && then != null
+                    && then.version().jobVersion() != now.version().jobVersion()) {
+                renumbered(region, now, before, after);
+            }
             if (now != null && then != null && now.status() != then.status()) {
                 ended(region, then, now, before, after);
             }
@@ -93,14 +98,6 @@ final class EntryChecker {
         StagedSpec stagedThen = before.staged(SimJobs.APP);
         StagedSpec stagedNow = after.staged(SimJobs.APP);
         long highest = highestVersions.getOrDefault(region.name(), -1L);
-        if (stagedNow != null && (stagedThen == null || stagedThen.version() < stagedNow.version())) {
-            require(
-                    stagedNow.version() > highest,
-                    "S5",
-                    region,
-                    "stages version " + stagedNow.version() + ", and had version " + highest + " before");
-            highest = stagedNow.version();
-        }
         if (now != null && (then == null || then.version() != now.version())) {
             require(
                     then == null || now.version() > then.version(),
@@ -117,14 +114,33 @@ final class EntryChecker {
             highest = Math.max(highest, now.version());
             if (now.specVersion() != now.version()) {
                 require(
-                        then == null || then.specHash() != now.specHash(),
+                        then == null || then.specHash() != now.specHash() || hasOtherVersion(then, before),
                         "S9",
                         region,
                         "rolls back to version " + now.specVersion() + ", though it runs the same");
                 region.world().met(RegionMark.REGION_REVERTED);
             }
         }
+        if (stagedNow != null && (stagedThen == null || stagedThen.version() < stagedNow.version())) {
+            require(
+                    stagedNow.version() > highest,
+                    "S5",
+                    region,
+                    "stages version " + stagedNow.version() + ", and had version " + highest + " before");
+            highest = stagedNow.version();
+        }
         highestVersions.put(region.name(), highest);
+    }
+
+    private static void renumbered(SimRegion region, Deployment now, StateView before, StateView after) {
+        region.world().met(RegionMark.ROLLED_BACK_WHILE_WAITING);
+        boolean isRolledBack = !isSameVersion(before.job(SimJobs.APP), after.job(SimJobs.APP));
+        require(isRolledBack && now.status() == DeploymentStatus.PENDING, "S4", region, "numbers a version anew");
+    }
+
+    private static boolean hasOtherVersion(JobVersion current, StateView view) {
+        return view.allocationsOfJob(SimJobs.APP).stream()
+                .anyMatch(row -> !row.isServerTerminal() && row.origin().jobVersion() != current.version());
     }
 
     /**
@@ -141,8 +157,7 @@ final class EntryChecker {
         JobVersion stable = before.stableVersion(SimJobs.APP);
         boolean canRevert = now.status() == DeploymentStatus.FAILED
                 && then.status().isActive()
-                && then.groups().stream().anyMatch(Deployment.GroupState::autoRevert)
-                && before.staged(SimJobs.APP) == null;
+                && then.groups().stream().anyMatch(Deployment.GroupState::autoRevert);
         if (canRevert
                 && current != null
                 && current.version() == version
@@ -182,7 +197,7 @@ final class EntryChecker {
         boolean hasOther = stable != null && stable.version() != version;
         boolean isCurrent = current != null && version == current.version();
         require(
-                rollout == null || !hasOther || !isGivenUp(region, rollout, isCurrent, before),
+                rollout == null || !hasOther || !isGivenUp(region, rollout, version, isCurrent, before),
                 "S7",
                 region,
                 "places " + now.slot().name() + " of version " + version + ", which it has given up");
@@ -193,17 +208,18 @@ final class EntryChecker {
      * one has replaced goes on serving while canaries of the newer one are tried; but not if it had only canaries
      * itself, nor after a newer one failed, which leads back to the stable version.
      */
-    private boolean isGivenUp(SimRegion region, RolloutHistory rollout, boolean isCurrent, StateView before) {
-        if (isCurrent || rollout.failed.contains(region.name())) {
+    private boolean isGivenUp(
+            SimRegion region, RolloutHistory rollout, long version, boolean isCurrent, StateView before) {
+        if (isCurrent || rollout.isGivenUpIn(region.name())) {
             return rollout.over.contains(region.name());
         }
         boolean hasServed = before.allocationsOfJob(SimJobs.APP).stream()
-                .anyMatch(allocation -> allocation.origin().jobVersion() == rollout.version
+                .anyMatch(allocation -> allocation.origin().jobVersion() == version
                         && !allocation.origin().canary());
         boolean isLeftBehind = rollouts.rollouts().stream()
                 .anyMatch(newer -> newer.version > rollout.version
                         && newer.started.contains(region.name())
-                        && newer.failed.contains(region.name()));
+                        && newer.isGivenUpIn(region.name()));
         return !hasServed || isLeftBehind;
     }
 
@@ -274,7 +290,7 @@ final class EntryChecker {
         // A region that is told to drop the job is no part of the rollout.
         boolean isStale = move.verb() != RolloutVerb.DROP
                 && (part == null
-                        || part.version().jobVersion() != move.version()
+                        || part.version().jobVersion() < move.version()
                         || part.status().isTerminal());
         require(
                 !isStale || before.stateHash() == after.stateHash(),

@@ -39,6 +39,10 @@ enum RegionMark {
     REGION_STALLED,
     /** A rollout was cancelled by a newer one. */
     ROLLOUT_SUPERSEDED,
+    /** A region gave a superseded version up, since the newer one did not start there. */
+    VERSION_ABANDONED,
+    /** A region rolled back while a newer version awaited its turn. */
+    ROLLED_BACK_WHILE_WAITING,
     /** A version was withdrawn before it started. */
     VERSION_WITHDRAWN,
     /** A region left a rollout because the job was stopped there. */

@@ -25,10 +25,10 @@ import org.jspecify.annotations.Nullable;
  *   <li>S2: No region starts before those ahead of it, apart from the first {@code max_parallel}.
  *   <li>S3: No region succeeds before every region was complete, unless an operator unblocked it. In a strict rollout
  *       none succeeds before all are unblocking, or if another has failed.
- *   <li>S4: All regions of a rollout have the same version, job file, region list and strategy.
+ *   <li>S4: All regions of a rollout stage the same version, job file, region list and strategy. Only a rollback gives
+ *       a staged version a higher number.
  *   <li>S5: The versions of a job only ascend, and a staged version is above the current version.
- *   <li>S6: A version that is withdrawn before its start has changed no allocation and no other rollout, and a rollback
- *       that it delayed is made up.
+ *   <li>S6: A version that is withdrawn before its start has changed no allocation and no other rollout.
  *   <li>S7: A region places nothing of a version before its turn, or after giving the version up.
  *   <li>S8: A status never goes back, and a final status never changes.
  *   <li>S9: A rollback concerns one region and belongs to no rollout. It is in the same entry as the failure, and
@@ -86,7 +86,8 @@ final class RolloutChecker {
     @Nullable
     RolloutHistory rolloutOf(SimRegion region, long version) {
         for (RolloutHistory history : rollouts.values()) {
-            if (history.version == version && region.part(history.first.rolloutId()) != null) {
+            Deployment part = region.part(history.first.rolloutId());
+            if (part != null && part.version().jobVersion() == version) {
                 return history;
             }
         }
@@ -142,7 +143,13 @@ final class RolloutChecker {
         long version = now.version().jobVersion();
         RolloutHistory history =
                 rollouts.computeIfAbsent(membership.rolloutId(), id -> new RolloutHistory(membership, version));
-        require(history.agrees(membership, version), "S4", region, now, "other regions have another submission");
+        boolean isSameVersion = then != null || version == history.version;
+        require(
+                isSameVersion && history.agrees(membership),
+                "S4",
+                region,
+                now,
+                "other regions have another submission");
         switch (now.status()) {
             case PENDING, PAUSED -> {}
             case UNBLOCKING -> history.promised.add(region.name());
@@ -201,6 +208,12 @@ final class RolloutChecker {
     }
 
     private void failed(SimRegion region, RolloutHistory history, Deployment now) {
+        if (now.reason() == StatusReason.SUPERSEDED) {
+            world.met(RegionMark.VERSION_ABANDONED);
+            history.abandoned.add(region.name());
+            cancelled(region, history, now);
+            return;
+        }
         switch (now.reason()) {
             case PEER -> {
                 world.met(RegionMark.REGION_FAILED_WITH_PEER);
@@ -250,7 +263,10 @@ final class RolloutChecker {
         }
     }
 
-    /** Whether a newer version became current in any region of the rollout, whatever became of it there. */
+    /**
+     * Whether a newer version became current in a region of the rollout, or in another one of a rollout that shares
+     * one.
+     */
     private boolean isOvertaken(RolloutHistory history) {
         List<String> regions = history.first.regions();
         boolean isCurrent = world.regions().stream().anyMatch(region -> {
@@ -263,7 +279,8 @@ final class RolloutChecker {
         return isCurrent
                 || rollouts.values().stream()
                         .anyMatch(newer -> newer.version > history.version
-                                && newer.started.stream().anyMatch(regions::contains));
+                                && !newer.started.isEmpty()
+                                && newer.first.regions().stream().anyMatch(regions::contains));
     }
 
     private void parallel(SimRegion changed, RolloutHistory history, Deployment now) {

@@ -10,6 +10,7 @@ final class RolloutHistory {
     /** Its membership in the region that registered it first. */
     final RolloutMembership first;
 
+    /** The number with which it was submitted. */
     final long version;
     /** Regions that have ever run it. */
     final TreeSet<String> started = new TreeSet<>();
@@ -21,6 +22,9 @@ final class RolloutHistory {
     final TreeSet<String> detached = new TreeSet<>();
 
     final TreeSet<String> failed = new TreeSet<>();
+    /** Regions that gave it up because it was superseded, and the newer version did not start there. */
+    final TreeSet<String> abandoned = new TreeSet<>();
+
     final TreeSet<String> successful = new TreeSet<>();
     /** Whether an operator unblocked or failed a region, or stopped the job there. */
     boolean isForced;
@@ -37,11 +41,15 @@ final class RolloutHistory {
     }
 
     /** Whether {@code membership} is of the same submission. */
-    boolean agrees(RolloutMembership membership, long otherVersion) {
-        return version == otherVersion
-                && first.sourceHash() == membership.sourceHash()
+    boolean agrees(RolloutMembership membership) {
+        return first.sourceHash() == membership.sourceHash()
                 && first.regions().equals(membership.regions())
                 && first.strategy().equals(membership.strategy());
+    }
+
+    /** Whether {@code region} has failed or abandoned it. */
+    boolean isGivenUpIn(String region) {
+        return failed.contains(region) || abandoned.contains(region);
     }
 
     /** Whether every region was complete, or has left the rollout. */
