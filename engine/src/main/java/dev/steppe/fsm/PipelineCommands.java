@@ -14,6 +14,7 @@ import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.pipeline.BatchRun;
 import dev.steppe.pipeline.Binding;
 import dev.steppe.pipeline.GateCommands;
+import dev.steppe.pipeline.JobGate;
 import dev.steppe.pipeline.OpenResumption;
 import dev.steppe.pipeline.Pipeline;
 import dev.steppe.pipeline.Release;
@@ -108,7 +109,7 @@ public final class PipelineCommands {
         int place = Math.max(0, open.place());
         for (boolean mayGoOn = true; mayGoOn && place < ids.size(); mayGoOn = entry.stepsLeft() > 0) {
             JobVersion job = state.job(new JobKey(part.namespace(), ids.get(place)));
-            if (job == null || hasChanged(job, open.seenIndex()) || admission(state, job.spec()) != null) {
+            if (job == null || hasChanged(state, job, open.seenIndex()) || admission(state, job.spec()) != null) {
                 ids.remove(place);
             } else {
                 resume(entry, job, open.submitTimeMs(), awaitedAgain(state, job, open.seenIndex()));
@@ -125,10 +126,20 @@ public final class PipelineCommands {
     }
 
     /** A submission or a stop that came during the resumption counts as the later action. */
-    private static boolean hasChanged(JobVersion job, long seenIndex) {
+    private static boolean hasChanged(StateReads state, JobVersion job, long seenIndex) {
         return !RunOutcomes.isFor(job)
                 || job.indexes().jobModifyIndex() > seenIndex
-                || (job.stopped() && job.indexes().modifyIndex() > seenIndex);
+                || (job.stopped()
+                        && job.indexes().modifyIndex() > seenIndex
+                        && isStoppedAfter(state, job.key(), seenIndex));
+    }
+
+    /** A tag also writes the row of a stopped job, but only a stop evaluates it. */
+    private static boolean isStoppedAfter(StateReads state, JobKey job, long seenIndex) {
+        return JobGate.of(state, job).isDue()
+                || state.evaluationsOfJob(job).stream()
+                        .anyMatch(evaluation ->
+                                evaluation.trigger() == Trigger.JOB_DEREGISTER && evaluation.createIndex() > seenIndex);
     }
 
     /** The jobs that {@code job} awaits, and that got a version during the resumption and have not ended since. */

@@ -49,6 +49,22 @@ final class ResumptionRacesTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"tag, true", "mark, true", "stop, false"})
+    void resumesAStoppedJobUnlessItWasStoppedAgain(String change, boolean isResumed) {
+        fail(FIRST);
+        world.apply(new Command.StopJob(FIRST.key()));
+        long seenIndex = world.index();
+        world.apply(
+                switch (change) {
+                    case "tag" -> new Command.TagVersion(FIRST.key(), 0, "golden");
+                    case "mark" -> new Command.MarkVersion(FIRST.key(), 0, true);
+                    default -> new Command.StopJob(FIRST.key());
+                });
+
+        assertEquals(isResumed, resume(FIRST, seenIndex));
+    }
+
+    @ParameterizedTest
     @CsvSource({"gpu, true", "other, false"})
     void resumesAStoppedJobOnlyIfItsPoolStillExists(String newPool, boolean isResumed) {
         world.apply(new Command.DeclareNamespaces());
