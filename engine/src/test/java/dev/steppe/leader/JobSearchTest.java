@@ -1,12 +1,15 @@
 package dev.steppe.leader;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.command.Submission;
+import dev.steppe.fsm.JobPolicy;
 import dev.steppe.fsm.Namespaces;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.keyvalue.Namespace;
@@ -241,5 +244,53 @@ final class JobSearchTest {
         reportAll(Allocation.ClientStatus.COMPLETE);
         post(DROP_NAMESPACE);
         assertEquals(List.of("Accepted"), responses());
+    }
+
+    @Test
+    void aServiceWithoutAllocationsKeepsItsNamespaceAndTheDefaultOneIsBuiltIn() {
+        open(5);
+        server = new ManualServer(log).lead();
+        Job idle = Job.of("idle", TaskGroup.of("g", 0, Task.of("run", "exec", 100, 64)));
+        post(submit(idle), submit(idle.withKey(WORK)));
+        responses();
+        post(DROP_NAMESPACE, new Command.WriteKeyValues(List.of(Namespace.TABLE.delete("default", ANY))));
+
+        assertEquals(List.of("NAMESPACE_IN_USE", "NAMESPACE_BUILT_IN"), responses());
+    }
+
+    @Test
+    void untilNamespacesAreDeclaredTheirRowsAreOnlyData() {
+        log = ManualLog.withNode(5);
+        log.write(PUT_NAMESPACE);
+        log.submit(batch(WORK));
+
+        assertNull(Decisions.refusal(DROP_NAMESPACE, log.view(), new JobPolicy()));
+    }
+
+    @Test
+    void aJobThatIsNoLongerAChildDoesNotOverlap() {
+        open(5);
+        log.submit(cron());
+        Command.LaunchPeriodic first = new Command.LaunchPeriodic(CRON, 1_000);
+        Command.LaunchPeriodic second = new Command.LaunchPeriodic(CRON, 2_000);
+        log.write(first);
+        server = new ManualServer(log).lead();
+        server.settle();
+        reportAll(Allocation.ClientStatus.COMPLETE);
+        log.write(second);
+        log.submit(batch(second.child()));
+        Command third = new Command.LaunchPeriodic(CRON, 3_000);
+
+        assertEquals(third, Decisions.of(third, log.view(), log.view().index(), 0));
+    }
+
+    @Test
+    void waitsForAPartOfAResumptionWhichMayReviveAJob() {
+        JobsInFlight inFlight = new JobsInFlight();
+        Proposals.OutcomeHandler part = inFlight.track(new Command.SettleDependencies(List.of()), Proposals.UNANSWERED);
+        assertTrue(inFlight.changesAnyJob());
+
+        part.applied(new CommandOutcome.Done(1));
+        assertFalse(inFlight.changesAnyJob());
     }
 }
