@@ -314,6 +314,14 @@ public final class LeaderAgent implements WakeableAgent {
         return hasLed;
     }
 
+    /**
+     * Whether this server leads and has proposed a level that no view shows yet. A read then waits for that entry, or
+     * the first request to a new region would be refused for a level that it is about to have. Any thread.
+     */
+    public boolean isRaisingLevel() {
+        return leading && published.get().level() < levelUpgrade.level();
+    }
+
     void follow(int newLeaderId) {
         leaderId = newLeaderId;
         if (leading) {
@@ -406,7 +414,9 @@ public final class LeaderAgent implements WakeableAgent {
     private void serveServer(GatewayMessage.OfServer message, LeaderMessage.Request request) {
         Consumer<Answer> onResponse = request.onResponse();
         long requestId = message.requestId();
-        if (message instanceof GatewayMessage.Read) {
+        if (message instanceof GatewayMessage.Read && isRaisingLevel() && stall.reason() == null) {
+            handler.awaitEarlierCommands(requestId, onResponse);
+        } else if (message instanceof GatewayMessage.Read) {
             group.readUnderLease(requestId, onResponse);
         } else if (message instanceof GatewayMessage.Relayed relayed) {
             onRequest(ClientRelay.unwrap(relayed, onResponse));

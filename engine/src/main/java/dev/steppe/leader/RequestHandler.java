@@ -202,6 +202,15 @@ final class RequestHandler {
         return taskStates.waitingCount() + reports.waitingCount();
     }
 
+    /** Accepts the request once all commands that were proposed before it are applied. */
+    void awaitEarlierCommands(long requestId, Consumer<Answer> onResponse) {
+        if (proposals.isFull()) {
+            onResponse.accept(new Busy(requestId));
+        } else {
+            propose(requestId, new Command.CreateEvaluations(List.of()), onResponse);
+        }
+    }
+
     /** Deletes evaluations; {@code term} is that of this leader, and {@code views} gives the newest view. */
     void delete(
             GatewayMessage.DeleteEvaluations delete,

@@ -127,7 +127,9 @@ final class LeaderClient {
      * just opened.
      */
     CompletableFuture<StateView> current() {
-        return isAlone && server.hasLed() ? completed(server.view()) : read(GatewayMessage.Read::new, this::viewAfter);
+        return isAlone && server.hasSettledLead()
+                ? completed(server.view())
+                : read(GatewayMessage.Read::new, this::viewAfter);
     }
 
     private Optional<StateView> viewAfter(Answer response) {

@@ -375,6 +375,11 @@ public final class RegionServer implements AutoCloseable {
         return parts.leader().hasLed();
     }
 
+    /** Whether it has led, and its view has the level that it has proposed. */
+    boolean hasSettledLead() {
+        return hasLed() && !parts.leader().isRaisingLevel();
+    }
+
     /** Whether it works only inside {@link #doWork}. */
     boolean isInvoked() {
         return work.layout() == ThreadLayout.INVOKED;

@@ -58,6 +58,21 @@ final class EngineQueueTest {
     }
 
     @Test
+    void takesASettingAsTheFirstRequestOfANewRegionWheneverItComes() throws OperatingFault {
+        for (int cycleCount = 0; cycleCount < 12; cycleCount++) {
+            engine.close();
+            engine = Engine.open(EngineConfig.builder()
+                    .directory(directory.resolve("new-" + cycleCount))
+                    .threads(EngineThreads.INVOKED)
+                    .build());
+            for (int i = 0; i < cycleCount; i++) {
+                engine.doWork();
+            }
+            accept(engine.setWeight("other", 2));
+        }
+    }
+
+    @Test
     void keepsANodeForAnImportantJobInANewRegion() {
         run(job("first", 1), job("large", 4).withPriority(90), job("small", 1));
         QueueStatus queue = engine.queue();
