@@ -113,12 +113,14 @@ public final class WorkerSession {
         }
     }
 
+    /** After a restore the engine may want the allocation again. The work is then lost, and no success. */
     private void stopOnOrder(AllocationId allocation) {
         Running task = running.get(allocation);
+        AllocationReport end = AllocationReport.ended(allocation, Outcome.LOST);
         if (task == null) {
-            ended.putIfAbsent(allocation, AllocationReport.complete(allocation));
+            ended.putIfAbsent(allocation, end);
         } else {
-            stop(task, AllocationReport.complete(allocation));
+            stop(task, end);
         }
     }
 

@@ -188,7 +188,7 @@ final class NodeWatches {
     /** Most changes are what the client itself has reported: that an allocation runs, or is healthy. */
     private static boolean isNewToClient(@Nullable AllocationCursor before, AllocationCursor row) {
         return (before == null || before.isTerminal())
-                ? !row.isTerminal() || (before == null && row.isShuttingDown())
+                ? !row.isTerminal() || (before == null && !row.status().client().isTerminal())
                 : row.isTerminal() || !before.origin().equals(row.origin());
     }
 

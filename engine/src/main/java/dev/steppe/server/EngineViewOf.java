@@ -24,6 +24,7 @@ import dev.steppe.pipeline.JobGate;
 import dev.steppe.pipeline.ProgressReader;
 import dev.steppe.pipeline.RunOutcomes;
 import dev.steppe.state.StateView;
+import dev.steppe.worker.NodeWork;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -125,8 +126,7 @@ record EngineViewOf(StateView state) implements EngineView {
 
     @Override
     public List<Allocation> stoppingOn(String nodeId) {
-        NodeRow row = state.node(Required.value("nodeId", nodeId));
-        return row == null ? List.of() : state.shuttingDownOn(row.ordinal());
+        return NodeWork.stoppingOn(state.node(Required.value("nodeId", nodeId)), state);
     }
 
     @Override

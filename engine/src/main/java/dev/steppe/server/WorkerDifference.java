@@ -57,7 +57,8 @@ final class WorkerDifference {
         boolean isOwn = row != null && row.nodeId().equals(request.nodeId());
         if (report.client().isTerminal()) {
             if (row != null && isOwn && !row.status().client().isTerminal()) {
-                news.add(report);
+                boolean hasObeyed = report.ending() == Allocation.Outcome.LOST && row.isServerTerminal();
+                news.add(hasObeyed ? AllocationReport.complete(row.id()).withMessage(report.message()) : report);
             }
         } else if (row == null || !isOwn || row.isTerminal()) {
             stops.add(report.id());

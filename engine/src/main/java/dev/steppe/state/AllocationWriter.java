@@ -77,6 +77,7 @@ final class AllocationWriter {
             reader.seek(table.rows(), ordinal);
             tx.quotas.onAllocation(false, reader);
             moveShutdown(ordinal, reader, false, reader.isShuttingDown(), node);
+            moveWithdrawal(ordinal, reader, false, isWithdrawn(reader));
         }
         return ordinal;
     }
@@ -87,6 +88,7 @@ final class AllocationWriter {
     void change(int ordinal, StoredCursor row, AllocationDraft changed) {
         boolean wasLive = !row.isTerminal();
         boolean wasShuttingDown = row.isShuttingDown();
+        boolean wasWithdrawn = !wasLive && isWithdrawn(row);
         if (!row.isPlacedLike(changed) || (!wasLive && !changed.isTerminal())) {
             throw Invariant.broken(
                     "an allocation moved, grew, or came back", row.id().toString());
@@ -98,6 +100,7 @@ final class AllocationWriter {
         row.seek(table.rows(), ordinal);
         if (row.isTerminal()) {
             tx.noteRun(row.job());
+            moveWithdrawal(ordinal, row, wasWithdrawn, isWithdrawn(row));
         }
         boolean hasEnded = wasLive && row.isTerminal();
         if (hasEnded || wasShuttingDown != row.isShuttingDown()) {
@@ -121,14 +124,14 @@ final class AllocationWriter {
         if (reader.isShuttingDown()) {
             moveShutdown(ordinal, reader, true, false, tx.node(reader.nodeId()));
         }
+        moveWithdrawal(ordinal, reader, isWithdrawn(reader), false);
         table.remove(ordinal);
     }
 
     /** Keeps the node's list of allocations that are shutting down. */
     private void moveShutdown(
             int ordinal, AllocationCursor row, boolean before, boolean after, @Nullable NodeRow node) {
-        // A node that was removed and registered again after the placement is another node.
-        if (before == after || node == null || node.createIndex() > row.createIndex()) {
+        if (before == after || node == null || !isPlacedOn(row, node)) {
             return;
         }
         if (after) {
@@ -136,5 +139,22 @@ final class AllocationWriter {
         } else {
             nodes.endShutdown(node.ordinal(), ordinal);
         }
+    }
+
+    /** Keeps the node's list for {@link StateReads#withdrawnOn}. */
+    private void moveWithdrawal(int ordinal, AllocationCursor row, boolean before, boolean after) {
+        NodeRow node = before == after ? null : tx.node(row.nodeId());
+        if (node != null && isPlacedOn(row, node)) {
+            nodes.noteWithdrawn(node.ordinal(), ordinal, after);
+        }
+    }
+
+    private static boolean isWithdrawn(AllocationCursor row) {
+        return row.isTerminal() && !row.status().client().isTerminal() && !row.isShuttingDown();
+    }
+
+    /** A node that was removed and registered again after the placement is another node. */
+    private static boolean isPlacedOn(AllocationCursor row, NodeRow node) {
+        return node.createIndex() <= row.createIndex();
     }
 }

@@ -335,6 +335,15 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
         return new StoredCursor(allocations(), holdersOn(nodeOrdinal));
     }
 
+    /**
+     * The allocations that were stopped before their client reported them, ordered by id. They hold nothing, but the
+     * client may have started them, and has yet to report their end.
+     */
+    public final List<Allocation> withdrawnOn(int nodeOrdinal) {
+        OrdinalRun run = nodeRows().pageOf(nodeOrdinal).withdrawn(Page.placeOf(nodeOrdinal));
+        return run.rowCount() == 0 ? List.of() : records(run);
+    }
+
     /** The number of allocations that are shutting down on all nodes. Reads one number for each page of nodes. */
     public final int shuttingDownCount() {
         int count = 0;

@@ -8,6 +8,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.state.StateReads;
 import dev.steppe.state.StateView;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -64,14 +65,24 @@ public final class NodeWork {
         return node == null ? List.of() : state.liveAllocationsOn(node.ordinal());
     }
 
-    /** The stopped allocations whose end the node has yet to report, even if it never started them. */
+    /** The stopped allocations whose end the node has yet to report, even if it never heard of them; ordered by id. */
     public static List<Allocation> stoppingOn(@Nullable NodeRow node, StateReads state) {
-        return node == null ? List.of() : state.shuttingDownOn(node.ordinal());
+        if (node == null) {
+            return List.of();
+        }
+        List<Allocation> shuttingDown = state.shuttingDownOn(node.ordinal());
+        List<Allocation> withdrawn = state.withdrawnOn(node.ordinal());
+        return withdrawn.isEmpty()
+                ? shuttingDown
+                : Stream.concat(shuttingDown.stream(), withdrawn.stream())
+                        .sorted(Comparator.comparing(Allocation::id))
+                        .toList();
     }
 
     /** The allocations that may have started on the node, and whose end it has not reported. */
     public static Stream<Allocation> startedOn(NodeRow node, StateReads state) {
         return Stream.concat(
-                wantedOn(node, state).stream().filter(Allocation::isReported), stoppingOn(node, state).stream());
+                wantedOn(node, state).stream().filter(Allocation::isReported),
+                state.shuttingDownOn(node.ordinal()).stream());
     }
 }

@@ -98,7 +98,17 @@ final class WorkerSessionTest implements WorkerSession.Tasks {
     @Test
     void reportsTheEndOfWhatItIsToStopAndNeverStarted() {
         accept(0, 0, List.of(), ID);
-        assertEquals(List.of(AllocationReport.complete(ID)), session.request(0).reports());
+        assertEquals(Outcome.LOST, reportedEnding());
+    }
+
+    /** After a restore the engine may want the allocation again, and would take "complete" for a success. */
+    @Test
+    void reportsATaskThatItWasToStopAsLost() {
+        accept(0, 0, work(Disconnect.DEFAULT));
+        accept(0, 0, List.of(), ID);
+        session.onEnd(ID, null);
+
+        assertEquals(Outcome.LOST, reportedEnding());
     }
 
     @Test

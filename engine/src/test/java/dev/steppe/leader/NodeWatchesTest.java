@@ -82,6 +82,18 @@ final class NodeWatchesTest {
         assertEquals(List.of(first.id()), lastChanges().endedIds());
     }
 
+    @Test
+    void namesAnAllocationThatWasPlacedAndStoppedBetweenTwoViews() {
+        add(watch(0).index());
+        Job web = StateSamples.job("web", 1, 10);
+        plan(region.submit(web));
+        Allocation row = region.live(web.key()).get(0);
+        plan(region.submit(StateSamples.job("web", 0, 10)));
+        work();
+
+        assertEquals(List.of(row.id()), lastChanges().endedIds());
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void namesAReplacementWhenItsPredecessorHasEndedOrIsDisconnected(boolean isDisconnected) {
@@ -241,12 +253,15 @@ final class NodeWatchesTest {
 
     private Job place(String name) {
         Job job = StateSamples.job(name, 1, 10);
-        Evaluation evaluation = region.submit(job);
+        plan(region.submit(job));
+        onView();
+        return job;
+    }
+
+    private void plan(Evaluation evaluation) {
         region.commit(new Planner(PlannerConfig.DEFAULT)
                 .attempt(evaluation, region.view())
                 .plan());
-        onView();
-        return job;
     }
 
     private Assigned watch(long sinceIndex) {

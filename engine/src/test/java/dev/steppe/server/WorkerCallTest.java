@@ -175,6 +175,27 @@ final class WorkerCallTest {
         assertEquals(NodeRow.Eligibility.INELIGIBLE, eligibilityOf("a"));
     }
 
+    @Test
+    void endsAnAllocationThatWasStoppedBeforeItsClaim() {
+        Session worker = new Session("a", "first");
+        region.submit(batch("unclaimed", 1, task()));
+        AllocationId id = region.live("unclaimed").get(0).id();
+        region.must(region.engine.stop(JobKey.of("unclaimed")));
+        assertEquals(
+                List.of(id),
+                region.engine.view().stoppingOn("a").stream()
+                        .map(Allocation::id)
+                        .toList());
+        assertEquals(List.of(id), worker.call().stop());
+
+        assertEquals(
+                List.of(),
+                worker.call(AllocationReport.ended(id, Allocation.Outcome.LOST)).stop());
+        Allocation ended = region.engine.view().allocation(id).orElseThrow();
+        assertEquals(ClientStatus.COMPLETE, ended.status().client());
+        assertEquals(List.of(), region.engine.view().stoppingOn("a"));
+    }
+
     private NodeRow.Eligibility eligibilityOf(String nodeId) {
         return region.engine.view().node(nodeId).orElseThrow().eligibility();
     }

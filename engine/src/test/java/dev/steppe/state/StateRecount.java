@@ -96,6 +96,7 @@ public final class StateRecount {
         Map<String, long[]> used = new HashMap<>();
         Map<JobKey, List<AllocationId>> byJob = new HashMap<>();
         Map<String, List<AllocationId>> shuttingDown = new HashMap<>();
+        Map<String, List<AllocationId>> withdrawn = new HashMap<>();
         for (int i = state.allocations().next(0);
                 i != Rows.ABSENT;
                 i = state.allocations().next(i + 1)) {
@@ -111,6 +112,8 @@ public final class StateRecount {
                 shuttingDown
                         .computeIfAbsent(row.nodeId(), id -> new ArrayList<>())
                         .add(row.id());
+            } else if (isWithdrawn(row, state)) {
+                withdrawn.computeIfAbsent(row.nodeId(), id -> new ArrayList<>()).add(row.id());
             }
         }
         byJob.forEach((key, ids) -> assertEquals(ids, ids(state.allocationsOfJob(key))));
@@ -122,7 +125,16 @@ public final class StateRecount {
                     shrunken);
             assertEquals(
                     shuttingDown.getOrDefault(state.nodeAt(i).node().id(), List.of()), ids(state.shuttingDownOn(i)));
+            assertEquals(withdrawn.getOrDefault(state.nodeAt(i).node().id(), List.of()), ids(state.withdrawnOn(i)));
         }
+    }
+
+    private static boolean isWithdrawn(Allocation stopped, StateReads state) {
+        NodeRow node = state.node(stopped.nodeId());
+        return !stopped.isReported()
+                && stopped.held().limits().isEmpty()
+                && node != null
+                && node.createIndex() <= stopped.createIndex();
     }
 
     /** Whether its client runs it on this incarnation of its node, though it should not. */

@@ -623,6 +623,11 @@ final class AllocationRunner {
                 ending());
     }
 
+    /** Whether it has ended before its work was done, because the servers no longer wanted it. */
+    boolean hasEndedOnRequest() {
+        return interruption == Interruption.REQUESTED && isDead();
+    }
+
     private @Nullable Outcome ending() {
         if (interruption == null || !isDead()) {
             return null;

@@ -61,7 +61,9 @@ final class AllocationTable {
     /** Those whose record lacks nothing but the first events. Most start a task, and are saved, before that is due. */
     private final Set<AllocationId> deferred = new TreeSet<>();
     /** Reported as lost because their record is damaged; they never run here again. */
-    private final Set<AllocationId> damaged = new HashSet<>();
+    private final Set<AllocationId> damaged = ConcurrentHashMap.newKeySet();
+    /** For other threads. */
+    private final Set<AllocationId> endedOnRequest = ConcurrentHashMap.newKeySet();
     /** Those with tasks to which a change of variables matters. */
     private final Set<AllocationId> watching = new TreeSet<>();
 
@@ -356,6 +358,9 @@ final class AllocationTable {
             saveOrDefer(allocation, now.progress);
         }
         reported.put(allocation.id(), now);
+        if (runner.hasEndedOnRequest()) {
+            endedOnRequest.add(allocation.id());
+        }
         boolean isWatching = runner.isWatchingVariables();
         if (isWatching ? watching.add(allocation.id()) : watching.remove(allocation.id())) {
             listener.watchVariables(Set.copyOf(watching));
@@ -421,6 +426,7 @@ final class AllocationTable {
         runners.remove(id);
         published.remove(id);
         reported.remove(id);
+        endedOnRequest.remove(id);
         damaged.remove(id);
         collector.remove(id);
         return directories.delete(directories.of(id).root()).thenRun(() -> {
@@ -555,6 +561,16 @@ final class AllocationTable {
     @Nullable
     AssignedAllocation findAssigned(AllocationId id) {
         return published.get(id);
+    }
+
+    /** Whether {@link #run} would take the allocation for one that it knows, and not start it anew. Any thread. */
+    boolean hasRecord(AllocationId id) {
+        return published.containsKey(id) || damaged.contains(id);
+    }
+
+    /** Any thread. */
+    boolean hasEndedOnRequest(AllocationId id) {
+        return endedOnRequest.contains(id);
     }
 
     List<CheckResult> checks(AllocationId id) throws OperatingFault {

@@ -376,6 +376,18 @@ public final class ClientRuntime implements AutoCloseable {
         return allocations.findAssigned(id);
     }
 
+    /** Whether this client has a record of the allocation, which may be damaged. Does not wait. */
+    @Internal
+    public boolean hasRecord(AllocationId id) {
+        return allocations.hasRecord(id);
+    }
+
+    /** Whether {@link #stop} has ended the allocation, also under an earlier client. Does not wait. */
+    @Internal
+    public boolean hasEndedOnRequest(AllocationId id) {
+        return allocations.hasEndedOnRequest(id);
+    }
+
     /** Runs a command beside a task; see {@link RunningTask#exec}. */
     public CompletionStage<ExecSession> exec(AllocationId id, String task, ExecCommand command, ExecOutput output) {
         return exec(id, task, command, output, true);

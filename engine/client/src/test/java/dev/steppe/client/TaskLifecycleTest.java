@@ -227,6 +227,7 @@ final class TaskLifecycleTest {
 
             fixture.restart(() -> {});
             assertEquals(ending, fixture.await(id, status).ending());
+            assertEquals(way.equals("request"), fixture.client().hasEndedOnRequest(id));
         }
     }
 

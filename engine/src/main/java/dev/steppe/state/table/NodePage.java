@@ -40,6 +40,10 @@ public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
     private OrdinalRun @Nullable [] shuttingDown;
 
     private int shuttingDownCount;
+    /** Null as long as no allocation of this page is withdrawn. */
+    private OrdinalRun @Nullable [] withdrawn;
+
+    private int withdrawnCount;
     /** For each node its named amounts, and what is free of them; null as long as no node of this page has any. */
     private NamedAmounts @Nullable [] named;
 
@@ -65,6 +69,8 @@ public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
         noteCopied(2 * USAGE_CHUNKS * Integer.BYTES);
         shuttingDownCount = from.shuttingDownCount;
         shuttingDown = from.shuttingDown == null || shuttingDownCount == 0 ? null : from.shuttingDown.clone();
+        withdrawnCount = from.withdrawnCount;
+        withdrawn = from.withdrawn == null || withdrawnCount == 0 ? null : from.withdrawn.clone();
         offers = from.offers;
         named = from.named;
         isNamedShared = true;
@@ -212,14 +218,31 @@ public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
     }
 
     private void setShuttingDown(int place, OrdinalRun run) {
-        OrdinalRun[] runs = shuttingDown;
-        if (runs == null) {
-            runs = new OrdinalRun[ROWS];
-            Arrays.fill(runs, OrdinalRun.EMPTY);
-            shuttingDown = runs;
-        }
+        OrdinalRun[] runs = shuttingDown == null ? emptyRuns() : shuttingDown;
         shuttingDownCount += run.rowCount() - runs[place].rowCount();
         runs[place] = run;
+        shuttingDown = runs;
+    }
+
+    /** Row numbers of the allocations that were stopped before their client reported them, ascending. */
+    public OrdinalRun withdrawn(int place) {
+        OrdinalRun[] runs = withdrawn;
+        return runs == null ? OrdinalRun.EMPTY : runs[place];
+    }
+
+    private void setWithdrawn(int place, OrdinalRun run) {
+        if (run.rowCount() > 0 || withdrawn(place).rowCount() > 0) {
+            OrdinalRun[] runs = withdrawn == null ? emptyRuns() : withdrawn;
+            withdrawnCount += run.rowCount() - runs[place].rowCount();
+            runs[place] = run;
+            withdrawn = runs;
+        }
+    }
+
+    private static OrdinalRun[] emptyRuns() {
+        OrdinalRun[] runs = new OrdinalRun[ROWS];
+        Arrays.fill(runs, OrdinalRun.EMPTY);
+        return runs;
     }
 
     void put(int place, NodeRow row, int newClass, long hash) {
@@ -247,6 +270,7 @@ public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
                 from.freeDiskMb(fromPlace),
                 from.live(fromPlace));
         moveShuttingDown(from.shuttingDown(fromPlace), place);
+        setWithdrawn(place, from.withdrawn(fromPlace));
         setAmounts(place, from.amounts(fromPlace), from.freeAmounts(fromPlace));
         ownOffers().put(place, row, from.offers.nodeClass[fromPlace], hash);
     }
@@ -255,6 +279,7 @@ public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
     void clear(int place) {
         setUsage(place, 0, 0, 0, OrdinalRun.EMPTY);
         moveShuttingDown(OrdinalRun.EMPTY, place);
+        setWithdrawn(place, OrdinalRun.EMPTY);
         setAmounts(place, NamedAmounts.NONE, NamedAmounts.NONE);
         ownOffers().clear(place);
     }
@@ -358,6 +383,17 @@ public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
         }
         setShuttingDown(place, after);
         renewLive(place);
+    }
+
+    /** Adds an allocation to the withdrawn ones, or removes it. */
+    void noteWithdrawn(int place, int allocation, boolean isWithdrawn) {
+        OrdinalRun after = isWithdrawn
+                ? withdrawn(place).including(allocation)
+                : withdrawn(place).without(allocation);
+        if (after == null) {
+            throw Invariant.broken("an allocation ended that was not withdrawn: row", allocation);
+        }
+        setWithdrawn(place, after);
     }
 
     private void renewLive(int place) {

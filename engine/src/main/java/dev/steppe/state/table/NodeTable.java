@@ -232,6 +232,11 @@ public final class NodeTable {
         page(ordinal).endShutdown(Page.placeOf(ordinal), allocation);
     }
 
+    /** Notes that an allocation was stopped before its client reported it, or that the client has reported it now. */
+    public void noteWithdrawn(int ordinal, int allocation, boolean isWithdrawn) {
+        page(ordinal).noteWithdrawn(Page.placeOf(ordinal), allocation, isWithdrawn);
+    }
+
     /** Ends the batch and returns the ordinals whose row or usage was written and that still have a node. */
     public int[] endBatch() {
         int[] written = pages.endBatch();

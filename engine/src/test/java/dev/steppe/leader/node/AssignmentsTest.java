@@ -74,6 +74,8 @@ final class AssignmentsTest {
         rows.put(1, job, "n1", NodeRows.running(ClientStatus.RUNNING, Health.HEALTHY));
         rows.put(2, StateSamples.job("purged", 1, 10), "n1", Allocation.Status.PENDING);
         rows.put(3, job, "n1", NodeRows.stopped(ClientStatus.RUNNING));
+        rows.put(4, job, "n1", NodeRows.stopped(ClientStatus.PENDING));
+        rows.put(5, job, "n1", NodeRows.stopped(ClientStatus.COMPLETE));
         Opaque taskStates = Opaque.of("{}");
         rows.store.tx().putKeyValue(TaskStateKeys.of(NodeRows.id(1)), taskStates, 1);
         StateView view = rows.commit();
@@ -84,7 +86,7 @@ final class AssignmentsTest {
                         NodeRows.id(1), ClientStatus.RUNNING, Health.HEALTHY, 0, specHash, taskStates.hashCode()),
                 new AllocationState(NodeRows.id(2), ClientStatus.PENDING, Health.UNKNOWN, 0, 0, 0));
         assertEquals(
-                new AllocationStates(7, states, List.of(NodeRows.id(3)), false),
+                new AllocationStates(7, states, List.of(NodeRows.id(3), NodeRows.id(4)), false),
                 Assignments.states(new ReadAllocationStates(7, "n1"), view));
     }
 

@@ -24,12 +24,13 @@ import dev.steppe.gateway.GatewayMessage.Watch;
 import dev.steppe.gateway.GatewayMessage.WatchWithSpecs;
 import dev.steppe.gateway.JobCache;
 import dev.steppe.model.placement.Allocation.Health;
+import dev.steppe.model.placement.Allocation.Outcome;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.refusal.RefusalCode;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -50,13 +51,14 @@ import org.jspecify.annotations.Nullable;
  * While no server answers, the tasks go on, and the newest report of each allocation is kept.
  *
  * <p>An allocation starts at most once. One that a full response names first, and of which the client has no record,
- * waits for a comparison: if it has begun under an earlier client, it is reported as lost.
+ * waits for a comparison: if it has begun under an earlier client, it is reported as lost. The last report of an
+ * allocation is kept as long as its record, since a restore may bring the allocation back as live.
  *
  * <p>Owned by the thread that also owns its {@link ServerRequests}; only {@link #changed} is called by another one.
  */
 public final class ClientSession implements Agent, ClientListener {
-    /** Ended allocations that are remembered, so that a late response does not start them again. */
-    private static final int ENDED_KEPT_MAX = 50;
+    /** The latest ends are remembered without a record, so that a late response does not start them again. */
+    private static final int LATEST_ENDS_KEPT = 50;
 
     private static final long RETRY_MS = 500;
     /** Between two reports: an allocation that starts changes several times, and others may start with it. */
@@ -78,7 +80,7 @@ public final class ClientSession implements Agent, ClientListener {
      */
     private final Set<AllocationId> orphans = new TreeSet<>();
 
-    private final Deque<AllocationId> ended = new ArrayDeque<>();
+    private final Set<AllocationId> ended = new LinkedHashSet<>();
     /** The newest unreported change of each allocation. */
     private final ConcurrentSkipListMap<AllocationId, AllocationUpdate> changes = new ConcurrentSkipListMap<>();
 
@@ -593,8 +595,10 @@ public final class ClientSession implements Agent, ClientListener {
             updates.add(next.getValue());
             messageChars += AllocationReports.messageOf(next.getValue()).length();
             isEverythingWanted |= !runs.containsKey(next.getKey()); // Found after a restart, and perhaps not wanted.
-            run(next.getKey()).reported = next.getValue();
-            taskStates.changed(next.getValue(), run(next.getKey()).isStopping, nowMs());
+            Run run = run(next.getKey());
+            run.reported = next.getValue();
+            run.isStopping |= client.hasEndedOnRequest(next.getKey());
+            taskStates.changed(next.getValue(), run.isStopping, nowMs());
         }
         send(client, updates, null);
         return 1;
@@ -683,7 +687,9 @@ public final class ClientSession implements Agent, ClientListener {
         Run run = run(update.id());
         boolean hasHealth = update.deploymentId() == run.deploymentId && !(run.withholdsHealth && canCompare);
         run.withholdsHealth |= hasHealth && update.health() != Health.UNKNOWN;
-        return AllocationReports.of(update, hasHealth);
+        ReportItem item = AllocationReports.of(update, hasHealth);
+        // Servers ignore the ending of what they have stopped. If a restore has undone the stop, they replace it.
+        return run.isStopping && item.ending() == Outcome.STOPPED ? item.withEnding(Outcome.LOST) : item;
     }
 
     private void onReported(ClientRuntime client, List<AllocationUpdate> updates, boolean isAccepted) {
@@ -697,6 +703,7 @@ public final class ClientSession implements Agent, ClientListener {
                 onEnded(client, update.id());
             }
         }
+        forgetOldEnds(client);
     }
 
     private Run run(AllocationId id) {
@@ -708,13 +715,20 @@ public final class ClientSession implements Agent, ClientListener {
         if (!run.hasEnded) {
             run.hasEnded = true;
             shutdownWatch.ended(id);
-            ended.addLast(id);
+            ended.add(id);
             client.disk().release(id);
         }
-        while (ended.size() > ENDED_KEPT_MAX) {
-            AllocationId oldest = ended.removeFirst();
-            runs.remove(oldest);
-            taskStates.forget(oldest);
+    }
+
+    private void forgetOldEnds(ClientRuntime client) {
+        Iterator<AllocationId> oldest = ended.iterator();
+        for (int count = ended.size() - LATEST_ENDS_KEPT; count > 0; count--) {
+            AllocationId id = oldest.next();
+            if (!client.hasRecord(id)) {
+                oldest.remove();
+                runs.remove(id);
+                taskStates.forget(id);
+            }
         }
     }
 }

@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.client.AllocationUpdate;
+import dev.steppe.client.AssignedAllocation;
 import dev.steppe.client.ClientConfig;
+import dev.steppe.client.ClientFixture;
 import dev.steppe.client.ClientRuntime;
 import dev.steppe.client.TaskEvent;
 import dev.steppe.client.TaskState;
@@ -29,6 +31,8 @@ import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.processes.StartsProcesses;
+import dev.steppe.waiting.Eventually;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +42,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -162,8 +167,95 @@ final class ClientSessionTest implements ServerRequests {
             var report = itemsOf(nextCommand(ACCEPTED)).get(0);
             assertEquals(WITHHELD, report.id());
             assertEquals(Allocation.ClientStatus.COMPLETE, report.client());
+            assertEquals(Allocation.Outcome.LOST, report.ending());
             assertFalse(report.tasks().hasSucceeded());
         }
+    }
+
+    /** A restore brings back an allocation whose record has outlasted the ends of many others. */
+    @ParameterizedTest
+    @CsvSource({"RUNNING, false", "PENDING, false", "RUNNING, true"})
+    void repeatsAnOldEndThatTheServersHaveLost(Allocation.ClientStatus restored, boolean isStopped) throws Exception {
+        try (ClientRuntime client = opened()) {
+            register(client);
+            Job job = Job.of("shop", TaskGroup.of("web", 1, Task.of("t", "absent", 1, 10)));
+            client.run(new AssignedAllocation(
+                    OTHER, new Allocation.Slot(job.key(), "web", 0), job, 0, 0, Held.NONE, List.of(), false));
+            acceptEndAndManyOthers();
+
+            respond(GatewayMessage.WatchWithSpecs.class, isStopped ? assigned(5) : assigned(5, OTHER));
+            respond(
+                    GatewayMessage.ReadAllocationStates.class,
+                    isStopped
+                            ? new GatewayMessage.AllocationStates(0, List.of(), List.of(OTHER), false)
+                            : state(restored, 0));
+
+            assertEquals(List.of(OTHER), acceptEnds());
+        }
+    }
+
+    @Nested
+    @StartsProcesses
+    final class WithProcesses {
+        /** If a restore has undone the stop, "stopped" would be a failed attempt, or the end of a system job's run. */
+        @ParameterizedTest
+        @CsvSource({"true, LOST", "false, STOPPED"})
+        void reportsWhatWasStoppedOnRequestBeforeThisSessionAsLost(boolean isRequested, Allocation.Outcome ending)
+                throws Exception {
+            Node node = Node.of("n1", "dc1", new Resources(0, 0, 0));
+            ClientConfig config = ClientConfig.in(directory).withDriver("raw_exec", Map.of("enabled", "true"));
+            try (ClientRuntime client = ClientRuntime.open(config, node, session)) {
+                register(client);
+                Job job = ClientFixture.job("service", ClientFixture.script("main", "exec sleep 600", ""));
+                client.run(new AssignedAllocation(OTHER, new Allocation.Slot(job.key(), "web", 0), job, Held.NONE));
+                if (isRequested) {
+                    client.stop(OTHER, "");
+                } else {
+                    client.stopUnasked(OTHER, "");
+                }
+
+                List<ReportItem> ends = new ArrayList<>();
+                Eventually.holds("its end is reported", () -> ends.addAll(acceptEndItems()));
+                assertEquals(ending, ends.get(0).ending());
+            }
+        }
+    }
+
+    @Test
+    void forgetsAnOldEndWithoutARecord() throws Exception {
+        try (ClientRuntime client = opened()) {
+            register(client);
+            session.changed(update(OTHER, Allocation.ClientStatus.FAILED, "died"));
+            acceptEndAndManyOthers();
+
+            respond(GatewayMessage.WatchWithSpecs.class, assigned(5, OTHER));
+            respond(GatewayMessage.ReadAllocationStates.class, state(Allocation.ClientStatus.RUNNING, 0));
+
+            assertEquals(
+                    Allocation.Outcome.LOST,
+                    itemsOf(nextCommand(ACCEPTED)).get(0).ending());
+        }
+    }
+
+    private void acceptEndAndManyOthers() {
+        Eventually.holds("its end is reported", () -> acceptEnds().contains(OTHER));
+        for (int number = 0; number < 60; number++) {
+            session.changed(update(new AllocationId(2, number), Allocation.ClientStatus.COMPLETE, ""));
+        }
+        assertEquals(60, acceptEnds().size());
+    }
+
+    /** Accepts the next report, if there is one, and returns the allocations that it calls ended. */
+    private List<AllocationId> acceptEnds() {
+        return acceptEndItems().stream().map(ReportItem::id).toList();
+    }
+
+    private List<ReportItem> acceptEndItems() {
+        return proposalCount() == 0
+                ? List.of()
+                : itemsOf(nextCommand(ACCEPTED)).stream()
+                        .filter(item -> item.hasStatus() && item.client().isTerminal())
+                        .toList();
     }
 
     @Test
