@@ -139,7 +139,7 @@ public interface WorkControl {
      * ({@code engine/docs/operate/rebalancing.md}). It allows the {@linkplain MovePlan#outages() outages} that the plan
      * names, and keeps the freed room for the job that the plan is {@linkplain MovePlan#roomFor() for}. The answer
      * comes when the moves are stored; {@link EngineView#moves()} shows how far they are. Refused while earlier moves
-     * wait.
+     * wait for their turn; earlier moves that have stalled are given up.
      */
     default CompletableFuture<EngineAnswer> rebalance(MovePlan plan) {
         throw notSupported();

@@ -26,6 +26,7 @@ import dev.steppe.keyvalue.TagDetails;
 import dev.steppe.keyvalue.VariableLock;
 import dev.steppe.keyvalue.VolumeDetails;
 import dev.steppe.model.keyvalue.KeyValue;
+import dev.steppe.move.FailedSuccessors;
 import dev.steppe.move.MovesUnderWay;
 import dev.steppe.move.StoredMove;
 import dev.steppe.pipeline.BatchRun;
@@ -74,6 +75,7 @@ import java.util.TreeMap;
  *   <li>{@code limit/NAME}: the amount of a limit of the region.
  *   <li>{@code move/ALLOCATION}: {@code StoredMove}. Owned by the allocation.
  *   <li>{@code moving/NAMESPACE/JOB/}: see {@code MovesUnderWay}. Deleted by apply.
+ *   <li>{@code failed-successors/NODE}: {@code FailedSuccessors}. Owned by the node.
  *   <li>{@code report-message/ALLOCATION}: the message of a report. Owned by the allocation. Written below level 5.
  *   <li>{@code worker-session/NODE}: the id of its worker's session. Owned by the node.
  *   <li>{@code worker-removed}: empty; has the index of the last removal of a node with a session.
@@ -122,6 +124,7 @@ public final class AllTables {
             SkippedLaunch.TABLE,
             StoredMove.TABLE,
             MovesUnderWay.TABLE,
+            FailedSuccessors.TABLE,
             KnownAmounts.TABLE,
             RegionLimits.TABLE,
             Tables.REPORT_MESSAGES,

@@ -17,6 +17,7 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.retention.Retention;
 import dev.steppe.rebalance.MoveRunner;
+import dev.steppe.rebalance.SuccessorWatcher;
 import dev.steppe.state.StateView;
 import java.util.List;
 import java.util.SortedMap;
@@ -37,6 +38,7 @@ final class LeaderTasks {
     private final PipelineRequests pipelines;
     private final TimeLimitWatcher timeLimits = new TimeLimitWatcher();
     private final MoveRunner moves;
+    private final SuccessorWatcher successors = new SuccessorWatcher();
     private final @Nullable HeartbeatMonitor heartbeats;
     private final PeriodicJobs periodic;
     private final GarbageCollector garbageCollector;
@@ -91,6 +93,7 @@ final class LeaderTasks {
         drainer.start(newView, nowMs, proposer);
         dependencies.start(newView);
         moves.start(newView);
+        successors.start(newView);
         timeLimits.start(newView);
         periodic.start(newView);
         garbageCollector.published(newView);
@@ -104,6 +107,7 @@ final class LeaderTasks {
         dependencies.stop();
         pipelines.follow();
         moves.stop();
+        successors.stop();
         timeLimits.stop();
         periodic.stop();
         garbageCollector.stop();
@@ -119,6 +123,7 @@ final class LeaderTasks {
         drainer.published(newView, nowMs, proposer);
         dependencies.published(newView);
         moves.published(newView);
+        successors.published(newView);
         timeLimits.published(newView);
         periodic.published(newView);
         garbageCollector.published(newView);
@@ -236,6 +241,7 @@ final class LeaderTasks {
         if (view != null) {
             dependencies.doWork(view, nowMs, proposer);
             timeLimits.doWork(view, nowMs, proposer);
+            successors.doWork(view, nowMs, proposer);
         }
         periodic.doWork(launcher);
         garbageCollector.onCycle(nowMs);

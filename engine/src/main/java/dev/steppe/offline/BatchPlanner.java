@@ -80,7 +80,7 @@ public record BatchPlanner(
         List<Wanted> wanted = Repacking.prepare(other, first, ordered, heap);
         Mode mode = goal == null ? Mode.PACKING : Mode.PLACEMENT;
         FleetSearch.Request request =
-                new FleetSearch.Request(other.view(), mode, terms, wanted, checks, List.of(), own, node -> false);
+                new FleetSearch.Request(other.view(), mode, terms, wanted, checks, List.of(), own, node -> false, null);
         // Only the search knows the embedder's rules, so with rules it runs even at effort 0.
         FleetSearch.Defaults atLeastOne = new FleetSearch.Defaults(defaults.seed(), Math.max(1, defaults.effort()));
         Repacking.store(other, new FleetSearch(request, Integer.MAX_VALUE, atLeastOne).placements());

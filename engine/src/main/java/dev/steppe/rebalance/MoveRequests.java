@@ -9,10 +9,12 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Move;
+import dev.steppe.model.placement.MoveStatus;
 import dev.steppe.model.reason.CodedReason;
 import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.refusal.RefusedArgument;
+import dev.steppe.move.MoveReport;
 import dev.steppe.move.MoveRules;
 import dev.steppe.move.StoredMove;
 import dev.steppe.planner.PlacementTrial;
@@ -20,7 +22,9 @@ import dev.steppe.rank.Scorer;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -96,6 +100,43 @@ public record MoveRequests(List<Scorer> scorers, PluginChecks checks) {
         return view.follows(ApplyRule.MOVES_SECURE_SUCCESSORS)
                 ? new Command.QueueMoves(changes, outageIds, roomFor)
                 : new ChangeMoves(ChangeMoves.Step.QUEUE, changes);
+    }
+
+    /**
+     * The command that must precede {@link #queue} if the moves that wait have stalled: it gives them up. Null if none
+     * waits, or if one of them will get its turn, so that the new request is refused.
+     *
+     * @param roomFor of the new request. A repeated request must not undo the room that the first one is collecting.
+     */
+    public static @Nullable Command skipStalled(StateView view, @Nullable JobKey roomFor) {
+        Map<AllocationId, MoveStatus> all = MoveReport.of(view);
+        Set<JobKey> activeJobs = new HashSet<>(); // look-up only
+        Set<String> activeNodeIds = new HashSet<>(); // look-up only
+        for (MoveStatus status : all.values()) {
+            if (status.state() == MoveStatus.State.MOVING) {
+                activeJobs.add(status.move().slot().job());
+                activeNodeIds.add(status.move().fromNodeId());
+                activeNodeIds.add(status.move().toNodeId());
+            }
+        }
+        List<ChangeMoves.Change> changes = new ArrayList<>();
+        for (Map.Entry<AllocationId, MoveStatus> entry : all.entrySet()) {
+            MoveStatus status = entry.getValue();
+            if (status.state() != MoveStatus.State.WAITING) {
+                continue;
+            }
+            StoredMove stored = Objects.requireNonNull(StoredMove.of(view, entry.getKey()));
+            if (activeJobs.contains(status.move().slot().job())
+                    || activeNodeIds.contains(status.move().toNodeId())
+                    || status.codedReason().code().equals(ReasonCode.EARLIER_MOVES_FIRST)
+                    || (roomFor != null
+                            && stored.holdsRoom()
+                            && roomFor.equals(stored.terms().roomFor()))) {
+                return null;
+            }
+            changes.add(new ChangeMoves.Change(entry.getKey(), ReasonCode.MOVE_STALLED.with(status.codedReason())));
+        }
+        return changes.isEmpty() ? null : new ChangeMoves(ChangeMoves.Step.SKIP, changes);
     }
 
     /** The command that gives up the moves that have not begun, and the room that was made for a job. */

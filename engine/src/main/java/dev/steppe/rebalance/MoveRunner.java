@@ -479,8 +479,13 @@ public final class MoveRunner {
 
         /** {@code reason} is none if every server can derive it. */
         private void waitFor(Item item, CodedReason reason, boolean wantsRoom, List<NavigableSet<Item>> lines) {
+            if (item.hasStalled(reason, nowMs)) {
+                skip(item, ReasonCode.MOVE_STALLED.with(reason.isNone() ? refusalOfBudget(item) : reason));
+                return;
+            }
             item.waitIn(lines);
-            boolean holdsRoom = wantsRoom && !(isIdle(item.job) && isIdle(item.target));
+            boolean holdsRoom =
+                    wantsRoom && (EndingWork.isAwaitedFor(reason) || !(isIdle(item.job) && isIdle(item.target)));
             if (holdsRoom != item.move().holdsRoom()) {
                 propose(
                         holdsRoom ? Step.HOLD : Step.RELEASE,
@@ -493,6 +498,12 @@ public final class MoveRunner {
             }
         }
 
+        /** What a move waits for that has no stored reason, while no move of its job or its target is under way. */
+        private CodedReason refusalOfBudget(Item item) {
+            return Objects.requireNonNull(budgetOf(Objects.requireNonNull(view.job(item.job.key)))
+                    .refusalOfMove(Objects.requireNonNull(view.allocation(item.id))));
+        }
+
         private boolean isIdle(Party party) {
             return party.underWay.isEmpty() && party.progressMs >= 0 && nowMs - party.progressMs >= HOLD_MS;
         }
@@ -503,7 +514,7 @@ public final class MoveRunner {
             for (Item item : List.copyOf(moves.keeping)) {
                 JobKey roomFor = item.move().terms().roomFor();
                 if (roomFor == null
-                        || isIdle(item.source)
+                        || (isIdle(item.source) && !EndingWork.delays(roomFor, item.source.id, view))
                         || served.computeIfAbsent(
                                 roomFor, key -> isServed(key, item.move().requestIndex()))) {
                     propose(Step.RELEASE, item, NO_REASON, item.move().holdingRoom(false));

@@ -4,6 +4,8 @@ import dev.steppe.claim.NodeAmounts;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.move.StoredMove;
 import dev.steppe.move.StoredMove.Phase;
 import dev.steppe.state.StateView;
@@ -21,6 +23,15 @@ import org.jspecify.annotations.Nullable;
 /** The stored moves that the leader still has to look after, by job and by node. Owned by {@link MoveRunner}. */
 final class OpenMoves {
     private static final Comparator<Item> ORDER = Comparator.comparingLong(item -> item.position);
+
+    /** A move is given up after so long without progress: time for a few successors that are late. */
+    private static final long STALL_MS = 1_800_000;
+    /** Waits that have a bound of their own: an earlier move, or a time limit. */
+    private static final Set<ReasonCode> BOUNDED_WAITS = Set.of(
+            ReasonCode.TARGET_NOT_LEFT,
+            ReasonCode.TARGET_NEEDED_EARLIER,
+            ReasonCode.SIBLING_MOVES_FIRST,
+            ReasonCode.TARGET_AWAITS_LIMITED_WORK);
 
     private final Map<AllocationId, Item> byId = new HashMap<>(); // look-up only
     private final Map<JobKey, OfJob> jobs = new HashMap<>(); // look-up only
@@ -43,6 +54,9 @@ final class OpenMoves {
         final NodeAmounts amounts;
         private StoredMove move;
         private long modifyIndex;
+        /** Log time at which the move last had a prospect; -1 before its first wait. */
+        private long prospectMs = -1;
+
         private List<NavigableSet<Item>> lines = List.of();
 
         private Item(Allocation row, NodeAmounts amounts, StoredMove move, OfJob job, OfNode source, OfNode target) {
@@ -71,6 +85,14 @@ final class OpenMoves {
         /** Whether the successor is still to be placed. */
         boolean isToArrive() {
             return move.phase() == Phase.WAITING || move.phase().isPlacing();
+        }
+
+        /** Notes that the move waits for this reason. Returns whether it has waited too long without a prospect. */
+        boolean hasStalled(CodedReason reason, long nowMs) {
+            boolean hasProspect =
+                    !job.underWay.isEmpty() || !target.underWay.isEmpty() || BOUNDED_WAITS.contains(reason.code());
+            prospectMs = hasProspect || prospectMs < 0 ? nowMs : prospectMs;
+            return nowMs - prospectMs >= STALL_MS;
         }
 
         /** Leaves the lines in which it waits, and joins these. */
@@ -221,6 +243,7 @@ final class OpenMoves {
         count(item, 1);
         if (move.phase() != Phase.WAITING) {
             item.waitIn(List.of());
+            item.prospectMs = -1;
         }
     }
 

@@ -4,17 +4,27 @@ import dev.steppe.claim.Claims;
 import dev.steppe.claim.NodeClaim;
 import dev.steppe.feasible.PluginChecks;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Move;
 import dev.steppe.model.placement.MoveObstacle;
 import dev.steppe.model.placement.MovePlan;
 import dev.steppe.model.placement.RebalanceGoal;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
+import dev.steppe.move.Disruption;
+import dev.steppe.move.MovesUnderWay;
 import dev.steppe.rank.Scorer;
+import dev.steppe.reconcile.DisruptionBudget;
 import dev.steppe.search.fleet.FleetSearch;
 import dev.steppe.search.fleet.FleetSearch.Mode;
 import dev.steppe.search.fleet.OwnTerms;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -23,13 +33,15 @@ import org.jspecify.annotations.Nullable;
  * Plans moves on a view, and changes nothing; see {@code engine/docs/operate/rebalancing.md}. Immutable, any thread.
  *
  * @param claims what waiting jobs claim of the nodes of a view
+ * @param isOfEngine whether an engine will make the moves, within the budgets of their jobs and while batch work ends
  */
 public record Rebalancer(
         PluginChecks checks,
         List<Scorer> scorers,
         OwnTerms own,
         FleetSearch.Defaults defaults,
-        Function<StateView, Claims> claims) {
+        Function<StateView, Claims> claims,
+        boolean isOfEngine) {
     /** The summary names so many obstacles that hold allocations back. */
     private static final int SUMMARIZED_MAX = 3;
 
@@ -40,12 +52,12 @@ public record Rebalancer(
 
     /** The same with scorers, which choose among equal targets. */
     public Rebalancer(PluginChecks checks, List<Scorer> scorers, Function<StateView, Claims> claims) {
-        this(checks, scorers, OwnTerms.NONE, FleetSearch.Defaults.STANDARD, claims);
+        this(checks, scorers, OwnTerms.NONE, FleetSearch.Defaults.STANDARD, claims, true);
     }
 
-    /** Where no job waits. */
+    /** Without an engine, and so where no job waits. */
     public Rebalancer(PluginChecks checks, List<Scorer> scorers, OwnTerms own, FleetSearch.Defaults defaults) {
-        this(checks, scorers, own, defaults, view -> Claims.NONE);
+        this(checks, scorers, own, defaults, view -> Claims.NONE, false);
     }
 
     /**
@@ -56,7 +68,14 @@ public record Rebalancer(
      */
     public MovePlan plan(StateView view, RebalanceGoal goal, int movesMax) {
         RoomRequest room = roomOf(goal, view);
-        FleetSearch search = search(view, Mode.MOVES, goal, room, movesMax);
+        FleetSearch search = search(view, Mode.MOVES, goal, room, List.of(), movesMax);
+        boolean awaitsBatchWork = false;
+        if (room != null && isOfEngine && search.placements().size() < room.wanted.size()) {
+            FleetSearch patient = searchAwaitingBatchWork(view, goal, room, movesMax);
+            awaitsBatchWork = patient != null
+                    && patient.placements().size() > search.placements().size();
+            search = patient != null && awaitsBatchWork ? patient : search;
+        }
         FleetSearch.Outcome outcome = search.outcome();
         List<Move> moves = search.moves();
         List<Move> outages = search.outages();
@@ -67,7 +86,7 @@ public record Rebalancer(
             parts.add(
                     0,
                     "room for " + placedCount + " of the " + room.missingCount() + " allocations that job "
-                            + room.job.key() + " lacks");
+                            + room.job.key() + " lacks" + (awaitsBatchWork ? ", once batch work has ended" : ""));
         }
         if (room != null && !room.lackingAccounts().isEmpty()) {
             String reason = "no move makes room in " + String.join(" or ", room.lackingAccounts());
@@ -91,6 +110,21 @@ public record Rebalancer(
                 obstacles);
     }
 
+    /** The search that makes the most room, and of those awaits the earliest ends; null if no batch work runs. */
+    private @Nullable FleetSearch searchAwaitingBatchWork(
+            StateView view, RebalanceGoal goal, RoomRequest room, int movesMax) {
+        FleetSearch best = null;
+        for (List<Allocation> awaited : EndingWork.of(view, room.job.key()).byHorizon()) {
+            FleetSearch search = search(view, Mode.MOVES, goal, room, awaited, movesMax);
+            int placedCount = search.placements().size();
+            best = best == null || placedCount > best.placements().size() ? search : best;
+            if (placedCount == room.wanted.size()) {
+                break;
+            }
+        }
+        return best;
+    }
+
     /** Gains below the threshold are left by nearly every plan, and explain only an empty one. */
     private static List<String> summarized(List<MoveObstacle> obstacles, boolean isEmptyPlan) {
         Stream<String> ofAllocations = obstacles.stream()
@@ -105,7 +139,7 @@ public record Rebalancer(
 
     /** The same for moves that are made all at once, so that only the final arrangement is valid. */
     public List<Move> arrange(StateView view, RebalanceGoal goal, int movesMax) {
-        return search(view, Mode.ARRANGEMENT, goal, roomOf(goal, view), movesMax)
+        return search(view, Mode.ARRANGEMENT, goal, roomOf(goal, view), List.of(), movesMax)
                 .moves();
     }
 
@@ -114,7 +148,12 @@ public record Rebalancer(
     }
 
     private FleetSearch search(
-            StateView view, Mode mode, RebalanceGoal goal, @Nullable RoomRequest room, int movesMax) {
+            StateView view,
+            Mode mode,
+            RebalanceGoal goal,
+            @Nullable RoomRequest room,
+            List<Allocation> awaited,
+            int movesMax) {
         if (movesMax < 0) {
             throw new IllegalArgumentException("the greatest number of moves is " + movesMax + "; give 0 or more");
         }
@@ -128,8 +167,26 @@ public record Rebalancer(
                 checks,
                 scorers,
                 own,
-                node -> isClaimed(claimed.on(node), waiting));
+                node -> isClaimed(claimed.on(node), waiting),
+                isOfEngine ? new FleetSearch.Execution(refusalsIn(view), awaited) : null);
         return new FleetSearch(request, movesMax, defaults);
+    }
+
+    /** Why the budget of its job keeps an allocation of the current version from moving; null if it does not. */
+    private static Function<Allocation, @Nullable CodedReason> refusalsIn(StateView view) {
+        Map<JobKey, DisruptionBudget> budgets = new HashMap<>(); // look-up only
+        return row -> {
+            DisruptionBudget budget = budgets.computeIfAbsent(
+                    row.slot().job(),
+                    key -> new DisruptionBudget(
+                            view, Objects.requireNonNull(view.job(key)), MovesUnderWay.ofJob(view, key)));
+            CodedReason refusal = budget.refusalOfMove(row);
+            boolean awaitsSibling = refusal == null
+                    && budget.servingCountBeside(row) == 0
+                    && !Disruption.startsFirst(view, row)
+                    && !Disruption.isOutage(view, row);
+            return awaitsSibling ? ReasonCode.NO_HEALTHY_SIBLING.reason() : refusal;
+        };
     }
 
     /** Room for a job is made in spite of the claims of jobs that are no more important. */

@@ -13,6 +13,7 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.reason.CodedReason;
 import dev.steppe.model.reason.ReasonCode;
+import dev.steppe.move.FailedSuccessors;
 import dev.steppe.move.StoredMove;
 import dev.steppe.planner.PlacementTrial;
 import dev.steppe.rebalance.OpenMoves.Item;
@@ -61,14 +62,23 @@ final class TargetCheck {
                         item.target.id, binding.get(0).precedence().job().id());
     }
 
-    /** Whether the request says so, or the moves leave on the source what the job has reserved on the target. */
+    /**
+     * Whether the request makes room for the job, or for one that is at least as important; or whether the moves leave
+     * on the source what the job has reserved on the target.
+     */
     private boolean makesRoomFor(Item item, Reservation reservation, StateView view) {
         JobKey key = reservation.precedence().job();
         JobKey roomFor = item.move().terms().roomFor();
         JobVersion job = view.job(key);
         NodeRow source = view.node(item.source.id);
-        if (roomFor != null || job == null || source == null) {
-            return key.equals(roomFor);
+        if (roomFor != null) {
+            JobVersion owner = view.job(roomFor);
+            return key.equals(roomFor)
+                    || (owner != null
+                            && owner.spec().priority()
+                                    >= reservation.precedence().position().priority());
+        } else if (job == null || source == null) {
+            return false;
         }
         return source.isReady()
                 && reservations.apply(item.source.id).stream()
@@ -88,6 +98,8 @@ final class TargetCheck {
         CodedReason refusal = refusal(item, row, view);
         if (target == null || !target.isReady()) {
             return new Objection(Objects.requireNonNull(refusal), false);
+        } else if (FailedSuccessors.on(view, item.target.id).refuses(item.job.key)) {
+            return new Objection(ReasonCode.TARGET_FAILING.with(item.target.id), false);
         } else if (refusal == null) {
             return leavesRoomForEarlierMoves(item, target, view)
                     ? null
@@ -101,11 +113,39 @@ final class TargetCheck {
                 && hasPrecursor(item, item.job, any -> true)) {
             return new Objection(ReasonCode.SIBLING_MOVES_FIRST.reason(), true);
         }
+        CodedReason awaited = awaitedBatchWork(item, row, view);
+        if (awaited != null) {
+            return new Objection(awaited, true);
+        }
         boolean mayFreeParts = view.shuttingDownOn(target.ordinal()).stream()
                 .anyMatch(other -> other.held().hasParts());
         return mayFreeParts
                 ? new Objection(ReasonCode.TARGET_SHUTTING_DOWN.with(item.target.id), true)
                 : new Objection(refusal, false);
+    }
+
+    /** For a move that makes room for a job, the batch work after whose end the target takes it; null if none. */
+    private @Nullable CodedReason awaitedBatchWork(Item item, Allocation row, StateView view) {
+        JobKey roomFor = item.move().terms().roomFor();
+        if (roomFor == null) {
+            return null;
+        }
+        EndingWork work = EndingWork.on(view, item.target.id, roomFor);
+        if (fitsWithout(work.limited(), item, row, view)) {
+            return ReasonCode.TARGET_AWAITS_LIMITED_WORK.with(item.target.id);
+        }
+        return fitsWithout(work.all(), item, row, view)
+                ? ReasonCode.TARGET_AWAITS_UNLIMITED_WORK.with(item.target.id)
+                : null;
+    }
+
+    private boolean fitsWithout(List<Allocation> ending, Item item, Allocation row, StateView view) {
+        return !ending.isEmpty()
+                && tried(view, own -> {
+                            ending.forEach(own::stop);
+                            return MoveRequests.refusal(own, view, row, item.target.id);
+                        })
+                        == null;
     }
 
     /** Why the planner would not place the successor on the target; null if it would. */

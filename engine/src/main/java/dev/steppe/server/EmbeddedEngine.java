@@ -636,14 +636,21 @@ final class EmbeddedEngine implements Engine, Metered {
 
     @Override
     public CompletableFuture<EngineAnswer> rebalance(List<Move> moves) {
-        List<Move> all = Required.list("moves", moves);
-        return asOperator(view -> proposeChecked(MoveRequests.queue(view, all, List.of(), null)));
+        return queueMoves(Required.list("moves", moves), List.of(), null);
     }
 
     @Override
     public CompletableFuture<EngineAnswer> rebalance(MovePlan plan) {
         JobKey roomFor = Required.value("plan", plan).roomFor().orElse(null);
-        return asOperator(view -> proposeChecked(MoveRequests.queue(view, plan.moves(), plan.outages(), roomFor)));
+        return queueMoves(plan.moves(), plan.outages(), roomFor);
+    }
+
+    private CompletableFuture<EngineAnswer> queueMoves(List<Move> moves, List<Move> outages, @Nullable JobKey roomFor) {
+        return asOperator(view -> {
+            Command queue = MoveRequests.queue(view, moves, outages, roomFor);
+            Command skip = MoveRequests.skipStalled(view, roomFor);
+            return skip == null ? proposeChecked(queue) : then(proposeChecked(skip), () -> proposeChecked(queue));
+        });
     }
 
     @Override

@@ -284,6 +284,13 @@ public final class ReasonCode {
     public static final ReasonCode MOVE_CANCELED = declare("move-canceled", 4, "it was canceled");
     public static final ReasonCode TARGET_HALTED =
             declare("target-halted(node, count)", 4, "moves to node {node} are halted: {count} have failed in a row");
+    public static final ReasonCode TARGET_FAILING =
+            declare("target-failing(node)", 5, "successors have failed on node {node}");
+    public static final ReasonCode TARGET_AWAITS_LIMITED_WORK =
+            declare("target-awaits-limited-work(node)", 5, "batch work on node {node} has to end first");
+    public static final ReasonCode TARGET_AWAITS_UNLIMITED_WORK = declare(
+            "target-awaits-unlimited-work(node)", 5, "batch work without a time limit on node {node} has to end first");
+    public static final ReasonCode MOVE_STALLED = declare("move-stalled(cause)", 5, "it could not begin: {cause}");
     public static final ReasonCode TARGET_REFUSES =
             declare("target-refuses(node, cause)", 4, "node {node} refuses it ({cause})");
     public static final ReasonCode TARGET_UNKNOWN = declare("target-unknown", 4, "it does not exist");

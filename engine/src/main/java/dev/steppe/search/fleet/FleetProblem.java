@@ -1,5 +1,6 @@
 package dev.steppe.search.fleet;
 
+import dev.steppe.claim.NodeAmounts;
 import dev.steppe.feasible.NodeTarget;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.GoalTerms;
@@ -27,10 +28,14 @@ final class FleetProblem {
 
     private static final double GUARD_IN_PRICES = 10;
 
+    /** The cost of a move to a node that lacks room until awaited work ends: as much as an outage has by default. */
+    private static final double WAIT_COST = 0.1;
+
     static final String BROKEN = "allocations that break a rule";
 
     final Roster roster;
     final Scope scope;
+    final FailingNodes failing;
     final Measures measures;
     final Problem problem;
     final List<Figure> figures = new ArrayList<>();
@@ -47,8 +52,9 @@ final class FleetProblem {
         this.request = request;
         this.trial = trial;
         goal = request.goal();
-        roster = new Roster(request.view(), request.wanted());
-        scope = new Scope(roster, goal);
+        roster = new Roster(request.view(), request.wanted(), request.awaited());
+        scope = new Scope(roster, request);
+        failing = new FailingNodes(request.view(), node -> request.execution() != null && scope.isReady(node));
         if (request.mode().places()) {
             scope.pinAll();
         } else {
@@ -63,12 +69,12 @@ final class FleetProblem {
                         goal.overloads().stream().map(GoalTerms.Overload::measure))
                 .toList();
         measures = new Measures(roster, own.hasCosts() || !own.rules().isEmpty() ? null : asked, own.transients());
-        eligibility = new NodeEligibility(roster, trial);
+        eligibility = new NodeEligibility(roster, trial, failing);
         kinds = roster.entries.stream().mapToInt(eligibility::kindOf).toArray();
         problem = new Problem(measures.capacities, kinds.length, eligibility);
         siblings = new SiblingTerms(roster, scope, goal, problem);
         for (int node = 0; node < request.view().nodeCount(); node++) {
-            if (scope.isReady(node) && !request.isClaimed().test(node)) {
+            if (scope.isReady(node) && !request.isClaimed().test(node) && !failing.isClosed(node)) {
                 problem.open(node);
             }
         }
@@ -139,6 +145,19 @@ final class FleetProblem {
         if (!request.scorers().isEmpty()) {
             problem.addPlacementCost(new ScorerCost(roster, request.scorers(), trial));
         }
+        if (!request.awaited().isEmpty()) {
+            addWaits();
+        }
+    }
+
+    private void addWaits() {
+        List<NodeAmounts> free = roster.nodes()
+                .mapToObj(node -> NodeAmounts.freeOn(node, roster.view))
+                .toList();
+        problem.addPlacementCost((item, node) -> {
+            Entry entry = roster.entries.get(item);
+            return entry.isWanted() || node == entry.home || free.get(node).covers(entry.amounts) ? 0 : WAIT_COST;
+        });
     }
 
     /** Returns the costs of the nodes that are not free. A node with work that stays is paid for anyway. */

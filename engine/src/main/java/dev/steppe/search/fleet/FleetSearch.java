@@ -5,6 +5,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.GoalTerms;
 import dev.steppe.model.placement.Move;
 import dev.steppe.model.placement.MoveObstacle;
+import dev.steppe.model.reason.CodedReason;
 import dev.steppe.planner.PlacementTrial;
 import dev.steppe.rank.Scorer;
 import dev.steppe.search.Search;
@@ -14,8 +15,10 @@ import dev.steppe.state.StateView;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One search for moves or placements on a view, and its result. The search knows the planner's rules only as far as
@@ -50,7 +53,12 @@ public final class FleetSearch {
         }
     }
 
-    /** {@code isClaimed}: the nodes that take nothing, as waiting jobs claim them. */
+    /**
+     * What is searched.
+     *
+     * @param isClaimed the nodes that take nothing, as waiting jobs claim them
+     * @param execution null if no engine will make the moves
+     */
     public record Request(
             StateView view,
             Mode mode,
@@ -59,7 +67,21 @@ public final class FleetSearch {
             PluginChecks checks,
             List<Scorer> scorers,
             OwnTerms own,
-            IntPredicate isClaimed) {}
+            IntPredicate isClaimed,
+            @Nullable Execution execution) {
+        /** The live allocations that count as gone. */
+        List<Allocation> awaited() {
+            return execution == null ? List.of() : execution.awaited;
+        }
+    }
+
+    /**
+     * What matters only to moves that an engine makes.
+     *
+     * @param refusals why the move of a live allocation could not begin now; null if it could
+     * @param awaited the live allocations for whose ends the moves and the wanted allocations may wait
+     */
+    public record Execution(Function<Allocation, @Nullable CodedReason> refusals, List<Allocation> awaited) {}
 
     /** The seed and the effort of a goal that states none. */
     public record Defaults(long seed, int effort) {
@@ -93,6 +115,7 @@ public final class FleetSearch {
 
     private ChangeCheck check(PlacementTrial trial) {
         trial.reset(request.view);
+        request.awaited().forEach(trial::stop);
         ChangeCheck check = new ChangeCheck(trial, search, request.own.newRules(fleet.measures));
         check.run(
                 Arrays.stream(search.changes())

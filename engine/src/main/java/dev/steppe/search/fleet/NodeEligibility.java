@@ -20,6 +20,7 @@ import dev.steppe.search.fleet.Roster.Entry;
 import dev.steppe.state.StateView;
 import dev.steppe.state.proposal.ProposedState;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 final class NodeEligibility implements Problem.Eligibility {
     private final StateView view;
     private final PlacementTrial trial;
+    private final FailingNodes failing;
     private final GroupRequestCache requests;
     /** Requirements hold all constraints, also each {@code distinct_property}. Look-up only. */
     private final Map<Requirements, Integer> kinds = new HashMap<>();
@@ -44,8 +46,9 @@ final class NodeEligibility implements Problem.Eligibility {
     /** Created when a kind is first asked about. */
     private final List<@Nullable IntPredicate> tests = new ArrayList<>();
 
-    NodeEligibility(Roster roster, PlacementTrial trial) {
+    NodeEligibility(Roster roster, PlacementTrial trial, FailingNodes failing) {
         this.trial = trial;
+        this.failing = failing;
         view = roster.view;
         requests = new GroupRequestCache(new FeasibleNodeReader(ConditionParser.in(view::follows)));
         kindsOfCohorts = new int[roster.cohorts.size()];
@@ -58,8 +61,11 @@ final class NodeEligibility implements Problem.Eligibility {
             return 0;
         } else if (!cohort.group().needs().volumes().isEmpty()) { // They may depend on its ordinal and its own claim.
             return add(entry);
+        } else if (!entry.isWanted() && failing.closedTo(entry.slot.job()).get(entry.home)) { // It may stay there.
+            return add(entry);
         } else if (kindsOfCohorts[cohort.number] == 0) {
             boolean isPlain = requestOf(cohort).isEverywhere()
+                    && failing.closedTo(entry.slot.job()).isEmpty()
                     && !Topology.of(cohort.job()).isRequired();
             kindsOfCohorts[cohort.number] = isPlain
                     ? kinds.computeIfAbsent(trial.requirementsOf(cohort.work()), unused -> add(entry))
@@ -94,6 +100,8 @@ final class NodeEligibility implements Problem.Eligibility {
             NodeTarget target = NodeTarget.of(property);
             test = test.and(node -> target.valueOn(view.nodeAt(node).node()) != null);
         }
+        BitSet closed = failing.closedTo(entry.slot.job());
+        test = closed.isEmpty() ? test : test.and(node -> node == entry.home || !closed.get(node));
         Confinement confinement = trial.confinementOf(cohort.work());
         test = confinement == null ? test : test.and(confinement::has);
         GroupRequest request = requestOf(cohort);

@@ -66,6 +66,7 @@ final class OutcomeReport {
                             ? general(Kind.MOVES_MAX, "allow more moves to go on")
                             : general(Kind.EFFORT, "the search was cut short; allow more effort to go on"));
         }
+        obstacles.addAll(fleet.failing.obstacles());
         boolean isSound = !breaksOwnRules && fleet.brokenCount(after) == 0 && !staysOverfull;
         return new FleetSearch.Outcome(figures, obstacles, isSound && shortage == Search.Shortage.NONE);
     }

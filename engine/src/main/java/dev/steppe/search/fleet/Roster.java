@@ -17,6 +17,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -116,8 +118,10 @@ final class Roster {
 
     private record Live(Allocation row, int node) {}
 
-    Roster(StateView view, List<Wanted> wanted) {
+    /** Leaves out the {@code awaited} allocations. */
+    Roster(StateView view, List<Wanted> wanted, List<Allocation> awaited) {
         this.view = view;
+        Set<AllocationId> gone = awaited.stream().map(Allocation::id).collect(Collectors.toSet()); // look-up only
         Map<JobKey, JobVersion> coming = new HashMap<>(); // look-up only
         Map<AllocationId, Entry> replaced = new HashMap<>(); // look-up only
         wanted.forEach(
@@ -125,7 +129,9 @@ final class Roster {
         List<Live> all = new ArrayList<>();
         for (int node = 0; node < view.nodeCount(); node++) {
             for (Allocation row : view.liveAllocationsOn(node)) {
-                all.add(new Live(row, node));
+                if (!gone.contains(row.id())) {
+                    all.add(new Live(row, node));
+                }
             }
         }
         all.sort(Comparator.comparing(live -> live.row.id()));

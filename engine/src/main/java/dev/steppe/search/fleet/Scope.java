@@ -5,7 +5,10 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.GoalTerms;
+import dev.steppe.model.reason.CodedReason;
 import dev.steppe.move.Disruption;
+import dev.steppe.search.fleet.FleetSearch.Execution;
+import dev.steppe.search.fleet.FleetSearch.Request;
 import dev.steppe.search.fleet.Roster.Cohort;
 import dev.steppe.search.fleet.Roster.Entry;
 import dev.steppe.state.StateView;
@@ -16,13 +19,15 @@ import org.jspecify.annotations.Nullable;
 final class Scope {
     private final Roster roster;
     private final GoalTerms goal;
+    private final @Nullable Execution execution;
     private final BitSet inPool = new BitSet();
     private final BitSet ready = new BitSet();
 
     /** Throws IllegalArgumentException if the goal's pool or namespace is unknown. */
-    Scope(Roster roster, GoalTerms goal) {
+    Scope(Roster roster, Request request) {
         this.roster = roster;
-        this.goal = goal;
+        goal = request.goal();
+        execution = request.execution();
         StateView view = roster.view;
         boolean isWhole = goal.pool().isEmpty() || goal.pool().equals(Job.ALL_POOL);
         for (int node = 0; node < view.nodeCount(); node++) {
@@ -32,7 +37,9 @@ final class Scope {
         }
         if (!isWhole && inPool.isEmpty()) {
             throw new IllegalArgumentException("no node is in the pool \"" + goal.pool() + "\"; correct its name");
-        } else if (!goal.namespace().isEmpty() && roster.entries.stream().noneMatch(this::isInNamespace)) {
+        } else if (!goal.namespace().isEmpty()
+                && request.awaited().isEmpty() // Otherwise a search with all allocations has checked the name.
+                && roster.entries.stream().noneMatch(this::isInNamespace)) {
             throw new IllegalArgumentException(
                     "nothing runs in the namespace \"" + goal.namespace() + "\"; correct its name");
         }
@@ -81,6 +88,10 @@ final class Scope {
                 }
                 if (entry.pin == null && !entry.isWanted() && doubled.get(entry.slot.ordinal())) {
                     entry.pin = Pin.because("it runs beside another allocation of its name");
+                }
+                if (entry.pin == null && !entry.isWanted() && execution != null) {
+                    CodedReason refusal = execution.refusals().apply(entry.live());
+                    entry.pin = refusal == null ? null : Pin.because(refusal.text());
                 }
             }
         }

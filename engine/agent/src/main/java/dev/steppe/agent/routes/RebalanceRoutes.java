@@ -15,6 +15,7 @@ import dev.steppe.agent.state.Found;
 import dev.steppe.agent.state.RegionState;
 import dev.steppe.agent.state.RegionState.Table;
 import dev.steppe.command.Command;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Move;
 import dev.steppe.model.placement.RebalanceGoal;
@@ -69,7 +70,7 @@ final class RebalanceRoutes {
                                 PATH,
                                 "gives up the moves that have not begun",
                                 void.class,
-                                call -> propose(call, MoveRequests::cancel)))
+                                call -> propose(call, view -> List.of(MoveRequests.cancel(view)))))
                 .map(route -> route.needs(Rule.MANAGEMENT))
                 .toList();
     }
@@ -113,8 +114,10 @@ final class RebalanceRoutes {
             if (!Set.copyOf(all).containsAll(allowed)) {
                 throw Description.refusal("Outages has a move that Moves lacks; send the plan as it was shown");
             }
-            return MoveRequests.queue(
-                    view, all, allowed, roomFor.isObject() ? GoalRequest.jobOf(new Description(roomFor)) : null);
+            JobKey owner = roomFor.isObject() ? GoalRequest.jobOf(new Description(roomFor)) : null;
+            Command queue = MoveRequests.queue(view, all, allowed, owner);
+            Command skip = MoveRequests.skipStalled(view, owner);
+            return skip == null ? List.of(queue) : List.of(skip, queue);
         });
     }
 
@@ -155,10 +158,17 @@ final class RebalanceRoutes {
                 Table.ALLOCATIONS);
     }
 
-    private static CompletionStage<Written> propose(Call call, Function<StateView, Command> command) {
+    private static CompletionStage<Written> propose(Call call, Function<StateView, List<Command>> commands) {
         return call.region()
                 .newestState()
-                .thenCompose(state -> call.region().propose(Description.valid(() -> command.apply(state.view()))))
-                .thenApply(done -> new Written(done.index(), null));
+                .thenCompose(state -> proposeInTurn(call, Description.valid(() -> commands.apply(state.view()))));
+    }
+
+    private static CompletionStage<Written> proposeInTurn(Call call, List<Command> commands) {
+        return call.region()
+                .propose(commands.get(0))
+                .thenCompose(done -> commands.size() == 1
+                        ? CompletableFuture.completedFuture(new Written(done.index(), null))
+                        : proposeInTurn(call, commands.subList(1, commands.size())));
     }
 }

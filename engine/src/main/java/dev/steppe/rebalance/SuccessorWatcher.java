@@ -1,0 +1,221 @@
+package dev.steppe.rebalance;
+
+import dev.steppe.command.Command;
+import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.keyvalue.KeyValue;
+import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Allocation.Health;
+import dev.steppe.model.placement.Allocation.Outcome;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.reason.ReasonCode;
+import dev.steppe.move.FailedSuccessors;
+import dev.steppe.move.FailedSuccessors.Failure;
+import dev.steppe.move.FailedSuccessors.Kind;
+import dev.steppe.move.StoredMove;
+import dev.steppe.state.AllocationCursor;
+import dev.steppe.state.StateView;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the {@link FailedSuccessors} of the nodes. It follows the ends of moves, and watches each healthy successor for
+ * a while longer. A new leader reads the stored moves again, and skips what the rows contain already. Time is log time.
+ * Owned by the leader agent.
+ */
+public final class SuccessorWatcher {
+    /** A successor is watched for so long after its healthy deadline: enough for the default restarts of a task. */
+    static final long WATCH_MS = 600_000;
+    /** A node that was repaired without notice takes moves again after this long. */
+    static final long MEMORY_MS = 86_400_000;
+
+    /** Also the time after which a write that no view shows is repeated. */
+    private static final long SWEEP_MS = 5_000;
+    /** Rows in one entry. */
+    private static final int WRITES_MAX = 64;
+    /** A successor that is lost, evicted or stopped says nothing about how its node runs tasks. */
+    private static final Set<ReasonCode> FAULTS = Set.of(
+            ReasonCode.SUCCESSOR_FAILED,
+            ReasonCode.SUCCESSOR_FAILED_WITH,
+            ReasonCode.SUCCESSOR_ENDED,
+            ReasonCode.SUCCESSOR_ENDED_WITH,
+            ReasonCode.SUCCESSOR_UNHEALTHY,
+            ReasonCode.SUCCESSOR_LATE);
+
+    /** By node, what its row is to be. A node leaves once its stored row is that, and has no failure. */
+    private final SortedMap<String, FailedSuccessors> rows = new TreeMap<>();
+
+    private final Map<AllocationId, Watch> watched = new HashMap<>(); // its order has no effect
+    private final List<Event> events = new ArrayList<>();
+    private long sweepMs;
+
+    /** A healthy successor of this version, whose failure until {@code endMs} counts. */
+    private record Watch(long jobVersion, long endMs) {}
+
+    /** What the entry {@code index} has shown of a node; {@code failure} is null for a success. */
+    private record Event(
+            String nodeId, JobKey job, long index, @Nullable Kind failure) {}
+
+    /** This server leads, or has missed views. */
+    public void start(StateView view) {
+        stop();
+        FailedSuccessors.TABLE.keys(view).forEach(nodeId -> rows.put(nodeId, FailedSuccessors.on(view, nodeId)));
+        StoredMove.TABLE.keys(view).forEach(id -> onMove(id, view));
+        events.removeIf(event -> event.index <= rowOf(event.nodeId, view).seenIndex());
+        recordEvents(view);
+    }
+
+    /** Forgets everything. */
+    public void stop() {
+        rows.clear();
+        watched.clear();
+        sweepMs = 0;
+    }
+
+    /** Follows the view that comes directly after the last one. */
+    public void published(StateView view) {
+        if (!watched.isEmpty()) {
+            for (AllocationCursor row = view.journal().allocationCursor(); row.next(); ) {
+                Watch watch = watched.get(row.id());
+                if (watch != null) {
+                    examine(row.record(), watch);
+                }
+            }
+        }
+        List<String> keys = view.journal().keys();
+        for (int i = 0; i < keys.size(); i++) {
+            AllocationId id = StoredMove.TABLE.keyOf(keys.get(i));
+            if (id != null) {
+                onMove(id, view);
+            }
+        }
+        recordEvents(view);
+        if (!rows.isEmpty()) {
+            view.journal().forEachNode(ordinal -> forgetIfClosed(view.nodeAt(ordinal)));
+        }
+    }
+
+    private void onMove(AllocationId id, StateView view) {
+        StoredMove move = StoredMove.of(view, id);
+        Allocation row = move == null || !move.phase().isOver() ? null : view.allocation(id);
+        JobVersion job = row == null ? null : view.job(row.slot().job());
+        if (move == null || row == null || job == null || job.spec().type() != JobType.SERVICE) {
+            return;
+        }
+        KeyValue stored = Objects.requireNonNull(StoredMove.TABLE.stored(view, id));
+        if (move.phase() == StoredMove.Phase.FAILED
+                && FAULTS.contains(move.reason().code())) {
+            events.add(new Event(move.toNodeId(), job.key(), stored.modifyIndex(), Kind.AT_START));
+        } else if (move.phase() == StoredMove.Phase.DONE) {
+            // The row is written again when the move gives back the room that it has made for a job.
+            if (move.terms().roomFor() == null || move.holdsRoom()) {
+                events.add(new Event(move.toNodeId(), job.key(), stored.modifyIndex(), null));
+            }
+            watchSuccessorOf(row, job, view);
+        }
+    }
+
+    private void watchSuccessorOf(Allocation row, JobVersion job, StateView view) {
+        AllocationId next = row.history().next();
+        Allocation successor = next == null ? null : view.allocation(next);
+        TaskGroup group = job.spec().group(row.slot().group()).orElse(null);
+        if (successor != null && group != null) {
+            long deadlineMs =
+                    group.policies().migrate().healthRules(group.update()).healthyDeadlineMs();
+            Watch watch =
+                    new Watch(row.origin().jobVersion(), successor.history().createTimeMs() + deadlineMs + WATCH_MS);
+            watched.put(successor.id(), watch);
+            examine(successor, watch);
+        }
+    }
+
+    /** An update in place judges the health anew, by checks that may be at fault themselves. */
+    private void examine(Allocation successor, Watch watch) {
+        Allocation.Status status = successor.status();
+        boolean isUnhealthy = !successor.isTerminal()
+                && status.health() == Health.UNHEALTHY
+                && successor.origin().jobVersion() == watch.jobVersion;
+        boolean hasFailed = isUnhealthy || status.endedAs(Outcome.FAILED) || status.endedAs(Outcome.SUCCEEDED);
+        if (hasFailed && successor.history().modifyTimeMs() <= watch.endMs) {
+            events.add(new Event(successor.nodeId(), successor.slot().job(), successor.modifyIndex(), Kind.LATE));
+        }
+        if (hasFailed || successor.isTerminal()) {
+            watched.remove(successor.id());
+        }
+    }
+
+    private FailedSuccessors rowOf(String nodeId, StateView view) {
+        FailedSuccessors row = rows.get(nodeId);
+        return row == null ? FailedSuccessors.on(view, nodeId) : row;
+    }
+
+    /** A success excuses no failure of its own entry. */
+    private void recordEvents(StateView view) {
+        if (events.isEmpty()) {
+            return;
+        }
+        events.sort(Comparator.comparingLong(Event::index).thenComparing(event -> event.failure != null));
+        for (Event event : events) {
+            FailedSuccessors before = rowOf(event.nodeId, view);
+            FailedSuccessors after = event.failure == null
+                    ? before.afterSuccess(event.job, event.index)
+                    : before.afterFailure(new Failure(event.job, event.failure, view.logTimeMs()), event.index);
+            if (!after.equals(before)) {
+                rows.put(event.nodeId, after);
+                sweepMs = 0;
+            }
+        }
+        events.clear();
+    }
+
+    /** An operator who takes the node out of service will judge when it is fit again. */
+    private void forgetIfClosed(NodeRow node) {
+        FailedSuccessors row = rows.get(node.node().id());
+        if (row != null && !row.failures().isEmpty() && node.eligibility() != NodeRow.Eligibility.ELIGIBLE) {
+            rows.put(node.node().id(), row.without(failure -> true));
+            sweepMs = 0;
+        }
+    }
+
+    /** Proposes the rows that the newest committed view lacks. */
+    public void doWork(StateView view, long nowMs, Consumer<Command> proposals) {
+        if (nowMs < sweepMs || (rows.isEmpty() && watched.isEmpty())) {
+            return;
+        }
+        watched.values().removeIf(watch -> watch.endMs < nowMs);
+        List<Write> writes = new ArrayList<>();
+        for (String nodeId : List.copyOf(rows.keySet())) {
+            NodeRow node = view.node(nodeId);
+            if (node == null) {
+                rows.remove(nodeId);
+                continue;
+            }
+            forgetIfClosed(node);
+            FailedSuccessors row = rowOf(nodeId, view).without(failure -> nowMs - failure.timeMs() >= MEMORY_MS);
+            rows.put(nodeId, row);
+            boolean isStored = row.equals(FailedSuccessors.on(view, nodeId));
+            if (isStored && row.failures().isEmpty()) {
+                rows.remove(nodeId);
+            } else if (!isStored && writes.size() < WRITES_MAX) {
+                writes.add(FailedSuccessors.TABLE.put(nodeId, row, Command.ANY_INDEX));
+            }
+        }
+        sweepMs = nowMs + SWEEP_MS;
+        if (!writes.isEmpty()) {
+            proposals.accept(new Command.WriteKeyValues(writes));
+        }
+    }
+}
