@@ -8,6 +8,7 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.DependencyStatus;
+import dev.steppe.model.placement.DrainObstacle;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.MoveStatus;
 import dev.steppe.model.placement.Progress;
@@ -106,8 +107,14 @@ public interface EngineView {
 
     /**
      * The moves of the last rebalancing and the single moves since, in order, until their allocations are collected.
+     * The moves of drains are listed while they are under way.
      */
     default List<MoveStatus> moves() {
+        throw notSupported();
+    }
+
+    /** Why the allocations of services and batch jobs are still on the node; empty unless it is draining. */
+    default List<DrainObstacle> drainObstacles(String nodeId) {
         throw notSupported();
     }
 

@@ -213,7 +213,12 @@ public final class EnumCodec<E extends Enum<E>> implements ValueCodec<E> {
             ChangeMoves.Step.HOLD,
             ChangeMoves.Step.RELEASE,
             ChangeMoves.Step.WAIT,
-            ChangeMoves.Step.FAIL));
+            ChangeMoves.Step.FAIL,
+            ChangeMoves.Step.BEGIN_INSTEAD,
+            ChangeMoves.Step.FINISH,
+            ChangeMoves.Step.WITHDRAW,
+            ChangeMoves.Step.DRAIN,
+            ChangeMoves.Step.BLOCK));
     static final EnumCodec<Volume.Kind> VOLUME_KIND = new EnumCodec<>(List.of(Volume.Kind.HOST, Volume.Kind.CSI));
 
     private final List<E> byCode;

@@ -1057,7 +1057,7 @@ public sealed interface Command {
             QUEUE,
             /** They are added, and begin at once. */
             FORCE,
-            /** Waiting moves begin, as far as their groups can spare the allocations. */
+            /** Waiting moves begin, and start their successors first. Below level 5, apply decides whether and how. */
             BEGIN,
             /** Moves without a successor are given up. */
             SKIP,
@@ -1068,11 +1068,21 @@ public sealed interface Command {
             /** Moves without a successor wait, for this reason. */
             WAIT,
             /** Moves whose successors are not healthy fail. */
-            FAIL;
+            FAIL,
+            /** Waiting moves begin, and stop their allocations first. */
+            BEGIN_INSTEAD,
+            /** Moves whose successors are healthy are done. */
+            FINISH,
+            /** Moves with a successor are skipped for this reason. Without one, pairs are dissolved and wait. */
+            WITHDRAW,
+            /** They are added for a drain, and wait. */
+            DRAIN,
+            /** Allocations on draining nodes have no target, for this reason. */
+            BLOCK;
 
             /** Whether its changes name nodes; otherwise they have reasons. */
             public boolean hasTargets() {
-                return this == QUEUE || this == FORCE || this == BEGIN;
+                return this == QUEUE || this == FORCE || this == BEGIN || this == BEGIN_INSTEAD || this == DRAIN;
             }
 
             private void check(List<Change> changes) {

@@ -89,9 +89,8 @@ public final class CommandRules {
             return Refusal.of(RefusalCode.LEVEL_TOO_LOW, "declare or delete amounts");
         }
         if (refusal == null
-                && !ApplyRule.MOVES_SECURE_SUCCESSORS.holdsAt(level)
                 && command instanceof Command.ChangeMoves moves
-                && MoveCommands.isOfTrackedMoves(moves)) {
+                && !MoveCommands.isKnownAt(moves.operation(), level)) {
             return Refusal.of(RefusalCode.LEVEL_TOO_LOW, "track moves");
         }
         if (refusal == null && !ApplyRule.AMOUNTS_HAVE_NAMES.holdsAt(level) && writes(command, RegionLimits.TABLE)) {

@@ -15,8 +15,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.refusal.RefusalCode;
-import dev.steppe.move.MovesUnderWay;
-import dev.steppe.reconcile.DisruptionBudget;
+import dev.steppe.move.OldDisruptionBudget;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateTx;
 import java.util.ArrayList;
@@ -84,22 +83,42 @@ final class DrainCommands {
     }
 
     /**
-     * The allocations of the command that may be marked. The drainer has decided on an earlier state, so the budget is
-     * checked again. During an update, plans that have not seen the marks are refused.
+     * The allocations of the command that may be marked. The drainer has decided on an earlier state, so the deadline
+     * may have been put off since, or a canary promoted.
      */
     static List<AllocationId> spared(EntryTx entry, Command.MarkAllocations command) {
         StateTx state = entry.state();
         if (command.trigger() != Evaluation.Trigger.NODE_DRAIN || !state.follows(ApplyRule.MOVES_SECURE_SUCCESSORS)) {
             return command.ids();
         }
-        SortedMap<JobKey, Optional<DisruptionBudget>> budgets = new TreeMap<>();
+        return state.follows(ApplyRule.REPLICAS_SHARE_ONE_BUDGET)
+                ? command.ids().stream().filter(id -> mayLeave(entry, id)).toList()
+                : sparedByBudget(entry, command);
+    }
+
+    private static boolean mayLeave(EntryTx entry, AllocationId id) {
+        Allocation row = entry.state().allocation(id);
+        if (row == null || row.isServerTerminal()) {
+            return false;
+        }
+        JobVersion job = entry.state().job(row.slot().job());
+        return job == null
+                || job.spec().type() != JobType.SERVICE
+                || row.origin().canary()
+                || !isPaced(entry, row);
+    }
+
+    /** At level 4 the budget is checked again. During an update, plans that have not seen the marks are refused. */
+    private static List<AllocationId> sparedByBudget(EntryTx entry, Command.MarkAllocations command) {
+        StateTx state = entry.state();
+        SortedMap<JobKey, Optional<OldDisruptionBudget>> budgets = new TreeMap<>();
         List<AllocationId> spared = new ArrayList<>();
         for (AllocationId id : command.ids()) {
             Allocation row = state.allocation(id);
             if (row != null && row.isServerTerminal()) {
                 continue; // With the mark, batch work that was stopped for another reason would count as drained.
             }
-            Optional<DisruptionBudget> budget = row == null || !isPaced(entry, row)
+            Optional<OldDisruptionBudget> budget = row == null || !isPaced(entry, row)
                     ? Optional.empty()
                     : budgets.computeIfAbsent(row.slot().job(), key -> budgetOf(state, key));
             if (budget.isEmpty() || budget.get().takeForDrain(Objects.requireNonNull(state.cursorAt(id)))) {
@@ -125,10 +144,10 @@ final class DrainCommands {
     }
 
     /** Empty unless the job is a service. */
-    private static Optional<DisruptionBudget> budgetOf(StateTx state, JobKey key) {
+    private static Optional<OldDisruptionBudget> budgetOf(StateTx state, JobKey key) {
         JobVersion job = state.job(key);
         return job != null && job.spec().type() == JobType.SERVICE
-                ? Optional.of(new DisruptionBudget(state, job, MovesUnderWay.ofJob(state, key)))
+                ? Optional.of(new OldDisruptionBudget(state, job, id -> false))
                 : Optional.empty();
     }
 

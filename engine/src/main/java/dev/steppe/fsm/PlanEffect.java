@@ -12,6 +12,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.DesiredStatus;
 import dev.steppe.model.placement.Allocation.Health;
+import dev.steppe.model.placement.AllocationFields;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Evaluation.Trigger;
@@ -178,6 +179,11 @@ final class PlanEffect {
             deltas.placed(origin.deploymentId(), row.group(), 1);
             Health health = keepsHealth(row, update.inDeployment()) ? status.health() : Health.UNKNOWN;
             deltas.updatedInPlace(origin.deploymentId(), row.group(), health);
+            if (health != status.health() && entry.state().follows(ApplyRule.REPLICAS_SHARE_ONE_BUDGET)) {
+                entry.state()
+                        .putAllocationField(
+                                update.id(), AllocationFields.WAS_HEALTHY, status.health() == Health.HEALTHY);
+            }
             status = Allocation.Status.of(DesiredStatus.RUN, status.client(), health, "");
         }
         row.draft(entry.index()).origin(origin).status(status);

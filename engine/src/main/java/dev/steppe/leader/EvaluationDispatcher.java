@@ -19,6 +19,7 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.planner.Shortfall;
 import dev.steppe.queue.PastUseCleaner;
 import dev.steppe.queue.QueueView;
+import dev.steppe.rank.Scorer;
 import dev.steppe.rank.Shard;
 import dev.steppe.server.planning.ServerWatch;
 import dev.steppe.state.StateView;
@@ -112,6 +113,10 @@ final class EvaluationDispatcher {
     /** Those of the planners. */
     PluginChecks checks() {
         return checks;
+    }
+
+    List<Scorer> scorers() {
+        return planners.isEmpty() ? List.of() : planners.get(0).planner().scorers();
     }
 
     /** Collects the broker's requests, which are proposed once in each duty cycle. */

@@ -33,7 +33,7 @@ final class LeaderTasks {
     private final Proposals proposals;
     private final EvaluationDispatcher dispatcher;
     private final DeploymentWatcher deployments;
-    private final NodeDrainer drainer = new NodeDrainer();
+    private final NodeDrainer drainer;
     private final DependencyWatcher dependencies = new DependencyWatcher();
     private final PipelineRequests pipelines;
     private final TimeLimitWatcher timeLimits = new TimeLimitWatcher();
@@ -68,7 +68,8 @@ final class LeaderTasks {
         admission = new BudgetAdmission(budget, dispatcher::unplannedCount);
         this.dispatcher = dispatcher;
         dispatcher.limitBy(budget);
-        moves = new MoveRunner(dispatcher.checks(), dispatcher::reservationsOn);
+        moves = new MoveRunner(dispatcher.checks(), dispatcher.scorers(), dispatcher::reservationsOn);
+        drainer = new NodeDrainer(moves::drain);
     }
 
     void lead(long term, StateView newView, long newNowMs) {
@@ -90,10 +91,10 @@ final class LeaderTasks {
             heartbeats.published(newView, nowMs);
         }
         deployments.start(newView, nowMs, deploymentProposer);
-        drainer.start(newView, nowMs, proposer);
         dependencies.start(newView);
         moves.start(newView);
         successors.start(newView);
+        drainer.start(newView, nowMs, proposer);
         timeLimits.start(newView);
         periodic.start(newView);
         garbageCollector.published(newView);
@@ -120,10 +121,10 @@ final class LeaderTasks {
     void onView(StateView newView) {
         view = newView;
         deployments.published(newView, nowMs, deploymentProposer);
-        drainer.published(newView, nowMs, proposer);
         dependencies.published(newView);
         moves.published(newView);
         successors.published(newView);
+        drainer.published(newView, nowMs, proposer);
         timeLimits.published(newView);
         periodic.published(newView);
         garbageCollector.published(newView);

@@ -16,6 +16,7 @@ import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.Allocation.Outcome;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation.Trigger;
+import dev.steppe.model.rollout.Deployment;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateReads;
 import java.util.ArrayList;
@@ -93,7 +94,7 @@ final class ReportPolicy {
             return job.spec().type().isOnEveryNode() ? Trigger.NODE_UPDATE : Trigger.ALLOC_FAILURE;
         }
         boolean isDecisive = isStartAwaited(row, item, node)
-                || settlesOldSuccessor(row, item)
+                || changesBudget(row, item)
                 || (job != null && lowersSystemGoal(row, job, node))
                 || followsSystemStop(row, node);
         return isDecisive ? Trigger.NODE_UPDATE : null;
@@ -135,15 +136,19 @@ final class ReportPolicy {
                         .isPresent();
     }
 
-    /** An update takes a successor first only while the successor is not healthy. */
-    private boolean settlesOldSuccessor(AllocationCursor row, ReportItem item) {
-        boolean hasSettled = row.status().health() != Health.HEALTHY
-                && item.health() == Health.HEALTHY
+    /** An update counts the health of all replicas, and the deployment watcher follows only that of its own. */
+    private boolean changesBudget(AllocationCursor row, ReportItem item) {
+        Health health = item.health() == Health.UNKNOWN ? row.status().health() : item.health();
+        boolean isChange = health != row.status().health()
                 && !row.isTerminal()
-                && !item.client().isTerminal()
-                && row.previous() != null;
-        JobVersion job = hasSettled ? view.job(row.job()) : null;
-        return job != null && !row.origin().isOf(job);
+                && !item.client().isTerminal();
+        JobVersion job = isChange ? view.job(row.job()) : null;
+        if (job == null || job.spec().type().runsToCompletion()) {
+            return false;
+        }
+        Deployment active = view.activeDeployment(job);
+        return !row.origin().isOf(job)
+                || (active != null && active.id() != row.origin().deploymentId());
     }
 
     /** The deployment of a system job awaits no allocation on a closed node, where this one ends. */

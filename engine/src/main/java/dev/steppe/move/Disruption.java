@@ -4,6 +4,7 @@ import dev.steppe.keyvalue.Quota;
 import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.SpecSettings;
@@ -14,7 +15,9 @@ import dev.steppe.model.job.policy.Disconnect;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.model.quota.QuotaBudget;
+import dev.steppe.reconcile.DisruptionBudget;
 import dev.steppe.state.StateReads;
+import org.jspecify.annotations.Nullable;
 
 /** What a move costs a job ({@code engine/docs/operate/rebalancing.md#how-moves-are-made}). Stateless, any thread. */
 public final class Disruption {
@@ -45,19 +48,30 @@ public final class Disruption {
                 || (volume.readOnly() && volume.accessMode().startsWith("multi-node-"));
     }
 
-    /** Whether the job of the live allocation, which runs the current version, allows two at once. */
+    /** Whether the current version of the live allocation's job allows two at once, and so does its own. */
     public static boolean allowsTwoAtOnce(StateReads state, Allocation row) {
-        JobVersion job = state.job(row.slot().job());
+        JobKey key = row.slot().job();
+        JobVersion job = state.job(key);
+        return allowsTwoAtOnce(job, row)
+                && ((job != null && row.origin().isOf(job))
+                        || allowsTwoAtOnce(state.jobVersion(key, row.origin().jobVersion()), row));
+    }
+
+    private static boolean allowsTwoAtOnce(@Nullable JobVersion job, Allocation row) {
         TaskGroup group =
                 job == null ? null : job.spec().group(row.slot().group()).orElse(null);
         return job != null && group != null && allowsTwoAtOnce(job.spec(), group);
     }
 
-    /** Whether a move that begins now keeps the allocation running: its job, its quota and the limits allow both. */
+    /**
+     * Whether a move that begins now keeps the allocation running: its job, its quota and the limits allow both. A
+     * drain keeps no allocation that is down, whose successor may never be healthy either.
+     */
     public static boolean startsFirst(StateReads state, Allocation row) {
         QuotaBudget quota = Quota.budgetOf(state, row.slot().job().namespace());
         return state.follows(ApplyRule.MOVES_SECURE_SUCCESSORS)
                 && allowsTwoAtOnce(state, row)
+                && !(DisruptionBudget.isDown(row.status()) && MoveRules.isDrained(state, row))
                 && (quota == null || quota.fits(Usage.of(row)))
                 && RegionLimits.shortage(row.held().limits(), state) == null;
     }

@@ -31,11 +31,12 @@ import org.jspecify.annotations.Nullable;
 public final class MoveCommands {
     private MoveCommands() {}
 
-    /** Whether the servers of releases before apply level 4 do not know the step. */
-    public static boolean isOfTrackedMoves(Command.ChangeMoves command) {
-        return switch (command.operation()) {
-            case QUEUE, FORCE, BEGIN, SKIP -> false;
-            case HOLD, RELEASE, WAIT, FAIL -> true;
+    /** Whether all servers of a region of this apply level know the step. */
+    public static boolean isKnownAt(Command.ChangeMoves.Step step, int level) {
+        return switch (step) {
+            case QUEUE, FORCE, BEGIN, SKIP -> true;
+            case HOLD, RELEASE, WAIT, FAIL -> ApplyRule.MOVES_SECURE_SUCCESSORS.holdsAt(level);
+            case BEGIN_INSTEAD, FINISH, WITHDRAW, DRAIN, BLOCK -> ApplyRule.REPLICAS_SHARE_ONE_BUDGET.holdsAt(level);
         };
     }
 
@@ -47,6 +48,9 @@ public final class MoveCommands {
             return queue(entry, changes, id -> Terms.PLAIN);
         } else if (command.operation() == Command.ChangeMoves.Step.FORCE) {
             return force(entry, changes);
+        } else if (command.operation() == Command.ChangeMoves.Step.DRAIN
+                || command.operation() == Command.ChangeMoves.Step.BLOCK) {
+            return addForDrain(entry, changes);
         }
         for (Change change : changes) {
             if (isTracking(entry.state())) {
@@ -65,7 +69,7 @@ public final class MoveCommands {
         Set<AllocationId> outages = Set.copyOf(command.outages()); // look-up only
         return command.moves().size() > StoredMove.MOVES_MAX
                 ? tooMany(entry, command.moves())
-                : queue(entry, command.moves(), id -> new Terms(outages.contains(id), false, command.roomFor()));
+                : queue(entry, command.moves(), id -> new Terms(outages.contains(id), false, command.roomFor(), false));
     }
 
     private static boolean isTracking(StateReads state) {
@@ -92,8 +96,19 @@ public final class MoveCommands {
                 entry.state().dropKeyValue(StoredMove.TABLE.storedKey(id), entry.index());
             }
         });
+        dropEndedOfDrains(entry);
         store(entry, moves, terms);
         return entry.done();
+    }
+
+    /** What they have freed would otherwise count as freed by the new moves. */
+    private static void dropEndedOfDrains(ApplyTx entry) {
+        for (AllocationId id : StoredMove.TABLE.keys(entry.state())) {
+            StoredMove move = StoredMove.of(entry.state(), id);
+            if (move != null && move.terms().isOfDrain() && move.phase() == Phase.DONE) {
+                entry.state().dropKeyValue(StoredMove.TABLE.storedKey(id), entry.index());
+            }
+        }
     }
 
     private static CommandOutcome force(ApplyTx entry, List<Change> moves) {
@@ -109,6 +124,29 @@ public final class MoveCommands {
                 new MoveProgress(entry, row.slot().job()).put(row.id(), stored.in(Phase.PLACING_INSTEAD));
             } else {
                 UntrackedMoves.begin(entry, row);
+            }
+        }
+        return entry.done();
+    }
+
+    /** A move that has begun since the leader's view stays. A waiting one gives way only to a new way off its node. */
+    private static CommandOutcome addForDrain(ApplyTx entry, List<Change> changes) {
+        StateReads state = entry.state();
+        for (int i = 0; i < changes.size(); i++) {
+            Change change = changes.get(i);
+            Allocation row = state.allocation(change.id());
+            if (row == null || row.isTerminal() || MovesUnderWay.of(state, row.id()) != null) {
+                continue;
+            }
+            StoredMove stored = StoredMove.of(state, row.id());
+            boolean hasTarget = !change.toNodeId().isEmpty();
+            if (stored == null || stored.phase().isOver() || (hasTarget && MoveRules.isDraining(state, row))) {
+                long position = entry.index() * StoredMove.MOVES_MAX + i;
+                Phase phase = hasTarget ? Phase.WAITING : Phase.SKIPPED;
+                put(
+                        entry,
+                        row.id(),
+                        new StoredMove(position, change.toNodeId(), Terms.OF_DRAIN, phase, change.reason(), false));
             }
         }
         return entry.done();
@@ -167,18 +205,24 @@ public final class MoveCommands {
         boolean isWaiting = stored.isWaiting(state.cursorAt(row.id()));
         StoredMove move = isWaiting ? stored.in(Phase.WAITING, stored.reason()) : stored;
         boolean isUnplaced = isWaiting || move.phase().isPlacing();
+        boolean mayBegin = isWaiting && move.toNodeId().equals(change.toNodeId());
         MoveProgress progress = new MoveProgress(entry, row.slot().job());
         StoredMove after = switch (step) {
-            case BEGIN -> isWaiting && move.toNodeId().equals(change.toNodeId()) ? begun(state, row, move) : stored;
+            case BEGIN -> mayBegin ? progress.begun(row, move, Phase.PLACING_BESIDE) : stored;
+            case BEGIN_INSTEAD -> mayBegin ? progress.begun(row, move, Phase.PLACING_INSTEAD) : stored;
             // A cancellation also ends the wait for the job that was to get the room.
             case SKIP -> isUnplaced ? move.in(Phase.SKIPPED, change.reason()) : withoutRoom(stored, false);
             case HOLD -> isWaiting ? move.holdingRoom(true) : stored;
             case RELEASE -> withoutRoom(move, isWaiting);
             case WAIT -> isUnplaced && !move.terms().isForced() ? move.in(Phase.WAITING, change.reason()) : stored;
-            case FAIL, QUEUE, FORCE -> stored;
+            case FAIL, FINISH, WITHDRAW, QUEUE, FORCE, DRAIN, BLOCK -> stored;
         };
         if (step == Command.ChangeMoves.Step.FAIL && stored.phase().isUnderWay()) {
             progress.fail(row.id(), change.reason());
+        } else if (step == Command.ChangeMoves.Step.FINISH) {
+            progress.finish(row, stored);
+        } else if (step == Command.ChangeMoves.Step.WITHDRAW) {
+            progress.withdraw(row, stored, change.reason());
         } else if (!after.equals(stored)) {
             progress.put(row.id(), after);
         }
@@ -186,18 +230,6 @@ public final class MoveCommands {
 
     private static StoredMove withoutRoom(StoredMove move, boolean isWaiting) {
         return isWaiting || move.phase().isOver() ? move.holdingRoom(false) : move;
-    }
-
-    /** The waiting move after its begin, or as it is if it cannot begin. */
-    private static StoredMove begun(StateReads state, Allocation row, StoredMove move) {
-        if (MoveRules.obstacle(state, row, true) != null) {
-            return move;
-        }
-        boolean startsFirst = Disruption.startsFirst(state, row);
-        return MoveRules.mayBegin(state, row, move, startsFirst)
-                ? move.in(startsFirst ? Phase.PLACING_BESIDE : Phase.PLACING_INSTEAD)
-                        .holdingRoom(true)
-                : move;
     }
 
     static void put(ApplyTx entry, AllocationId id, StoredMove move) {

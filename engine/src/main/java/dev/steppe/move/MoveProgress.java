@@ -1,13 +1,11 @@
 package dev.steppe.move;
 
 import dev.steppe.apply.ApplyTx;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.node.NodeRow;
-import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
-import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.History;
@@ -15,7 +13,6 @@ import dev.steppe.model.placement.StopCause;
 import dev.steppe.model.reason.CodedReason;
 import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.move.StoredMove.Phase;
-import dev.steppe.reconcile.DisconnectTimeouts;
 import dev.steppe.state.StateTx;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,11 +20,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the moves that are under way from phase to phase ({@code engine/docs/internals/moves.md}).
+ * Stores the phases of the moves that are under way ({@code engine/docs/internals/moves.md#what-apply-does}).
  *
- * <p>An entry notes each job that it evaluates, plans or has a report on, and this class looks at the moves of these
- * jobs after the command. So a predecessor is stopped by the very entry that shows its successor healthy, and no state
- * has a pair with an ended, lost, marked or outdated member: planners need no rule for these.
+ * <p>The leader decides when a move begins, is done and is given up. Two changes cannot wait for it, because a planner
+ * may read the very next state: that a plan has placed the successor, and that one of a pair has ended, is lost or must
+ * leave. An entry notes each job that it evaluates, plans or has a report on, and this class looks at the moves of
+ * these jobs after the command. So each pair of a state has two live allocations, and planners need no rule for any
+ * other.
  */
 public final class MoveProgress {
     private static final History.Transition FORCE_RESCHEDULE = new History.Transition(false, true, true, false);
@@ -35,11 +34,14 @@ public final class MoveProgress {
     private final ApplyTx entry;
     private final StateTx state;
     private final JobKey key;
+    /** Null if the leader decides. */
+    private final @Nullable OldMovePolicy old;
 
     MoveProgress(ApplyTx entry, JobKey key) {
         this.entry = entry;
         this.key = key;
         state = entry.state();
+        old = state.follows(ApplyRule.REPLICAS_SHARE_ONE_BUDGET) ? null : new OldMovePolicy(entry, this);
     }
 
     /** Called after the command of each entry. */
@@ -58,157 +60,130 @@ public final class MoveProgress {
             index(id, false);
         } else if (move.phase().isPlacing()) {
             settlePlacing(row, move);
+        } else if (old != null && move.phase() == Phase.PAIRED) {
+            old.settlePair(row, move);
+        } else if (old != null) {
+            old.settleStarting(row, move);
         } else if (move.phase() == Phase.PAIRED) {
             settlePair(row, move);
-        } else {
-            settleStarting(row, move);
         }
     }
 
-    private @Nullable Allocation successorOf(Allocation row) {
-        AllocationId next = row.history().next();
-        return next == null ? null : state.allocation(next);
-    }
-
     private void settlePlacing(Allocation row, StoredMove move) {
-        Allocation successor = successorOf(row);
+        Allocation successor = Successor.of(state, row);
         if (successor != null
                 && successor.createIndex() == entry.index()
                 && successor.nodeId().equals(move.toNodeId())) {
             put(row.id(), move.in(row.isTerminal() ? Phase.STARTING : Phase.PAIRED));
             settle(row.id()); // A later plan of the entry may have evicted the successor.
-            return;
-        }
-        entry.spend(state.allocationCountOf(key) / ApplyTx.READS_PER_STEP);
-        boolean isPaced = !move.terms().isForced();
-        CodedReason obstacle = MoveRules.obstacleOfJob(state, row, isPaced);
-        CodedReason reason = obstacle == null ? obstacleOfNode(row) : obstacle;
-        if (reason != null) {
-            put(row.id(), isPaced ? move.in(Phase.WAITING) : move.in(Phase.SKIPPED, reason));
-        } else if (isPaced && !MoveRules.mayBegin(state, row, move, move.phase() == Phase.PLACING_BESIDE)) {
-            put(row.id(), move.in(Phase.WAITING));
+        } else if (old != null) {
+            old.settlePlacing(row, move);
         }
     }
 
-    private @Nullable CodedReason obstacleOfNode(Allocation row) {
-        if (!isConnected(row)) {
-            return ReasonCode.SOURCE_NOT_READY.reason();
-        }
-        return DisconnectTimeouts.hasToReconnect(row) ? ReasonCode.NOT_RECONNECTED.reason() : null;
-    }
-
+    /** If one of the two is gone, the other has the name. */
     private void settlePair(Allocation row, StoredMove move) {
-        Allocation successor = successorOf(row);
+        Allocation successor = Successor.of(state, row);
         JobVersion job = state.job(key);
-        CodedReason fault = faultOf(successor);
-        if (successor == null || fault != null) {
-            giveUp(row, move.in(Phase.FAILED, Objects.requireNonNull(fault)));
-        } else if (job == null || job.stopped() || isUnwanted(row)) {
+        CodedReason end = Successor.endOf(state, successor);
+        if (job == null || job.stopped() || isUnwanted(row)) {
             giveUp(row, move.in(Phase.SKIPPED, ReasonCode.ALLOCATION_ENDED.reason()));
-        } else if (!row.origin().isOf(job)) {
-            giveUp(row, move.in(Phase.WAITING)); // It begins again if the update leaves the allocation in place.
-        } else if (isLeaving(successor) || isDraining(successor)) {
+        } else if (successor == null || end != null) {
+            giveUp(row, move.in(Phase.FAILED, Objects.requireNonNull(end)));
+        } else if (isLeaving(successor)) {
             giveUp(row, move.in(Phase.SKIPPED, ReasonCode.SUCCESSOR_LEAVING.with(successor.nodeId())));
-        } else if (isHealthy(successor) || row.isTerminal() || !isConnected(row) || isLeaving(row)) {
-            stop(row, false);
-            put(row.id(), move.in(isHealthy(successor) ? Phase.DONE : Phase.STARTING));
-            evaluate();
+        } else if (isGone(row)) {
+            handOver(row, move.in(Phase.STARTING));
         }
     }
 
-    /** The predecessor is gone. So a successor that fails is replaced at once, even if its job never reschedules. */
-    private void settleStarting(Allocation row, StoredMove move) {
-        Allocation successor = successorOf(row);
-        CodedReason fault = faultOf(successor);
-        if (successor != null && isHealthy(successor)) {
-            put(row.id(), move.in(Phase.DONE));
-        } else if (successor != null
-                && successor.status().desired() == Allocation.DesiredStatus.STOP
-                && !isLost(successor)) {
-            put(
-                    row.id(),
-                    move.in(
-                            Phase.SKIPPED,
-                            ReasonCode.SUCCESSOR_STOPPED.with(successor.status().codedReason())));
-        } else if (fault != null) {
-            put(row.id(), move.in(Phase.FAILED, fault));
-            if (successor != null
-                    && successor.status().client() == ClientStatus.FAILED
-                    && !move.terms().isForced()) {
-                entry.request(successor.id(), FORCE_RESCHEDULE);
-                evaluate();
-            }
-        }
-    }
-
-    /** Why the successor will not become healthy; null if it may. */
-    private @Nullable CodedReason faultOf(@Nullable Allocation successor) {
-        if (successor == null || isLost(successor) || !isConnected(successor)) {
-            return ReasonCode.SUCCESSOR_LOST.reason();
-        } else if (successor.status().desired() == Allocation.DesiredStatus.EVICT) {
-            return ReasonCode.SUCCESSOR_EVICTED.reason();
-        } else if (successor.status().client().isTerminal()) {
-            String message = state.reportMessage(successor.id());
-            boolean hasFailed = successor.status().client() == ClientStatus.FAILED;
-            return message.isEmpty()
-                    ? (hasFailed ? ReasonCode.SUCCESSOR_FAILED : ReasonCode.SUCCESSOR_ENDED).reason()
-                    : (hasFailed ? ReasonCode.SUCCESSOR_FAILED_WITH : ReasonCode.SUCCESSOR_ENDED_WITH).with(message);
-        } else if (successor.isTerminal()) {
-            return ReasonCode.SUCCESSOR_STOPPED.with(successor.status().codedReason());
-        }
-        return successor.status().health() == Health.UNHEALTHY ? ReasonCode.SUCCESSOR_UNHEALTHY.reason() : null;
-    }
-
-    /** Nobody judges the health of work that runs to completion. */
-    private boolean isHealthy(Allocation successor) {
-        JobVersion job = state.job(key);
-        boolean isRunning = !successor.isTerminal() && successor.status().client() == ClientStatus.RUNNING;
-        return (job != null && job.spec().type().runsToCompletion())
-                ? isRunning || successor.hasSucceeded()
-                : isRunning && successor.status().health() == Health.HEALTHY;
-    }
-
-    private static boolean isLost(Allocation row) {
-        return row.status().endedAs(Allocation.Outcome.LOST);
-    }
-
-    private static boolean isUnwanted(Allocation row) {
+    static boolean isUnwanted(Allocation row) {
         return row.status().cause() == StopCause.NOT_NEEDED;
     }
 
     /** Whether the deadline of a drain or an operator has told it to leave. A mark to reschedule awaits its failure. */
-    private static boolean isLeaving(Allocation row) {
+    static boolean isLeaving(Allocation row) {
         return row.history().transition().migrate();
     }
 
-    private boolean isDraining(Allocation row) {
-        NodeRow node = state.node(row.nodeId());
-        return node != null && node.eligibility() == NodeRow.Eligibility.DRAINING;
+    boolean isGone(Allocation row) {
+        return row.isTerminal() || !Successor.isConnected(state, row) || isLeaving(row);
     }
 
-    private boolean isConnected(Allocation row) {
-        NodeRow node = state.node(row.nodeId());
-        return node != null && node.status() != NodeStatus.DOWN && node.status() != NodeStatus.DISCONNECTED;
+    /** The waiting move in the phase that the leader has chosen, unless its allocation has ended or moves by now. */
+    StoredMove begun(Allocation row, StoredMove move, Phase phase) {
+        if (old != null) {
+            return old.begun(row, move);
+        }
+        return isGone(row) || MovesUnderWay.isIn(Phase.PAIRED, state, row.previous())
+                ? move
+                : move.in(phase).holdingRoom(true);
     }
 
-    /** Ends a move whose successor is placed, and has not become healthy in time. */
+    /** Ends a move as done, if its successor is still healthy. */
+    void finish(Allocation row, StoredMove move) {
+        if (!hasHealthySuccessor(row)) {
+            return;
+        } else if (move.phase() == Phase.PAIRED) {
+            handOver(row, move.in(Phase.DONE));
+        } else if (move.phase() == Phase.STARTING) {
+            put(row.id(), move.in(Phase.DONE));
+        }
+    }
+
+    private boolean hasHealthySuccessor(Allocation row) {
+        Allocation successor = Successor.of(state, row);
+        return successor != null && Successor.isHealthy(state, successor);
+    }
+
+    /** Ends a move as failed, unless its successor has become healthy by now. */
     void fail(AllocationId id, CodedReason reason) {
         settle(id); // An operator may have declared it healthy.
         StoredMove move = MovesUnderWay.of(state, id);
         Allocation row = state.allocation(id);
-        if (move == null || row == null) {
+        if (move == null || row == null || hasHealthySuccessor(row)) {
             return;
         }
         if (move.phase() == Phase.PAIRED) {
             giveUp(row, move.in(Phase.FAILED, reason));
         } else if (move.phase() == Phase.STARTING) {
-            put(row.id(), move.in(Phase.FAILED, reason));
+            failStarting(row, move, reason);
         }
     }
 
+    /**
+     * The predecessor is gone. So a successor that has failed is replaced at once, even if its job never reschedules.
+     */
+    void failStarting(Allocation row, StoredMove move, CodedReason reason) {
+        Allocation successor = Successor.of(state, row);
+        put(row.id(), move.in(Phase.FAILED, reason));
+        if (successor != null
+                && successor.status().client() == ClientStatus.FAILED
+                && !move.terms().isForced()) {
+            entry.request(successor.id(), FORCE_RESCHEDULE);
+            evaluate();
+        }
+    }
+
+    /** Ends a move whose successor is placed as skipped. Without a reason, a pair waits for another begin instead. */
+    void withdraw(Allocation row, StoredMove move, CodedReason reason) {
+        if (move.phase() == Phase.PAIRED) {
+            giveUp(row, move.in(reason.isNone() ? Phase.WAITING : Phase.SKIPPED, reason));
+        } else if (move.phase() == Phase.STARTING && !reason.isNone()) {
+            put(row.id(), move.in(Phase.SKIPPED, reason));
+        }
+    }
+
+    /** Stops the predecessor of a pair, so that the successor has the name. */
+    void handOver(Allocation row, StoredMove after) {
+        stop(row, false);
+        put(row.id(), after);
+        evaluate();
+    }
+
     /** Stops the successor of a pair, and leaves the predecessor as if it had never had one. */
-    private void giveUp(Allocation row, StoredMove after) {
-        Allocation successor = successorOf(row);
+    void giveUp(Allocation row, StoredMove after) {
+        Allocation successor = Successor.of(state, row);
         if (successor != null) {
             stop(successor, true);
         }
@@ -220,7 +195,7 @@ public final class MoveProgress {
 
     private void stop(Allocation row, boolean isGivenUp) {
         if (!row.isServerTerminal()) {
-            entry.stopMoved(row.id(), isGivenUp, !isConnected(row) && !row.isTerminal());
+            entry.stopMoved(row.id(), isGivenUp, !Successor.isConnected(state, row) && !row.isTerminal());
         }
     }
 

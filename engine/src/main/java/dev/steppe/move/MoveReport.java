@@ -10,7 +10,6 @@ import dev.steppe.model.placement.MoveStatus.State;
 import dev.steppe.model.reason.CodedReason;
 import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.move.StoredMove.Phase;
-import dev.steppe.reconcile.DisruptionBudget;
 import dev.steppe.state.StateReads;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -25,7 +24,7 @@ import java.util.TreeMap;
 public final class MoveReport {
     private final StateReads state;
     private final Map<String, Integer> arrivingCounts = new HashMap<>(); // by target; look-up only
-    private final Map<JobKey, DisruptionBudget> budgets = new HashMap<>(); // look-up only
+    private final Map<JobKey, MoveBudget> budgets = new HashMap<>(); // look-up only
 
     private record Row(Allocation allocation, StoredMove move) {}
 
@@ -33,7 +32,10 @@ public final class MoveReport {
         this.state = state;
     }
 
-    /** All moves whose allocations exist, in their order. Reads the allocations of each job with a waiting move. */
+    /**
+     * All moves whose allocations exist, in their order; those of drains only while they are under way. Reads the
+     * allocations of each job with a waiting move.
+     */
     public static Map<AllocationId, MoveStatus> of(StateReads state) {
         return new MoveReport(state).all();
     }
@@ -44,7 +46,9 @@ public final class MoveReport {
             StoredMove move = StoredMove.of(state, id);
             Allocation allocation = state.allocation(id);
             if (move != null && allocation != null) {
-                ordered.put(move.position(), new Row(allocation, move));
+                if (!move.terms().isOfDrain() || move.phase().isUnderWay()) {
+                    ordered.put(move.position(), new Row(allocation, move));
+                }
                 arrivingCounts.merge(move.toNodeId(), move.phase().isUnderWay() ? 1 : 0, Integer::sum);
             }
         }
@@ -73,9 +77,8 @@ public final class MoveReport {
         } else if (job == null) {
             return new MoveStatus(move, State.WAITING, ReasonCode.JOB_GONE.reason());
         }
-        CodedReason reason = budgets.computeIfAbsent(
-                        job.key(), key -> new DisruptionBudget(state, job, MovesUnderWay.ofJob(state, key)))
-                .refusalOfMove(row);
+        CodedReason reason = budgets.computeIfAbsent(job.key(), key -> new MoveBudget(state, job))
+                .refusalOf(row, stored);
         if (reason == null
                 && stored.phase() == Phase.WAITING
                 && !stored.reason().isNone()) {

@@ -1,13 +1,16 @@
 package dev.steppe.move;
 
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.reason.CodedReason;
 import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.move.StoredMove.Phase;
 import dev.steppe.pipeline.JobGate;
-import dev.steppe.reconcile.DisruptionBudget;
+import dev.steppe.reconcile.DisconnectTimeouts;
+import dev.steppe.reconcile.JobMoves;
 import dev.steppe.state.StateReads;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +39,7 @@ public final class MoveRules {
             return ReasonCode.ALLOCATION_ENDING.reason();
         } else if (job.spec().type().isOnEveryNode()) {
             return ReasonCode.ON_EVERY_NODE.reason();
-        } else if (!row.origin().isOf(job) || row.origin().canary()) {
+        } else if (row.origin().canary() || !(row.origin().isOf(job) || keepsItsVersion(state, row, job))) {
             return ReasonCode.UPDATE_UNFINISHED.reason();
         } else if (JobGate.of(state, job.key()).isClosed()) {
             return ReasonCode.JOB_HELD.reason();
@@ -52,11 +55,54 @@ public final class MoveRules {
         return isPaced && isPinned ? ReasonCode.NOT_MIGRATABLE.reason() : null;
     }
 
-    /** Whether the job can spare the movable allocation now, and no outage follows that the request does not allow. */
-    static boolean mayBegin(StateReads state, Allocation row, StoredMove move, boolean startsFirst) {
-        JobVersion job = Objects.requireNonNull(state.job(row.slot().job()));
-        DisruptionBudget budget = new DisruptionBudget(state, job, MovesUnderWay.ofJob(state, job.key()));
-        return budget.refusalOfMove(row) == null
-                && (startsFirst || move.terms().allowsOutage() || budget.servingCountBeside(row) > 0);
+    /** A drain does not wait for an update: the successor runs the same earlier version, if a plan can place that. */
+    private static boolean keepsItsVersion(StateReads state, Allocation row, JobVersion job) {
+        return isDrained(state, row)
+                && row.origin().jobCreateIndex() == job.indexes().createIndex()
+                && state.jobVersion(job.key(), row.origin().jobVersion()) != null
+                && job.spec().group(row.slot().group()).isPresent();
+    }
+
+    /** Why the node of the live allocation keeps it from moving now; null if it does not. */
+    static @Nullable CodedReason obstacleOfNode(StateReads state, Allocation row) {
+        if (!Successor.isConnected(state, row)) {
+            return ReasonCode.SOURCE_NOT_READY.reason();
+        }
+        return DisconnectTimeouts.hasToReconnect(row) ? ReasonCode.NOT_RECONNECTED.reason() : null;
+    }
+
+    /** Why the move, which has begun, must not get its successor; null if it may. */
+    public static @Nullable CodedReason obstacleOfBegun(StateReads state, Allocation row, StoredMove move) {
+        CodedReason obstacle = obstacleOfJob(state, row, !move.terms().isForced());
+        return obstacle == null ? obstacleOfNode(state, row) : obstacle;
+    }
+
+    /** Whether a plan on this state may place the successor. The leader has begun the move on an earlier state. */
+    public static boolean mayPlace(StateReads state, JobMoves.Next next) {
+        Allocation row = next.allocation();
+        StoredMove move = Objects.requireNonNull(StoredMove.of(state, row.id()));
+        return obstacleOfBegun(state, row, move) == null
+                && (!next.startsFirst() || Disruption.allowsTwoAtOnce(state, row));
+    }
+
+    /** Whether the node of the allocation is being drained. */
+    public static boolean isDraining(StateReads state, Allocation row) {
+        NodeRow node = state.node(row.nodeId());
+        return node != null && node.eligibility() == NodeRow.Eligibility.DRAINING;
+    }
+
+    /** Whether a drain moves the allocation. Below level 5 it marks allocations instead. */
+    public static boolean isDrained(StateReads state, Allocation row) {
+        return isDraining(state, row) && state.follows(ApplyRule.REPLICAS_SHARE_ONE_BUDGET);
+    }
+
+    /** Whether a drain waits for this move of the allocation, whoever has requested it. */
+    public static boolean servesDrain(StateReads state, Allocation row, StoredMove move) {
+        return move.terms().isOfDrain() || isDrained(state, row);
+    }
+
+    /** Whether the move may leave its group without a serving allocation. */
+    public static boolean allowsOutage(StateReads state, Allocation row, StoredMove move) {
+        return move.terms().allowsOutage() && (!move.terms().isOfDrain() || isDraining(state, row));
     }
 }

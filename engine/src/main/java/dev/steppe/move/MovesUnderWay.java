@@ -6,6 +6,8 @@ import dev.steppe.keyvalue.KeyValueTable;
 import dev.steppe.keyvalue.RowCodec;
 import dev.steppe.keyvalue.UnreadableRow;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
@@ -101,9 +103,18 @@ public final class MovesUnderWay {
             if (move.phase() == Phase.PAIRED && successor != null) {
                 pairs.add(new JobMoves.Pair(successor, row.slot().group(), row.nodeId(), move.toNodeId()));
             } else if (move.phase().isPlacing() && next == null) {
-                next = new JobMoves.Next(row, move.toNodeId(), move.phase() == Phase.PLACING_BESIDE, move.holdsRoom());
+                next = nextOf(state, row, move);
             }
         }
         return new JobMoves(leaving, pairs, next);
+    }
+
+    private static JobMoves.Next nextOf(VerifyView state, Allocation row, StoredMove move) {
+        JobVersion job = state.job(row.slot().job());
+        TaskGroup group =
+                job == null ? null : job.spec().group(row.slot().group()).orElse(null);
+        int lackingMax = job == null || group == null ? 0 : move.terms().lackingMax(job.spec(), group);
+        return new JobMoves.Next(
+                row, move.toNodeId(), move.phase() == Phase.PLACING_BESIDE, move.holdsRoom(), lackingMax);
     }
 }

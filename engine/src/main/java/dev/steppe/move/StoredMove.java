@@ -6,14 +6,17 @@ import dev.steppe.keyvalue.KeyValueTable;
 import dev.steppe.keyvalue.RowCodec;
 import dev.steppe.keyvalue.UnreadableRow;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Opaque;
+import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.TaskStateKeys;
 import dev.steppe.model.reason.CodedReason;
 import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.model.reason.ReleasedSpelling;
+import dev.steppe.reconcile.DisruptionBudget;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.VerifyView;
 import java.util.List;
@@ -23,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * A move that was asked for, and how far it is ({@code engine/docs/internals/moves.md}).
  *
  * @param position in the order of all moves
+ * @param toNodeId empty in the skipped move by which a drain says that it has found no target
  * @param reason why it waits for its target, was skipped or has failed; otherwise none
  * @param holdsRoom whether the queue keeps other jobs from the room that it needs and frees
  */
@@ -50,19 +54,33 @@ public record StoredMove(
      * @param allowsOutage whether the move may leave its group without a serving allocation
      * @param isForced whether it ignores the budget of its job and the pace of its target
      * @param roomFor the job that gets the room which it frees; null if none
+     * @param isOfDrain whether the leader has added it, to empty a node or to make room for that
      */
     public record Terms(
             boolean allowsOutage,
             boolean isForced,
-            @Nullable JobKey roomFor) {
+            @Nullable JobKey roomFor,
+            boolean isOfDrain) {
         /** Of a request that names only its moves. */
-        public static final Terms PLAIN = new Terms(false, false, null);
+        public static final Terms PLAIN = new Terms(false, false, null, false);
 
         /** Of the move of a single allocation. */
-        public static final Terms FORCED = new Terms(true, true, null);
+        public static final Terms FORCED = new Terms(true, true, null, false);
 
         /** Of a request below apply level 4, which was made when every move stopped its allocation first. */
-        static final Terms EARLIER = new Terms(true, false, null);
+        static final Terms EARLIER = new Terms(true, false, null, false);
+
+        /** Of a move for a drain. The leader lets only the allocations on draining nodes be outages. */
+        static final Terms OF_DRAIN = new Terms(true, false, null, true);
+
+        /** How many replicas the group may lack once the move has stopped its allocation first. */
+        public int lackingMax(Job job, TaskGroup group) {
+            int limit = group.policies().migrate().maxParallel();
+            if (isForced || !DisruptionBudget.protects(job)) {
+                return DisruptionBudget.UNLIMITED;
+            }
+            return allowsOutage ? limit : Math.min(limit, group.count() - 1);
+        }
     }
 
     /** Stored by name. */
@@ -122,6 +140,9 @@ public record StoredMove(
         } else {
             fields.put("Reason", ReleasedSpelling.MOVE.spell(reason));
         }
+        if (terms.isOfDrain()) {
+            fields.put("OfDrain", true);
+        }
         return fields.put("HoldsRoom", holdsRoom)
                 .put("AllowsOutage", terms.allowsOutage())
                 .put("Forced", terms.isForced())
@@ -137,7 +158,11 @@ public record StoredMove(
         return new StoredMove(
                 fields.number("Position"),
                 fields.text("To"),
-                new Terms(fields.flag("AllowsOutage"), fields.flag("Forced"), KeyCodec.jobOf(fields.text("RoomFor"))),
+                new Terms(
+                        fields.flag("AllowsOutage"),
+                        fields.flag("Forced"),
+                        KeyCodec.jobOf(fields.text("RoomFor")),
+                        fields.flag("OfDrain")),
                 Phase.valueOf(fields.text("Phase")),
                 words.isEmpty() ? ReleasedSpelling.MOVE.parse(fields.text("Reason")) : CodedReason.ofWords(words),
                 fields.flag("HoldsRoom"));
@@ -145,6 +170,11 @@ public record StoredMove(
 
     static @Nullable AllocationId idOf(String text) {
         return TaskStateKeys.allocationOf(TaskStateKeys.PREFIX + text);
+    }
+
+    /** Whether the key of a stored value is that of a move. */
+    public static boolean isKey(String storedKey) {
+        return storedKey.startsWith(TABLE.prefix());
     }
 
     /** The move of the allocation; null if it has none, or the row cannot be read. */

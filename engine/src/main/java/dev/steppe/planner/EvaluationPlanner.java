@@ -26,6 +26,7 @@ import dev.steppe.model.placement.PlanSize;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.model.placement.Waiting;
 import dev.steppe.model.quota.QuotaBudget;
+import dev.steppe.move.MoveRules;
 import dev.steppe.move.MovesUnderWay;
 import dev.steppe.pipeline.BatchRun;
 import dev.steppe.pipeline.JobGate;
@@ -147,7 +148,10 @@ final class EvaluationPlanner implements ReconcileInput.NodeState, PlanDraft.Ter
 
     /** See {@link Planner#attempt}. If the successor of a move is not placed, the job is planned without the move. */
     PlanAttempt attempt() {
-        moves = submitted == null && allClaims.future() == null ? moves : moves.withoutNext();
+        JobMoves.Next wanted = moves.next();
+        if (wanted != null && (submitted != null || allClaims.future() != null || !MoveRules.mayPlace(view, wanted))) {
+            moves = moves.withoutNext();
+        }
         PlanAttempt attempt = attemptOnce();
         JobMoves.Next next = moves.next();
         if (next == null || !attempt.isSure() || places(attempt.plan(), next)) {
@@ -456,6 +460,11 @@ final class EvaluationPlanner implements ReconcileInput.NodeState, PlanDraft.Ter
     @Override
     public @Nullable NodeRow node(String nodeId) {
         return view.node(nodeId);
+    }
+
+    @Override
+    public boolean wasHealthy(AllocationId id) {
+        return view.wasHealthy(id);
     }
 
     @Override

@@ -50,9 +50,13 @@ public final class PlacementTrial {
 
     /** Allocation {@code ordinal} of a group. */
     public record Work(JobVersion version, TaskGroup group, int ordinal) {
-        /** The successor of an allocation of its job's current version. */
+        /** The successor of an allocation in a move, which runs the same version. */
         public static Work of(Allocation row, StateView view) {
             JobVersion version = Objects.requireNonNull(view.job(row.slot().job()));
+            if (!row.origin().isOf(version)) {
+                version = Objects.requireNonNullElse(
+                        view.jobVersion(version.key(), row.origin().jobVersion()), version);
+            }
             return new Work(
                     version,
                     version.spec().group(row.slot().group()).orElseThrow(),

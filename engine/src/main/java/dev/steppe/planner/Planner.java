@@ -126,6 +126,11 @@ public final class Planner {
         return checks;
     }
 
+    /** The embedder's terms of the score. */
+    public List<Scorer> scorers() {
+        return scorers;
+    }
+
     /** Keeps every eviction that a placement has chosen, so that an oracle can follow its plans row by row. */
     static Planner withoutSparing() {
         Planner planner = new Planner(PlannerConfig.DEFAULT);

@@ -153,6 +153,7 @@ public record MoveRequests(List<Scorer> scorers, PluginChecks checks) {
     private static boolean isCancelable(StateView view, AllocationId id) {
         StoredMove move = StoredMove.of(view, id);
         return move != null
+                && !move.terms().isOfDrain()
                 && (move.isWaiting(view.cursorAt(id)) || (move.phase().isOver() && move.holdsRoom()));
     }
 

@@ -11,19 +11,21 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.reason.CodedReason;
 import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.move.Disruption;
+import dev.steppe.move.MoveBudget;
 import dev.steppe.move.MoveRules;
-import dev.steppe.move.MovesUnderWay;
 import dev.steppe.move.StoredMove;
 import dev.steppe.move.StoredMove.Phase;
+import dev.steppe.move.Successor;
 import dev.steppe.pipeline.JobGate;
+import dev.steppe.rank.Scorer;
 import dev.steppe.rebalance.OpenMoves.Item;
 import dev.steppe.rebalance.OpenMoves.Party;
-import dev.steppe.reconcile.DisruptionBudget;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.Journal;
 import dev.steppe.state.StateView;
@@ -37,15 +39,17 @@ import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when the stored moves hold room, begin, and are given up ({@code engine/docs/internals/moves.md}). Apply
- * takes a move that has begun to its end. Everything that the runner needs is in the state, so a new leader goes on.
- * Time is log time. Owned by the leader agent.
+ * Decides when the stored moves hold room, begin, are done and are given up ({@code engine/docs/internals/moves.md}).
+ * Everything that the runner needs is in the state, so a new leader goes on. Time is log time. Owned by the leader
+ * agent.
  *
  * <p>A move that cannot begin waits in the line of its cause: its job, the pace of its target, the room there, or the
  * accounts. A view resumes only the lines of the jobs and nodes that it has changed, each until a move has to stay in
@@ -77,6 +81,7 @@ public final class MoveRunner {
     private final TargetCheck targets;
     private final int readsMax;
     private final OpenMoves moves = new OpenMoves();
+    private final DrainPlanner drains;
     private final NavigableSet<Item> due = OpenMoves.newSet();
     /** The line of the moves that could start first once other moves have given back their part of an account. */
     private final NavigableSet<Item> forAccounts = OpenMoves.newSet();
@@ -93,16 +98,22 @@ public final class MoveRunner {
     private long sweepMs;
     private long examinedCount;
 
-    /** {@code checks} are those of the planners; {@code reservations} are those of waiting jobs, by node id. */
-    public MoveRunner(PluginChecks checks, Function<String, List<NodeClaim.Reservation>> reservations) {
-        this(checks, reservations, READS_MAX);
+    /** Checks and scorers are those of the planners; {@code reservations} are those of waiting jobs, by node id. */
+    public MoveRunner(
+            PluginChecks checks, List<Scorer> scorers, Function<String, List<NodeClaim.Reservation>> reservations) {
+        this(checks, scorers, reservations, READS_MAX);
     }
 
     /** The same with another bound than {@link #READS_MAX}. */
-    MoveRunner(PluginChecks checks, Function<String, List<NodeClaim.Reservation>> reservations, int readsMax) {
+    MoveRunner(
+            PluginChecks checks,
+            List<Scorer> scorers,
+            Function<String, List<NodeClaim.Reservation>> reservations,
+            int readsMax) {
         this.readsMax = readsMax;
         untracked = new UntrackedMoveRunner(checks);
         targets = new TargetCheck(checks, reservations);
+        drains = new DrainPlanner(checks, scorers, moves, reservations);
     }
 
     /** This server leads, or has missed views. */
@@ -121,6 +132,7 @@ public final class MoveRunner {
     /** Forgets everything. */
     public void stop() {
         untracked.stop();
+        drains.clear();
         moves.clear();
         due.clear();
         forAccounts.clear();
@@ -254,6 +266,18 @@ public final class MoveRunner {
         return hasWork ? 1 : 0;
     }
 
+    /**
+     * Proposes moves for the allocations of services on draining nodes, on the view that the runner has followed last.
+     * Returns the log time at which to call again, even if neither these jobs nor a move have changed.
+     */
+    public long drain(
+            StateView view,
+            SortedMap<JobKey, SortedSet<AllocationId>> leaving,
+            long nowMs,
+            Consumer<Command> proposals) {
+        return drains.plan(view, leaving, nowMs, proposals);
+    }
+
     /** How often a move was looked at; a measure of the work. */
     long examinedCount() {
         return examinedCount;
@@ -280,7 +304,7 @@ public final class MoveRunner {
     private final class Round {
         private final StateView view;
         private final long nowMs;
-        private final Map<JobKey, DisruptionBudget> budgets = new HashMap<>(); // look-up only
+        private final Map<JobKey, MoveBudget> budgets = new HashMap<>(); // look-up only
         private final SortedMap<Step, List<ChangeMoves.Change>> changes = new TreeMap<>();
         private long readCount;
 
@@ -311,14 +335,11 @@ public final class MoveRunner {
 
         private void resume(Party party) {
             if (party instanceof OpenMoves.OfJob job) {
-                for (Item arriving :
-                        job.underWay.stream().filter(Item::isToArrive).toList()) {
-                    examine(arriving);
-                }
+                List.copyOf(job.underWay).forEach(this::examine);
                 JobVersion version = job.forTurn.isEmpty() ? null : view.job(job.key);
                 // The first of the line may wait for the very allocation that a later move replaces.
                 for (AllocationId id : version == null
-                        ? List.<AllocationId>of()
+                        ? Set.<AllocationId>of()
                         : budgetOf(version).notServing()) {
                     Item item = moves.item(id);
                     if (item != null && item.move().phase() == Phase.WAITING && job.underWay.isEmpty()) {
@@ -372,7 +393,10 @@ public final class MoveRunner {
             if (job == null || (obstacle != null && !awaitsUpdate)) {
                 skip(item, Objects.requireNonNull(obstacle));
                 return;
-            } else if (item.target.failureCount() >= FAILURES_MAX) {
+            } else if (item.move().terms().isOfDrain() && !isNeededByDrain(item, row)) {
+                skip(item, ReasonCode.DRAIN_NEEDS_NO_MOVE.reason());
+                return;
+            } else if (!item.move().terms().isOfDrain() && item.target.failureCount() >= FAILURES_MAX) {
                 skip(item, ReasonCode.TARGET_HALTED.with(item.target.id, FAILURES_MAX));
                 return;
             }
@@ -380,21 +404,30 @@ public final class MoveRunner {
             if (delayed != null) {
                 waitFor(item, delayed, false, List.of(item.target.forRoom));
             } else if (item.job.underWay.stream().anyMatch(Item::isToArrive)
-                    || budgetOf(job).refusalOfMove(row) != null) {
+                    || budgetOf(job).refusalOf(row, item.move()) != null) {
                 // What its job lacks may be the very room that it holds.
                 waitFor(item, NO_REASON, view.blockedEvaluationOf(job.key()) == null, List.of(item.job.forTurn));
-            } else if (item.target.arrivingCount >= StoredMove.PER_TARGET_MAX) {
+            } else if (!item.move().terms().isOfDrain() && item.target.arrivingCount >= StoredMove.PER_TARGET_MAX) {
                 waitFor(item, NO_REASON, true, List.of(item.target.forTurn));
             } else {
                 beginIfSafe(item, row, job);
             }
         }
 
+        /** Whether the allocation is to leave a draining node, or a node to which a move for a drain is still to go. */
+        private boolean isNeededByDrain(Item item, Allocation row) {
+            return MoveRules.isDraining(view, row)
+                    || item.source.open.stream()
+                            .anyMatch(other -> other.move().terms().isOfDrain()
+                                    && other.target.equals(item.source)
+                                    && other.isToArrive());
+        }
+
         private void beginIfSafe(Item item, Allocation row, JobVersion job) {
             boolean startsFirst = Disruption.startsFirst(view, row);
             boolean isOutage = !startsFirst
-                    && !item.move().terms().allowsOutage()
-                    && budgetOf(job).servingCountBeside(row) == 0;
+                    && !MoveRules.allowsOutage(view, row, item.move())
+                    && !budgetOf(job).hasServingSibling(row);
             if (!startsFirst && Disruption.allowsTwoAtOnce(view, row) && mayAccountsGrow(row)) {
                 waitFor(item, ReasonCode.ACCOUNT_USED_BY_MOVES.reason(), true, List.of(forAccounts));
             } else if (isOutage && Disruption.isOutage(view, row)) {
@@ -405,7 +438,8 @@ public final class MoveRunner {
                 TargetCheck.Objection objection = targets.objection(item, row, view);
                 if (objection == null) {
                     Phase phase = startsFirst ? Phase.PLACING_BESIDE : Phase.PLACING_INSTEAD;
-                    propose(Step.BEGIN, item, NO_REASON, item.move().in(phase).holdingRoom(true));
+                    Step step = startsFirst || !decides() ? Step.BEGIN : Step.BEGIN_INSTEAD;
+                    propose(step, item, NO_REASON, item.move().in(phase).holdingRoom(true));
                 } else if (objection.isTransient()) {
                     waitFor(item, objection.reason(), true, List.of(item.target.forRoom, item.job.forRoom));
                 } else {
@@ -439,11 +473,18 @@ public final class MoveRunner {
 
         /** A planner that cannot place the successor concludes the evaluation as if there were no move. */
         private void examinePlacing(Item item, Allocation row) {
-            if (isBeingPlanned(item.job.key)) {
+            CodedReason obstacle = MoveRules.obstacleOfBegun(view, row, item.move());
+            boolean isForced = item.move().terms().isForced();
+            if (isForced && obstacle != null) {
+                skip(item, obstacle);
                 return;
-            }
-            if (item.move().phase() == Phase.PLACING_BESIDE && !Disruption.startsFirst(view, row)) {
-                propose(Step.WAIT, item, NO_REASON, item.move()); // Another move has taken the rest of an account.
+            } else if (!isForced && (obstacle != null || !mayGoOn(item, row))) {
+                propose(Step.WAIT, item, NO_REASON, item.move());
+                return;
+            } else if (isBeingPlanned(item.job.key)) {
+                return;
+            } else if (!isForced && hasJobChangedSinceBegin(item)) {
+                propose(Step.WAIT, item, NO_REASON, item.move());
                 return;
             }
             CodedReason reason = targets.refusal(item, row, view);
@@ -451,9 +492,56 @@ public final class MoveRunner {
             skip(item, reason == null ? ReasonCode.TARGET_PROMISED.with(item.target.id) : reason);
         }
 
+        /** Whether the job can still spare the allocation, and no other move has taken the rest of an account. */
+        private boolean mayGoOn(Item item, Allocation row) {
+            MoveBudget budget = budgetOf(Objects.requireNonNull(view.job(item.job.key)));
+            return budget.refusalOf(row, item.move()) == null
+                    && (item.move().phase() == Phase.PLACING_BESIDE
+                            ? Disruption.startsFirst(view, row)
+                            : MoveRules.allowsOutage(view, row, item.move()) || budget.hasServingSibling(row));
+        }
+
+        /** The planner may then have found a replica lacking that serves by now. */
+        private boolean hasJobChangedSinceBegin(Item item) {
+            long beginIndex = Objects.requireNonNull(StoredMove.TABLE.stored(view, item.id))
+                    .modifyIndex();
+            return view.cursorOfJob(item.job.key).hasLive(row -> row.modifyIndex() > beginIndex);
+        }
+
+        /** Below level 5, apply ends a move by itself, unless it is late. */
+        private boolean decides() {
+            return view.follows(ApplyRule.REPLICAS_SHARE_ONE_BUDGET);
+        }
+
         private void examineSuccessor(Item item, Allocation row) {
-            AllocationId next = row.history().next();
-            Allocation successor = next == null ? null : view.allocation(next);
+            Allocation successor = Successor.of(view, row);
+            if (successor == null || !decides()) {
+                failIfLate(item, row, successor);
+                return;
+            }
+            JobVersion job = view.job(item.job.key);
+            boolean isPair = item.move().phase() == Phase.PAIRED;
+            CodedReason fault = Successor.faultOf(view, successor);
+            if (isPair
+                    && fault == null
+                    && job != null
+                    && !successor.origin().isOf(job)
+                    && !MoveRules.isDraining(view, row)) {
+                propose(Step.WITHDRAW, item, NO_REASON, item.move()); // The update may leave the allocation in place.
+            } else if (isPair && fault == null && MoveRules.isDraining(view, successor)) {
+                propose(Step.WITHDRAW, item, ReasonCode.SUCCESSOR_LEAVING.with(successor.nodeId()), item.move());
+            } else if (Successor.isHealthy(view, successor)) {
+                propose(Step.FINISH, item, NO_REASON, item.move());
+            } else if (Successor.isStopped(successor) && successor.status().client() != ClientStatus.FAILED) {
+                propose(Step.WITHDRAW, item, Successor.stopOf(successor), item.move());
+            } else if (fault != null) {
+                propose(Step.FAIL, item, fault, item.move());
+            } else {
+                failIfLate(item, row, successor);
+            }
+        }
+
+        private void failIfLate(Item item, Allocation row, @Nullable Allocation successor) {
             JobVersion job = view.job(item.job.key);
             TaskGroup group =
                     job == null ? null : job.spec().group(row.slot().group()).orElse(null);
@@ -461,7 +549,8 @@ public final class MoveRunner {
                     ? 0
                     : group.policies().migrate().healthRules(group.update()).healthyDeadlineMs();
             if (successor == null || nowMs - successor.history().createTimeMs() >= allowedMs) {
-                CodedReason reason = ReasonCode.SUCCESSOR_LATE.reason();
+                CodedReason reason =
+                        (successor == null ? ReasonCode.SUCCESSOR_LOST : ReasonCode.SUCCESSOR_LATE).reason();
                 propose(Step.FAIL, item, reason, item.move());
             }
         }
@@ -470,10 +559,10 @@ public final class MoveRunner {
             return view.evaluationsOfJob(job).stream().anyMatch(row -> row.isDueAt(Math.max(nowMs, view.logTimeMs())));
         }
 
-        private DisruptionBudget budgetOf(JobVersion job) {
+        private MoveBudget budgetOf(JobVersion job) {
             return budgets.computeIfAbsent(job.key(), key -> {
                 readCount += view.allocationCountOf(key);
-                return new DisruptionBudget(view, job, MovesUnderWay.ofJob(view, key));
+                return new MoveBudget(view, job);
             });
         }
 
@@ -501,7 +590,7 @@ public final class MoveRunner {
         /** What a move waits for that has no stored reason, while no move of its job or its target is under way. */
         private CodedReason refusalOfBudget(Item item) {
             return Objects.requireNonNull(budgetOf(Objects.requireNonNull(view.job(item.job.key)))
-                    .refusalOfMove(Objects.requireNonNull(view.allocation(item.id))));
+                    .refusalOf(Objects.requireNonNull(view.allocation(item.id)), item.move()));
         }
 
         private boolean isIdle(Party party) {
@@ -556,7 +645,7 @@ public final class MoveRunner {
             proposedMs.put(item, nowMs);
             changes.computeIfAbsent(step, unused -> new ArrayList<>())
                     .add(
-                            step == Step.BEGIN
+                            step.hasTargets()
                                     ? new ChangeMoves.Change(item.id, item.target.id)
                                     : new ChangeMoves.Change(item.id, reason));
         }

@@ -13,9 +13,9 @@ import dev.steppe.model.placement.RebalanceGoal;
 import dev.steppe.model.reason.CodedReason;
 import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.move.Disruption;
-import dev.steppe.move.MovesUnderWay;
+import dev.steppe.move.MoveBudget;
+import dev.steppe.move.MoveRules;
 import dev.steppe.rank.Scorer;
-import dev.steppe.reconcile.DisruptionBudget;
 import dev.steppe.search.fleet.FleetSearch;
 import dev.steppe.search.fleet.FleetSearch.Mode;
 import dev.steppe.search.fleet.OwnTerms;
@@ -168,21 +168,21 @@ public record Rebalancer(
                 scorers,
                 own,
                 node -> isClaimed(claimed.on(node), waiting),
-                isOfEngine ? new FleetSearch.Execution(refusalsIn(view), awaited) : null);
+                isOfEngine ? new FleetSearch.Execution(refusalsIn(view, false), awaited) : null);
         return new FleetSearch(request, movesMax, defaults);
     }
 
     /** Why the budget of its job keeps an allocation of the current version from moving; null if it does not. */
-    private static Function<Allocation, @Nullable CodedReason> refusalsIn(StateView view) {
-        Map<JobKey, DisruptionBudget> budgets = new HashMap<>(); // look-up only
+    static Function<Allocation, @Nullable CodedReason> refusalsIn(StateView view, boolean isForDrain) {
+        Map<JobKey, MoveBudget> budgets = new HashMap<>(); // look-up only
         return row -> {
-            DisruptionBudget budget = budgets.computeIfAbsent(
-                    row.slot().job(),
-                    key -> new DisruptionBudget(
-                            view, Objects.requireNonNull(view.job(key)), MovesUnderWay.ofJob(view, key)));
-            CodedReason refusal = budget.refusalOfMove(row);
+            MoveBudget budget = budgets.computeIfAbsent(
+                    row.slot().job(), key -> new MoveBudget(view, Objects.requireNonNull(view.job(key))));
+            CodedReason refusal = isForDrain || MoveRules.isDrained(view, row)
+                    ? budget.refusalOfDrain(row)
+                    : budget.refusalOfMove(row);
             boolean awaitsSibling = refusal == null
-                    && budget.servingCountBeside(row) == 0
+                    && !budget.hasServingSibling(row)
                     && !Disruption.startsFirst(view, row)
                     && !Disruption.isOutage(view, row);
             return awaitsSibling ? ReasonCode.NO_HEALTHY_SIBLING.reason() : refusal;

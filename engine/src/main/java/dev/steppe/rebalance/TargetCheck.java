@@ -8,7 +8,6 @@ import dev.steppe.feasible.PlacementConstraints;
 import dev.steppe.feasible.PluginChecks;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.reason.CodedReason;
@@ -68,7 +67,7 @@ final class TargetCheck {
      */
     private boolean makesRoomFor(Item item, Reservation reservation, StateView view) {
         JobKey key = reservation.precedence().job();
-        JobKey roomFor = item.move().terms().roomFor();
+        JobKey roomFor = ownerOf(item);
         JobVersion job = view.job(key);
         NodeRow source = view.node(item.source.id);
         if (roomFor != null) {
@@ -91,6 +90,13 @@ final class TargetCheck {
                         .allMatch(work -> tried(view, own -> own.violation(work, source.ordinal())) == null);
     }
 
+    /** The job for which the move makes room; for a drain that is its own. Null if there is none. */
+    private static @Nullable JobKey ownerOf(Item item) {
+        return item.move().terms().isOfDrain()
+                ? item.job.key
+                : item.move().terms().roomFor();
+    }
+
     /** Why the target does not take the successor of {@code row} now; null if it does. */
     @Nullable
     Objection objection(Item item, Allocation row, StateView view) {
@@ -105,11 +111,10 @@ final class TargetCheck {
                     ? null
                     : new Objection(ReasonCode.TARGET_NEEDED_EARLIER.with(item.target.id), true);
         }
-        JobVersion job = Objects.requireNonNull(view.job(item.job.key));
-        TaskGroup group = job.spec().group(row.slot().group()).orElseThrow();
+        PlacementTrial.Work work = PlacementTrial.Work.of(row, view);
         if (hasPrecursor(item, item.target, other -> other.source.equals(item.target))) {
             return new Objection(ReasonCode.TARGET_NOT_LEFT.with(item.target.id), true);
-        } else if (PlacementConstraints.isAboutSiblings(job.spec(), group)
+        } else if (PlacementConstraints.isAboutSiblings(work.version().spec(), work.group())
                 && hasPrecursor(item, item.job, any -> true)) {
             return new Objection(ReasonCode.SIBLING_MOVES_FIRST.reason(), true);
         }
@@ -126,7 +131,7 @@ final class TargetCheck {
 
     /** For a move that makes room for a job, the batch work after whose end the target takes it; null if none. */
     private @Nullable CodedReason awaitedBatchWork(Item item, Allocation row, StateView view) {
-        JobKey roomFor = item.move().terms().roomFor();
+        JobKey roomFor = ownerOf(item);
         if (roomFor == null) {
             return null;
         }

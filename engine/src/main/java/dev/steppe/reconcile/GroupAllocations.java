@@ -36,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>all others.
  * </ol>
  *
+ * <p>A serving replica is passed over if the group cannot spare it, and then one that does not serve stops instead.
+ *
  * <p>{@code unknown} allocations count only under the first rule, so that no successor takes a promoted canary's name.
  * An {@code unknown} allocation beyond the count is not updated, and one that has a replacement does not count at all.
  */
@@ -65,6 +67,7 @@ final class GroupAllocations extends GroupStep {
     final AllocationClassifier classifier;
     final SpecDifference difference;
     final LostWaits lostWaits;
+    final Replacements replacements;
     /** Whether there are allocations of the current version, stopped ones too: a stop must not change the answer. */
     boolean hasCurrent;
 
@@ -82,6 +85,7 @@ final class GroupAllocations extends GroupStep {
         super(whole);
         classifier = new AllocationClassifier(input, group.name());
         lostWaits = new LostWaits(this, classifier);
+        replacements = new Replacements(this, members);
         isBatch = job.spec().type().runsToCompletion();
         difference = new SpecDifference(this);
         split = new RescheduleSplit(this, classifier);
@@ -125,7 +129,7 @@ final class GroupAllocations extends GroupStep {
             reconnect();
         }
         JobMoves.Next next = input.moves().next();
-        if (next != null && !next.startsFirst() && stays(next.allocation())) {
+        if (next != null && !next.startsFirst() && stays(next.allocation()) && replacements.takeForMove(next)) {
             untainted.clear(allocations.positionOf(next.allocation().id()));
             migrating.put(next.allocation().id(), next.allocation());
         }
@@ -530,17 +534,17 @@ final class GroupAllocations extends GroupStep {
 
     /** Stops and removes up to {@code surplus} holders of a kind, the highest names first; returns the rest of it. */
     private int stopHighest(List<Allocation> holders, Predicate<Allocation> kind, int surplus) {
-        List<Allocation> stopped = holders.stream()
-                .filter(kind)
-                .sorted(BY_ORDINAL.reversed())
-                .limit(surplus)
-                .toList();
-        for (Allocation allocation : stopped) {
-            stop(allocation, StopReason.NOT_NEEDED);
-            slots.release(allocation.slot().ordinal());
+        int stoppedCount = 0;
+        for (Allocation allocation :
+                holders.stream().filter(kind).sorted(BY_ORDINAL.reversed()).toList()) {
+            if (stoppedCount < surplus && replacements.takeAsSurplus(allocation)) {
+                stop(allocation, StopReason.NOT_NEEDED);
+                slots.release(allocation.slot().ordinal());
+                stoppedCount++;
+            }
         }
         holders.removeIf(allocation -> draft.isStopped(allocation.id()));
-        return surplus - stopped.size();
+        return surplus - stoppedCount;
     }
 
     private void stop(Allocation allocation, StopReason reason) {

@@ -4,7 +4,6 @@ import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.HealthSource;
-import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
@@ -40,11 +39,11 @@ import org.jspecify.annotations.Nullable;
  * keeps its share until a retry.
  *
  * <p>While a deployment is paused, has failed or awaits promotion, only lost, migrating and failed allocations are
- * replaced, and the current version gets no new allocations. The failed allocations of a failed deployment are not
- * replaced.
+ * replaced, and the current version gets no new allocations. The failed allocations of a failed deployment are replaced
+ * only by force.
  *
- * <p>A failed allocation is not updated in place. It is replaced if the deployment cannot otherwise reach its goal, or
- * if the current version would reschedule it and its own does not.
+ * <p>A failed allocation is not updated in place. It is replaced in a rolling update, if the deployment cannot
+ * otherwise reach its goal, or if the current version would reschedule it and its own does not.
  */
 final class GroupReconciler extends GroupStep {
     private final BitSet positions;
@@ -96,6 +95,7 @@ final class GroupReconciler extends GroupStep {
         collectItems();
         if (isReady) {
             replaceRevived();
+            replaceFailed();
             if (mayRename()) {
                 members.misnamed(destructive).forEach(this::replace);
             }
@@ -108,10 +108,7 @@ final class GroupReconciler extends GroupStep {
                 place(item);
             }
         }
-        updateDestructively(
-                isReady && !destructive.isEmpty()
-                        ? DisruptionBudget.leftForUpdate(limit(), placeableCount(), leavingCount())
-                        : 0);
+        updateDestructively(isReady && !destructive.isEmpty() ? Math.max(0, limit() - placeableCount()) : 0);
         migrate();
         placeCanaries(canaryNames); // last, so that the serving version gets scarce capacity first
         draft.places.addAll(places);
@@ -195,6 +192,18 @@ final class GroupReconciler extends GroupStep {
         }
     }
 
+    /** A failed allocation that no version change replaces would otherwise use up the budget of the update for good. */
+    private void replaceFailed() {
+        if (!destructive.isEmpty() && DisruptionBudget.limitOfUpdate(job.spec(), group) != DisruptionBudget.UNLIMITED) {
+            destructive.or(AllocationColumns.where(
+                    members.untainted,
+                    position -> allocations.status(position).health() == Health.UNHEALTHY
+                            && !allocations.isServerTerminal(position)
+                            && !inPlace.get(position)
+                            && !context.isMember(allocations.origin(position))));
+        }
+    }
+
     /**
      * Replaces failed allocations if the deployment can reach its goal in no other way. The goal may include an
      * allocation that has failed since, and is neither rescheduled nor updated in place.
@@ -240,35 +249,7 @@ final class GroupReconciler extends GroupStep {
         return wanted - existing.size();
     }
 
-    /**
-     * The allocations that drains and moves keep from serving, as far as {@link #limit} does not count them: those that
-     * a drain takes, also if it has ended since it marked them, and successors that join the deployment by an update in
-     * place before they are healthy.
-     */
-    private int leavingCount() {
-        int count = 0;
-        for (Allocation allocation : members.migrating.values()) {
-            boolean isCounted = allocation.status().health() != Health.HEALTHY && context.isMember(allocation.origin());
-            NodeRow node = input.nodes().node(allocation.nodeId());
-            boolean isDrained = node != null
-                    && (node.drains().current() != null
-                            || (node.drains().last() != null
-                                    && allocation.history().transition().migrate()));
-            count += isDrained && !isCounted && sharesBudget() ? 1 : 0;
-        }
-        if (sharesBudget() && update.isCounted()) {
-            for (int position = inPlace.nextSetBit(0); position >= 0; position = inPlace.nextSetBit(position + 1)) {
-                count += DisruptionBudget.isUnsettledSuccessor(allocations, position) ? 1 : 0;
-            }
-        }
-        return count;
-    }
-
-    private boolean sharesBudget() {
-        return input.rules().test(ApplyRule.MOVES_SECURE_SUCCESSORS)
-                && !group.update().isNone();
-    }
-
+    /** How many more allocations may await their health. */
     private int limit() {
         for (Allocation allocation : members.migrating.values()) {
             if (allocation.status().health() != Health.HEALTHY) { // Its replacement takes over its turn.
@@ -489,14 +470,15 @@ final class GroupReconciler extends GroupStep {
 
     /**
      * Whether the item is placed even if the version is paused, failed, or waits for its canaries: replacements of lost
-     * allocations, and of failed ones unless their own deployment failed.
+     * allocations, and of failed ones unless their own deployment failed and nobody has forced it.
      */
     private boolean isRepair(Item item) {
         Allocation previous = item.previous();
         if (previous == null || item.cause() != Cause.RESCHEDULED) {
             return item.cause() == Cause.LOST || item.isServing();
         }
-        return !isOfFailedDeployment(previous);
+        return !isOfFailedDeployment(previous)
+                || previous.history().transition().forceReschedule();
     }
 
     private void place(Item item) {
@@ -520,13 +502,11 @@ final class GroupReconciler extends GroupStep {
                 && allocation.status().client() != ClientStatus.UNKNOWN;
     }
 
-    /**
-     * Updates allocations destructively, the lowest names first, but those on ineligible nodes last: no capacity is
-     * freed for their replacements, which may find no node and must not block the others.
-     */
     private void updateDestructively(int allowedCount) {
-        int count = Math.min(Math.min(allowedCount, group.count()), destructive.cardinality());
-        for (int position : count == 0 ? List.<Integer>of() : firstOf(allocations.byOrdinal(destructive), count)) {
+        List<Integer> taken = allowedCount == 0
+                ? List.of()
+                : members.replacements.takeForUpdate(destructive, Math.min(allowedCount, group.count()));
+        for (int position : taken) {
             AllocationId id = allocations.id(position);
             int ordinal = members.slots.forReplacement(allocations.ordinal(position));
             boolean isCurrent = allocations.origin(position).isOf(job);
@@ -534,28 +514,8 @@ final class GroupReconciler extends GroupStep {
             draft.destructive.add(
                     new Placement(group.name(), ordinal, job, update.isCounted(), id, stop, false, false, "", 1));
         }
-        count(Change.DESTRUCTIVE_UPDATE, count);
-        count(Change.IGNORE, -count);
-    }
-
-    private List<Integer> firstOf(int[] sorted, int count) {
-        List<Integer> first = new ArrayList<>(count);
-        List<Integer> last = new ArrayList<>();
-        BitSet unsettled = new BitSet();
-        for (int i = 0; i < sorted.length && first.size() < count && sharesBudget(); i++) {
-            if (DisruptionBudget.isUnsettledSuccessor(allocations, sorted[i])) {
-                unsettled.set(i);
-                first.add(sorted[i]);
-            }
-        }
-        for (int i = unsettled.nextClearBit(0);
-                i < sorted.length && first.size() < count;
-                i = unsettled.nextClearBit(i + 1)) {
-            NodeRow node = input.nodes().node(allocations.nodeId(sorted[i]));
-            (node != null && node.isReady() ? first : last).add(sorted[i]);
-        }
-        first.addAll(last.subList(0, Math.max(0, count - first.size())));
-        return first;
+        count(Change.DESTRUCTIVE_UPDATE, taken.size());
+        count(Change.IGNORE, -taken.size());
     }
 
     /** Stops migrating allocations, and replaces them unless they are rescheduled, or a drain only stops them. */
@@ -599,6 +559,10 @@ final class GroupReconciler extends GroupStep {
                         && members.isCanary(previous));
         boolean isBeside = update.isCanarying() && !isCanary && !context.isHalted();
         JobVersion version = isBeside ? members.serving().versionFor(previous) : update.version();
+        if (previous != null && isMoved && input.rules().test(ApplyRule.REPLICAS_SHARE_ONE_BUDGET)) {
+            // A move is no update: it must not put an untried or failed version in the place of one that serves.
+            version = Objects.requireNonNullElse(input.versionOf(previous.origin()), version);
+        }
         return new Placement(
                 group.name(),
                 item.ordinal(),
@@ -617,6 +581,7 @@ final class GroupReconciler extends GroupStep {
         return destructive.isEmpty()
                 && inPlace.isEmpty()
                 && members.migrating.isEmpty()
+                && input.moves().pairs().isEmpty()
                 && members.rescheduledNow.isEmpty()
                 && members.rescheduledLater.isEmpty()
                 && items.isEmpty();

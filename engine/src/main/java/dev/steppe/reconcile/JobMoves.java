@@ -10,8 +10,7 @@ import org.jspecify.annotations.Nullable;
  * The moves of one job that are under way ({@code engine/docs/internals/moves.md}).
  *
  * @param leaving the live allocations that move; never iterated
- * @param pairs the successors that run beside their predecessors. Apply decides about them, and planners leave them
- *     alone
+ * @param pairs the successors that run beside their predecessors. Planners leave them alone
  * @param next the move whose successor the next plan places; null if there is none
  */
 public record JobMoves(
@@ -28,8 +27,10 @@ public record JobMoves(
      *
      * @param startsFirst whether the allocation keeps running
      * @param holdsRoom whether the claims on the target have left room for it
+     * @param lackingMax how many replicas its group may lack if the allocation stops first
      */
-    public record Next(Allocation allocation, String toNodeId, boolean startsFirst, boolean holdsRoom) {}
+    public record Next(
+            Allocation allocation, String toNodeId, boolean startsFirst, boolean holdsRoom, int lackingMax) {}
 
     /** The same moves for a plan that places no successor. */
     public JobMoves withoutNext() {

@@ -6,6 +6,7 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.rollout.Deployment;
 import java.util.List;
@@ -97,6 +98,11 @@ public record ReconcileInput(
          * has enough capacity once the allocation's own resources are freed.
          */
         boolean canUpdateInPlace(Allocation allocation, JobVersion version, TaskGroup group);
+
+        /** Whether the allocation was healthy when an update in place had its health judged anew. */
+        default boolean wasHealthy(AllocationId id) {
+            return false;
+        }
 
         /** How many of {@code count} more allocations of the group the quota of the namespace has room for. */
         default int admittedByQuota(JobVersion version, TaskGroup group, int count) {

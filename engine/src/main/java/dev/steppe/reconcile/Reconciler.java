@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Each name without an allocation gets a placement: replacements of failed allocations first, then of lost ones,
  *       then new allocations.
  *   <li>Destructive updates get what these placements and the allocations that are not yet healthy leave of
- *       {@code max_parallel} ({@link GroupUpdate}, {@link DisruptionBudget}). The stop of each is tied to its
- *       placement, so nothing stops if no node is found.
+ *       {@code max_parallel} ({@link GroupUpdate}). {@link Replacements} chooses them, and stops a serving replica only
+ *       if the group can spare it. The stop of each is tied to its placement, so nothing stops if no node is found.
  *   <li>Migrations and canaries follow.
  * </ol>
  *

@@ -13,12 +13,14 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.DependencyStatus;
+import dev.steppe.model.placement.DrainObstacle;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.MoveStatus;
 import dev.steppe.model.placement.Progress;
 import dev.steppe.model.quota.LimitStatus;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.volume.Volume;
+import dev.steppe.move.DrainReport;
 import dev.steppe.move.MoveReport;
 import dev.steppe.pipeline.JobGate;
 import dev.steppe.pipeline.ProgressReader;
@@ -170,6 +172,11 @@ record EngineViewOf(StateView state) implements EngineView {
     @Override
     public List<MoveStatus> moves() {
         return List.copyOf(MoveReport.of(state).values());
+    }
+
+    @Override
+    public List<DrainObstacle> drainObstacles(String nodeId) {
+        return DrainReport.of(state, Required.value("nodeId", nodeId));
     }
 
     /** The nodes by ordinal, read from the state. */

@@ -15,7 +15,6 @@ import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.leader.Decisions;
 import dev.steppe.leader.node.HeartbeatConfig;
-import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.refusal.Refusal;
@@ -70,6 +69,7 @@ public final class SteppedRegion implements AutoCloseable {
     private final ServerTuning tuning;
     private final ServerWorld world;
     private final long strideMs;
+    private final int level;
     private RegionServer server;
     private @Nullable PlanCommitter committer;
     private @Nullable Throwable faultCause;
@@ -129,6 +129,11 @@ public final class SteppedRegion implements AutoCloseable {
             return this;
         }
 
+        public Builder maxLevel(int level) {
+            config.maxLevel(level);
+            return this;
+        }
+
         public Builder seed(long newSeed) {
             seed = newSeed;
             return this;
@@ -150,7 +155,7 @@ public final class SteppedRegion implements AutoCloseable {
             return this;
         }
 
-        /** A region whose server leads, at the newest level. */
+        /** A region whose server leads, at the highest level that it may. */
         public SteppedRegion open() throws OperatingFault {
             SteppedRegion region = new SteppedRegion(this);
             region.awaitLeadership();
@@ -161,6 +166,7 @@ public final class SteppedRegion implements AutoCloseable {
 
     private SteppedRegion(Builder builder) throws OperatingFault {
         EngineConfig engine = builder.config.build();
+        level = engine.maxLevel();
         ServerConfig embedded = EmbeddedEngineProvider.serverOf(engine);
         ServerConfig.Work work = new ServerConfig.Work(
                         ThreadLayout.INVOKED, IdleChoice.BACK_OFF, builder.plannerCount, engine.heartbeatMs())
@@ -172,7 +178,15 @@ public final class SteppedRegion implements AutoCloseable {
         world = new ServerWorld(
                         clock, clock, ServerWorld.real().entropy(), haltSwitch, null, builder.views, builder.watch)
                 .seeded(builder.seed);
-        config = new ServerConfig(embedded.raft(), embedded.directory(), embedded.lanes(), work, new TreeMap<>());
+        config = new ServerConfig(
+                embedded.raft(),
+                embedded.directory(),
+                embedded.lanes(),
+                work,
+                new TreeMap<>(),
+                embedded.watcherName(),
+                false,
+                level);
         UnaryOperator<PlannerConfig> planning = builder.planning;
         tuning = ServerTuning.NONE
                 .with(engine.environment())
@@ -191,7 +205,7 @@ public final class SteppedRegion implements AutoCloseable {
     }
 
     private void awaitLeadership() {
-        stepUntil(() -> server.hasLed() && view().level() == ApplyRule.NEWEST_LEVEL);
+        stepUntil(() -> server.hasLed() && view().level() == level);
     }
 
     /**

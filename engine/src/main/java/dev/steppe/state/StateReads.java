@@ -241,6 +241,12 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
         return fields == null ? Fields.NONE : fields;
     }
 
+    @Internal
+    @Override
+    public final boolean wasHealthy(AllocationId id) {
+        return allocationFields(id).get(AllocationFields.WAS_HEALTHY);
+    }
+
     /** The last message that was reported for the allocation, whichever level has stored it; empty if there is none. */
     @Internal
     public final String reportMessage(AllocationId id) {

@@ -224,4 +224,10 @@ public interface VerifyView {
     default boolean hasMoves() {
         return false;
     }
+
+    /** See {@code AllocationFields.WAS_HEALTHY}. */
+    @Internal
+    default boolean wasHealthy(AllocationId id) {
+        return false;
+    }
 }

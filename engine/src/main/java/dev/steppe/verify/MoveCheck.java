@@ -1,5 +1,6 @@
 package dev.steppe.verify;
 
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.move.MovesUnderWay;
@@ -15,6 +16,16 @@ final class MoveCheck {
     /** Whether place {@code row} is the successor of a move that starts first, and goes to its target. */
     static boolean isBeside(PlanContext context, int row) {
         return isOfMove(context, row, Phase.PLACING_BESIDE);
+    }
+
+    /** Whether place {@code row} is the successor of a move, and runs the version of its predecessor. */
+    static boolean keepsVersion(PlanContext context, int row) {
+        AllocationId previous = context.view().hasMoves() ? context.places().previous(row) : null;
+        return previous != null
+                && context.view().follows(ApplyRule.REPLICAS_SHARE_ONE_BUDGET)
+                && (isOfMove(context, row, Phase.PLACING_BESIDE) || isOfMove(context, row, Phase.PLACING_INSTEAD))
+                && context.allocations().known(previous).origin().jobVersion()
+                        == context.places().jobVersion(row);
     }
 
     private static boolean isOfMove(PlanContext context, int row, Phase phase) {
@@ -33,11 +44,18 @@ final class MoveCheck {
             Plan.Stop stop = stops.get(i);
             if (stop.reason() == Plan.StopReason.MIGRATING
                     && MovesUnderWay.isIn(Phase.PLACING_INSTEAD, context.view(), stop.id())
+                    && !mustLeave(context, stop.id())
                     && !hasSuccessor(context, stop.id())) {
                 return "allocation " + stop.id() + " is stopped for a move, and its target has no successor";
             }
         }
         return null;
+    }
+
+    /** From level 5 on, the move of a marked allocation lasts until the leader has seen the mark. */
+    private static boolean mustLeave(PlanContext context, AllocationId id) {
+        return context.view().follows(ApplyRule.REPLICAS_SHARE_ONE_BUDGET)
+                && context.allocations().known(id).transition().migrate();
     }
 
     private static boolean hasSuccessor(PlanContext context, AllocationId id) {

@@ -166,12 +166,14 @@ final class PlacementCheck {
     }
 
     private @Nullable String ofVersion(int row, PlacedGroup kind) {
-        if (context.isHalted()) {
+        boolean isMoved = MoveCheck.keepsVersion(context, row);
+        if (!isMoved && context.isHalted()) {
             String reason = ofHalted(row);
             if (reason != null) {
                 return reason;
             }
-        } else if (places.jobVersion(row) != context.job().version()
+        } else if (!isMoved
+                && places.jobVersion(row) != context.job().version()
                 && !isBesideCanaries(row, kind.version(), kind.group())) {
             return wrongVersion(row, context.job().version());
         }

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>Its evaluation has concluded; or the job, its active deployment or its placement index has changed, so that two
  *       planners with one evaluation never both place ({@link StalePlanCheck}).
  *   <li>Its changes to deployments, its marks or its follow-ups do not match the job.
+ *   <li>It stops a serving replica that its group can no longer spare ({@link BudgetCheck}).
  *   <li>It stops, replaces or evicts an allocation that it may not change, or a part of an all-at-once job; or it
  *       splits a gang that requires a topology.
  * </ul>
@@ -94,6 +95,9 @@ public final class PlanVerifier implements Verifier {
         String reason = StopCheck.refusal(context);
         if (reason == null) {
             reason = MarkCheck.refusal(context);
+        }
+        if (reason == null) {
+            reason = BudgetCheck.refusal(context);
         }
         if (reason == null) {
             reason = FollowUpCheck.refusal(context);

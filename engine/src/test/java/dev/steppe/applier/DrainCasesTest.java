@@ -4,6 +4,7 @@ import dev.steppe.cases.CaseFile;
 import dev.steppe.cases.CaseLine;
 import dev.steppe.command.Command;
 import dev.steppe.command.ReportItem;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.node.DrainSpec;
 import dev.steppe.model.node.NodeRow;
@@ -32,9 +33,12 @@ final class DrainCasesTest {
     @TestFactory
     Stream<DynamicTest> cases() throws IOException {
         return CaseFile.tests("drains.txt", lines -> {
-            try (CheckedRegion region = new CheckedRegion(SteppedRegion.builder())) {
+            boolean hasLevel = lines.get(0).word(0).equals("level");
+            int level = hasLevel ? Integer.parseInt(lines.get(0).word(1)) : ApplyRule.NEWEST_LEVEL;
+            try (CheckedRegion region =
+                    new CheckedRegion(SteppedRegion.builder().maxLevel(level))) {
                 Play play = new Play(region);
-                lines.forEach(line -> line.check(play.say(line)));
+                lines.stream().skip(hasLevel ? 1 : 0).forEach(line -> line.check(play.say(line)));
             }
         });
     }

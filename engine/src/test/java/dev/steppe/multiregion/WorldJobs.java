@@ -46,7 +46,7 @@ final class WorldJobs {
         SortedMap<String, String> env = new TreeMap<>();
         env.put("RELEASE", release);
         Task task = Task.of("server", "exec", 100, 64).withEnv(env);
-        Update update = new Update(1, 1_000, 60_000, 0, autoRevert);
+        Update update = new Update(100, 1_000, 60_000, 0, autoRevert); // RegionWorker replaces all at once.
         return TaskGroup.of("web", count, task).withUpdate(update).withDiskMb(100);
     }
 

@@ -27,6 +27,7 @@ import dev.steppe.model.job.need.TaskLife;
 import dev.steppe.model.job.need.TaskNeeds;
 import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.Node;
+import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.quota.QuotaLimit;
 import dev.steppe.planner.EvaluationRun.Step;
@@ -202,15 +203,18 @@ final class PlanBudgetTest {
         assertEquals(List.of("g0 n0"), placesOf(region.attemptAgain(job)));
     }
 
-    /** Two allocations run, the next version wants five, and three may be placed at a time. */
+    /** Two allocations run, the next version wants five, and three may be placed at a time or be lacking. */
     @ParameterizedTest
     @CsvSource({"2, 9, 2", "4, 9, 1", "5, 9, 0", "9, 2, 2", "9, 4, 1", "9, 5, 0"})
     void onlyNewAllocationsThatTheBudgetsAdmitTakeTurnsOfAnUpdate(int quotaCores, int seatCount, int replacedCount) {
         region.nodes(16);
         region.quota(QuotaLimit.of(quotaCores * 1_000, 0));
         region.write(RegionLimits.put("seats", seatCount));
-        region.run(seated(service("web", 2, 1), 1));
+        List<Allocation> running = region.run(seated(service("web", 2, 1), 1));
         Job next = each(seated(service("web", 5, 1), 1), group -> group.withDiskMb(500));
+        assertEquals(List.of(), planOf(region.attempt(rolling(next, 3))).stops());
+
+        running.forEach(row -> region.world.report(row, Allocation.ClientStatus.RUNNING, Allocation.Health.UNHEALTHY));
 
         assertEquals(
                 replacedCount, planOf(region.attempt(rolling(next, 3))).stops().size());

@@ -5,19 +5,11 @@ import static dev.steppe.queue.QueueWorld.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.steppe.command.Command;
-import dev.steppe.command.Command.ChangeMoves;
-import dev.steppe.command.ReportItem;
 import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
-import dev.steppe.model.job.policy.Update;
-import dev.steppe.model.placement.Allocation;
-import dev.steppe.model.placement.Allocation.ClientStatus;
-import dev.steppe.model.placement.Allocation.Health;
-import dev.steppe.model.placement.MoveStatus;
-import dev.steppe.move.MoveReport;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -107,30 +99,5 @@ final class LatePlansTest {
         IntStream.of(QueueWorld.LEADER, 2, 2, QueueWorld.COMMIT).forEach(world::step); // The arrival is planned first.
         world.settle();
         assertEquals(Set.of("running", "waiting"), world.running());
-    }
-
-    @Test
-    void beginsOnlyTheMovesThatTheirGroupCanStillSpare() {
-        world.run(Job.of(
-                "web", TaskGroup.of("g", 2, Task.of("t", "exec", 100, 100)).withUpdate(Update.NONE)));
-        world.register(node("target", 8));
-        List<Allocation> rows = world.live("web");
-        world.apply(Command.Report.of(
-                "n",
-                rows.stream()
-                        .map(row -> new ReportItem(row.id(), ClientStatus.RUNNING, Health.HEALTHY))
-                        .toList()));
-        List<ChangeMoves.Change> moves = rows.stream()
-                .map(row -> new ChangeMoves.Change(row.id(), "target"))
-                .toList();
-        world.apply(new ChangeMoves(ChangeMoves.Step.QUEUE, moves));
-
-        world.apply(new ChangeMoves(ChangeMoves.Step.BEGIN, moves));
-
-        assertEquals(
-                List.of(MoveStatus.State.MOVING, MoveStatus.State.WAITING),
-                MoveReport.of(world.view()).values().stream()
-                        .map(MoveStatus::state)
-                        .toList());
     }
 }

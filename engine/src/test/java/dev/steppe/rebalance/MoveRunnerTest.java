@@ -3,6 +3,7 @@ package dev.steppe.rebalance;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.command.Command;
@@ -32,6 +33,7 @@ import dev.steppe.move.MoveReport;
 import dev.steppe.move.StoredMove;
 import dev.steppe.planner.EngineWorld;
 import dev.steppe.planner.Past;
+import dev.steppe.planner.PlanAttempt;
 import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
 import java.util.ArrayList;
@@ -39,12 +41,13 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The runner, the planner and apply, entry by entry, so that a test decides which of them is late. */
 final class MoveRunnerTest {
     private EngineWorld world = EngineWorld.withPast();
-    private final MoveRunner runner = new MoveRunner(new PluginChecks(List.of()), nodeId -> List.of());
+    private final MoveRunner runner = new MoveRunner(new PluginChecks(List.of()), List.of(), nodeId -> List.of());
 
     /** Runs the job on node a for hours, and adds node b. */
     private List<Allocation> run(Job job) {
@@ -66,10 +69,13 @@ final class MoveRunnerTest {
                 TaskGroup.of("g", count, Task.of("t", "exec", cpuMhz, 10)).withUpdate(update));
     }
 
+    private PlanAttempt attemptOf(Evaluation evaluation) {
+        return new Planner(PlannerConfig.DEFAULT, List.of(), new PluginChecks(List.of()))
+                .attempt(evaluation, world.view());
+    }
+
     private Plan planOf(Evaluation evaluation) {
-        return Objects.requireNonNull(new Planner(PlannerConfig.DEFAULT, List.of(), new PluginChecks(List.of()))
-                .attempt(evaluation, world.view())
-                .plan());
+        return Objects.requireNonNull(attemptOf(evaluation).plan());
     }
 
     private Plan nextPlan() {
@@ -92,6 +98,12 @@ final class MoveRunnerTest {
             }
             proposals.clear();
         }
+    }
+
+    /** A new leader takes over, and does its work. */
+    private void lead() {
+        runner.start(world.view());
+        work();
     }
 
     private long countIn(MoveStatus.State state) {
@@ -142,6 +154,7 @@ final class MoveRunnerTest {
         world.commit(nextPlan());
 
         world.report(liveOn("b").get(0), ClientStatus.RUNNING, Health.UNHEALTHY);
+        lead();
 
         AllocationId id = rows.get(0).id();
         String row =
@@ -251,6 +264,7 @@ final class MoveRunnerTest {
         assertFalse(isCollectable(predecessor));
 
         world.heal(JobKey.of("web"));
+        lead();
 
         assertTrue(isCollectable(predecessor));
     }
@@ -284,12 +298,41 @@ final class MoveRunnerTest {
     void takesAMoveBackIfASiblingFailsBeforeItsPlan() {
         List<Allocation> rows = run(web(2, 10, Update.NONE));
         change(ChangeMoves.Step.QUEUE, rows.subList(0, 1));
-        change(ChangeMoves.Step.BEGIN, rows.subList(0, 1));
+        change(ChangeMoves.Step.BEGIN_INSTEAD, rows.subList(0, 1));
         Plan plan = nextPlan();
         world.report(rows.get(1), ClientStatus.RUNNING, Health.UNHEALTHY);
 
         assertEquals(0, world.commit(plan).placedCount());
+        assertNull(attemptOf(Objects.requireNonNull(world.view().evaluation(plan.evalId())))
+                .plan());
+        lead();
         assertEquals(1, countIn(MoveStatus.State.WAITING));
+    }
+
+    @Test
+    void refusesTheStepOfAnUpdateIfAnotherReplicaFailsBeforeItsCommit() {
+        List<Allocation> rows = run(web(2, 10, Update.DEFAULT));
+        Plan plan = planOf(world.submit(web(2, 20, Update.DEFAULT)));
+        world.report(rows.get(1), ClientStatus.RUNNING, Health.UNHEALTHY);
+
+        world.commit(plan);
+
+        assertEquals(rows.get(0), world.view().allocation(rows.get(0).id()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"FINISH, UNHEALTHY", "FAIL, HEALTHY"})
+    void ignoresAVerdictThatAReportHasOvertaken(ChangeMoves.Step step, Health health) {
+        List<Allocation> rows = run(web(1, 10, Update.NONE));
+        change(ChangeMoves.Step.QUEUE, rows);
+        change(ChangeMoves.Step.BEGIN, rows);
+        world.commit(nextPlan());
+        world.report(liveOn("b").get(0), ClientStatus.RUNNING, health);
+
+        world.apply(
+                new ChangeMoves(step, List.of(new ChangeMoves.Change(rows.get(0).id(), ReasonCode.NONE.reason()))));
+
+        assertEquals(2, world.live(JobKey.of("web")).size());
     }
 
     /** Marks the allocations as a drain of node a does, and returns how many of the job's are marked. */
@@ -303,7 +346,13 @@ final class MoveRunnerTest {
     }
 
     @Test
+    void marksNoReplicaBeforeTheDeadlineOfItsDrain() {
+        assertEquals(0, drain(run(web(2, 10, Update.NONE))));
+    }
+
+    @Test
     void ignoresTheMarkOfADrainIfASiblingFailsBeforeIt() {
+        world = EngineWorld.atLevel(4);
         List<Allocation> rows = run(web(2, 10, Update.NONE));
         world.report(rows.get(1), ClientStatus.FAILED, Health.HEALTHY);
 
@@ -312,6 +361,7 @@ final class MoveRunnerTest {
 
     @Test
     void drainCountsACanaryAndTheAllocationThatItIsToReplaceOnce() {
+        world = EngineWorld.atLevel(4);
         List<Allocation> rows = run(web(3, 10, Update.NONE));
         world.commit(planOf(world.submit(web(3, 20, Update.DEFAULT.withCanary(1, false)))));
         world.heal(JobKey.of("web"));
@@ -323,6 +373,7 @@ final class MoveRunnerTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void commitsOnlyOneOfADrainAndAnUpdateThatHaveNotSeenEachOther(boolean isMarkFirst) {
+        world = EngineWorld.atLevel(4);
         List<Allocation> rows = run(web(2, 10, Update.DEFAULT));
         world.apply(new Command.DrainNodes(List.of("a"), DrainSpec.withoutDeadline()));
         Plan update = planOf(world.submit(web(2, 20, Update.DEFAULT)));
@@ -360,7 +411,7 @@ final class MoveRunnerTest {
         }
         world.nodes(EngineWorld.node("b", 1 << 24));
         change(ChangeMoves.Step.QUEUE, moving);
-        MoveRunner bounded = new MoveRunner(new PluginChecks(List.of()), nodeId -> List.of(), 10);
+        MoveRunner bounded = new MoveRunner(new PluginChecks(List.of()), List.of(), nodeId -> List.of(), 10);
         bounded.start(world.view());
 
         bounded.doWork(world.view(), world.nowMs(), world::apply);

@@ -50,9 +50,11 @@ final class MoveBudgetTest extends MoveScene {
         manual.must(engine().drain("b", DrainSpec.withoutDeadline()));
         idle(Duration.ofSeconds(10));
         assertEquals(1, on("b").size());
+        assertEquals(3, manual.live("web").size());
 
         startOn("d");
         idle(Duration.ofSeconds(5));
+        manual.start("web");
 
         assertEquals(List.of(), on("b"));
     }
@@ -75,7 +77,7 @@ final class MoveBudgetTest extends MoveScene {
     void countsAStartingSuccessorAgainstAnUpdate(String cause, int maxParallel) {
         adopt(rolling(100, maxParallel), "a", "a", "a", "b");
         if (cause.equals("drain")) {
-            manual.must(engine().drain("b", DrainSpec.withoutDeadline()));
+            manual.must(engine().drain("b", DrainSpec.atOnce()));
         } else {
             manual.must(engine().move(live("web", 3).id(), "d"));
         }

@@ -48,12 +48,12 @@ final class MoveTurnsTest extends MoveScene {
         adopt(service("web", 2, task()), "c");
         manual.must(engine().drain("c", DrainSpec.withoutDeadline()));
         rebalance(move("web", 1, "d"));
-        assertEquals("waiting", states(), "the drain counts on the allocation that would move");
+        assertEquals("moving waiting", states(), "the drain moves first");
+        assertEquals("an allocation of its group is on a draining node", reason(1));
 
         manual.start("web");
-        assertEquals("waiting", states());
-        manual.start("web");
         assertEquals("moving", states());
+        assertEquals(List.of(), on("c"));
     }
 
     @ParameterizedTest

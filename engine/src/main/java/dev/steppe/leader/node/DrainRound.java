@@ -1,5 +1,6 @@
 package dev.steppe.leader.node;
 
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
@@ -7,8 +8,7 @@ import dev.steppe.model.node.Drain;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.AllocationId;
-import dev.steppe.move.MovesUnderWay;
-import dev.steppe.reconcile.DisruptionBudget;
+import dev.steppe.move.OldDisruptionBudget;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
@@ -21,8 +21,8 @@ import java.util.TreeSet;
 
 /**
  * Decides which allocations leave draining nodes now, and which of the nodes are empty, by one view
- * ({@code engine/docs/operate/nodes.md#draining}). Used once: first {@link #visit} for every draining node, then
- * {@link #spare}.
+ * ({@code engine/docs/operate/nodes.md#draining}). Used once: first {@link #visit} for every draining node, then, below
+ * level 5, {@link #spare}.
  */
 final class DrainRound {
     /** Allocations that leave, and are replaced on other nodes if their job is a service. */
@@ -33,7 +33,7 @@ final class DrainRound {
     final List<String> emptyNodes = new ArrayList<>();
 
     /** Allocations of services that leave as soon as their group can spare them. */
-    private final TreeMap<JobKey, SortedSet<AllocationId>> waiting = new TreeMap<>();
+    final TreeMap<JobKey, SortedSet<AllocationId>> waiting = new TreeMap<>();
 
     private final StateView view;
     private final long nowMs;
@@ -82,7 +82,9 @@ final class DrainRound {
                 continue;
             }
             hasOthers = true;
-            if (isForced && !isMarked(row)) {
+            // A canary is beside the count of its group, and the deployment places another.
+            boolean isSpare = row.origin().canary() && view.follows(ApplyRule.REPLICAS_SHARE_ONE_BUDGET);
+            if ((isForced || (isSpare && isConnected(node))) && !isMarked(row)) {
                 leave(row.id(), type);
             } else if (type == JobType.SERVICE && isConnected(node) && !isMarked(row)) {
                 waiting.computeIfAbsent(row.job(), key -> new TreeSet<>()).add(row.id());
@@ -107,7 +109,7 @@ final class DrainRound {
             if (job == null || job.stopped()) {
                 return; // Its evaluation stops them.
             }
-            DisruptionBudget budget = new DisruptionBudget(view, job, MovesUnderWay.ofJob(view, key), marked::contains);
+            OldDisruptionBudget budget = new OldDisruptionBudget(view, job, marked::contains);
             for (AllocationId id : ids) {
                 if (budget.takeForDrain(Objects.requireNonNull(view.cursorAt(id)))) {
                     leave(id, JobType.SERVICE);

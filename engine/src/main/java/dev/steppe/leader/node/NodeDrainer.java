@@ -10,21 +10,25 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.placement.History.Transition;
+import dev.steppe.move.StoredMove;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateContent;
 import dev.steppe.state.StateView;
 import dev.steppe.worker.WorkerSessions;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Empties the draining nodes of its region ({@code engine/docs/operate/nodes.md#draining}): marks allocations to
- * migrate, as many at a time as their groups can spare, and ends the drains of empty nodes. Time is log time. Owned by
- * the leader agent. Everything it needs is in the state, so that a new leader goes on where the last one stopped.
+ * Empties the draining nodes of its region ({@code engine/docs/operate/nodes.md#draining}): has services moved, marks
+ * whatever else has to leave, and ends the drains of empty nodes. Time is log time. Owned by the leader agent.
+ * Everything it needs is in the state, so that a new leader goes on where the last one stopped.
  */
 public final class NodeDrainer {
     /** Allocations, or nodes, in one proposal. */
@@ -39,6 +43,7 @@ public final class NodeDrainer {
     private static final Transition MOVE = new Transition(true, false, false, false);
     private static final Transition STOP = new Transition(true, false, false, true);
 
+    private final Mover mover;
     private final TreeSet<String> draining = new TreeSet<>();
     /** Stopped allocations on draining nodes whose clients have not reported their end. */
     private final TreeSet<AllocationId> ending = new TreeSet<>();
@@ -51,6 +56,22 @@ public final class NodeDrainer {
     private boolean hasNewDrain;
     private long notBeforeMs;
     private long nextMs = Long.MAX_VALUE;
+
+    /** Moves the allocations of services off draining nodes. */
+    @FunctionalInterface
+    public interface Mover {
+        /** Proposes moves for these allocations; returns the log time at which to call again. */
+        long move(
+                StateView view,
+                SortedMap<JobKey, SortedSet<AllocationId>> leaving,
+                long nowMs,
+                Consumer<Command> proposals);
+    }
+
+    /** A drainer that does not lead yet. */
+    public NodeDrainer(Mover mover) {
+        this.mover = mover;
+    }
 
     /** This server leads: goes on with every drain that the view shows. */
     public void start(StateView newView, long nowMs, Consumer<Command> proposals) {
@@ -155,7 +176,9 @@ public final class NodeDrainer {
             follow(row, newView);
             isConcerned |= waitingJobs.contains(row.job()) || (!ending.isEmpty() && ending.contains(row.id()));
         }
-        return isConcerned || newView.journal().jobs().stream().anyMatch(waitingJobs::contains);
+        return isConcerned
+                || newView.journal().jobs().stream().anyMatch(waitingJobs::contains)
+                || newView.journal().keys().stream().anyMatch(StoredMove::isKey);
     }
 
     private void run(StateView current, long nowMs, Consumer<Command> proposals) {
@@ -166,6 +189,7 @@ public final class NodeDrainer {
             proposed.clear();
             finishing.clear();
             waitingJobs = Set.of();
+            nextMs = mover.move(current, Collections.emptySortedMap(), nowMs, proposals);
             return;
         }
         notBeforeMs = nowMs + PAUSE_MS;
@@ -181,7 +205,12 @@ public final class NodeDrainer {
                 round.visit(row);
             }
         }
-        round.spare();
+        if (current.follows(ApplyRule.REPLICAS_SHARE_ONE_BUDGET)) {
+            long dueMs = mover.move(current, round.waiting, nowMs, proposals);
+            nextMs = Math.min(nextMs, Math.max(notBeforeMs, dueMs));
+        } else {
+            round.spare();
+        }
         waitingJobs = round.waitingJobs();
         mark(round.moving, MOVE, nowMs, proposals);
         mark(round.stopping, STOP, nowMs, proposals);

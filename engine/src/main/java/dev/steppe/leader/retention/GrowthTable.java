@@ -54,8 +54,8 @@ public final class GrowthTable {
         row(Command.SyncSession.class, (sync, view) -> ReportTrimmer.growthOf(sync));
         row(Command.QueueMoves.class, (moves, view) -> ofMoves(moves.moves()));
         row(Command.ChangeMoves.class, (moves, view) -> switch (moves.operation()) {
-            case QUEUE, FORCE -> ofMoves(moves.changes());
-            case BEGIN, SKIP, HOLD, RELEASE, WAIT, FAIL -> Growth.NONE;
+            case QUEUE, FORCE, DRAIN, BLOCK -> ofMoves(moves.changes());
+            case BEGIN, SKIP, HOLD, RELEASE, WAIT, FAIL, BEGIN_INSTEAD, FINISH, WITHDRAW -> Growth.NONE;
         });
 
         // Settings and stored values

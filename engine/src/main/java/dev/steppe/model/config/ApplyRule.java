@@ -461,7 +461,12 @@ public enum ApplyRule {
      * The leader decides which jobs are admitted, which reports evaluate their job, which rows are collected and what a
      * detected node has lost, and apply checks only what can race. Before, apply decides these.
      */
-    LEADERS_DECIDE(5);
+    LEADERS_DECIDE(5),
+    /**
+     * A plan stops a serving replica only if its group can still spare it, the leader takes moves from phase to phase,
+     * and a drain moves services. Before, apply decides about moves, and drains and updates each have their own count.
+     */
+    REPLICAS_SHARE_ONE_BUDGET(5);
 
     /** The newest level that this build supports; its leader raises the region to it. */
     public static final int NEWEST_LEVEL = 5;

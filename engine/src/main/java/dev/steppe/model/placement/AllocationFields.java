@@ -20,5 +20,9 @@ public final class AllocationFields {
     public static final Field<String> MESSAGE =
             SET.declare(1, FieldType.TEXT, "", Field.TAGGED_LEVEL, "keep a message in its allocation");
 
+    /** Whether it was healthy when an update in place last had its health judged anew. Its tasks serve meanwhile. */
+    public static final Field<Boolean> WAS_HEALTHY =
+            SET.declare(2, FieldType.FLAG, false, Field.TAGGED_LEVEL, "remember the health of an allocation");
+
     private AllocationFields() {}
 }

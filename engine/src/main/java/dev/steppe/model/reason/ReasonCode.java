@@ -354,6 +354,16 @@ public final class ReasonCode {
     public static final ReasonCode WENT_ELSEWHERE =
             declare("went-elsewhere(node)", 4, "it went to node {node} instead");
 
+    // What a drain waits for
+    public static final ReasonCode NO_PLACE = declare("no-place(cause)", 5, "no node can take its successor: {cause}");
+    public static final ReasonCode NO_OTHER_NODE = declare("no-other-node", 5, "no other node takes allocations");
+    public static final ReasonCode SUCCESSOR_STARTING =
+            declare("successor-starting(node)", 5, "its successor is starting on node {node}");
+    public static final ReasonCode RUNS_TO_ITS_END =
+            declare("runs-to-its-end", 5, "it is batch work, and runs to its end");
+    public static final ReasonCode DRAIN_NEEDS_NO_MOVE =
+            declare("drain-needs-no-move", 5, "no drain needs it any more");
+
     private final String code;
     private final List<String> parameters;
     private final int level;

@@ -32,7 +32,7 @@ final class DrainProgressTest {
     private static final Command FINISH = new Command.FinishDrain(List.of("n1"));
 
     private final NodeRows rows = new NodeRows();
-    private final NodeDrainer drainer = new NodeDrainer();
+    private final NodeDrainer drainer = new NodeDrainer((view, leaving, nowMs, moves) -> Long.MAX_VALUE);
     private final List<Command> proposals = new ArrayList<>();
     private final Job web = rows.job(StateSamples.job("web", 2, 10));
 
@@ -67,6 +67,7 @@ final class DrainProgressTest {
     @ParameterizedTest
     @ValueSource(strings = {"allocation", "job"})
     void movesOnASecondAfterItsLastRoundWhenAWaitingJobChanges(String change) {
+        rows.store.tx().putLevel(4);
         rows.put(1, web, "n1", SERVING);
         putSibling(Allocation.Status.PENDING);
         assertEquals(List.of(), start(DrainSpec.withoutDeadline()));
@@ -182,6 +183,7 @@ final class DrainProgressTest {
     @ParameterizedTest
     @CsvSource({"READY, RUNNING, 1", "INITIALIZING, RUNNING, 1", "DISCONNECTED, RUNNING, 0", "READY, UNKNOWN, 0"})
     void reliesOnlyOnAllocationsWhoseClientIsConnected(NodeStatus status, ClientStatus client, int markCount) {
+        rows.store.tx().putLevel(4);
         rows.put(1, web, "n1", SERVING);
         putSibling(NodeRows.running(client, Health.HEALTHY));
         rows.node("n2", status);

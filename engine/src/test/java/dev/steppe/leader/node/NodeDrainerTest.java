@@ -26,7 +26,7 @@ final class NodeDrainerTest {
 
     private final StateStore store = StateStore.ofEmptyLog();
     private final List<Command> proposals = new ArrayList<>();
-    private final NodeDrainer drainer = new NodeDrainer();
+    private final NodeDrainer drainer = new NodeDrainer((view, leaving, nowMs, moves) -> Long.MAX_VALUE);
     private long index = 1;
 
     @Test

@@ -12,6 +12,7 @@ import dev.steppe.base.OperatingFault;
 import dev.steppe.console.Console;
 import dev.steppe.jobspec.Times;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -21,6 +22,8 @@ import picocli.CommandLine.Parameters;
 /** {@code steppe node drain}: moves all allocations away from a node. */
 @Command(name = "drain", description = "Moves the allocations of a node elsewhere, and waits until they have left.")
 final class NodeDrainCommand extends RemoteCommand {
+    private static final long OBSTACLES_EVERY_MS = 3_000;
+
     @ArgGroup(multiplicity = "1")
     private Action action = new Action();
 
@@ -155,6 +158,7 @@ final class NodeDrainCommand extends RemoteCommand {
     private String awaited(AgentClient agent, String nodeId) throws OperatingFault, InterruptedException {
         String path = "/v1/node/" + nodeId;
         Reply reply = agent.poll(path, 0, 0);
+        List<String> shown = List.of();
         while (ApiJson.read(reply.json(), ApiNode.class).drainStrategy() != null) {
             JsonNode allocations = agent.read(path + "/allocations");
             long leftCount = 0;
@@ -163,7 +167,14 @@ final class NodeDrainCommand extends RemoteCommand {
                 leftCount += status.equals("running") || status.equals("pending") ? 1 : 0;
             }
             output().progress(leftCount + " allocations are left on node " + id(nodeId));
-            reply = agent.poll(path, reply.index(), AgentClient.POLL_MAX_MS);
+            reply = agent.poll(path, reply.index(), OBSTACLES_EVERY_MS);
+            List<String> lines = DrainObstacles.lines(DrainObstacles.read(agent, nodeId));
+            for (String line : lines) {
+                if (!shown.contains(line)) {
+                    output().inform(line);
+                }
+            }
+            shown = lines;
         }
         ApiNode.LastDrain last =
                 ApiJson.read(reply.json(), ApiNode.Summary.class).lastDrain();

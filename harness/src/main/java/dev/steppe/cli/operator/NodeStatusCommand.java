@@ -1,6 +1,7 @@
 package dev.steppe.cli.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.object.ApiNode;
 import dev.steppe.agent.object.NodeResources;
@@ -71,10 +72,15 @@ final class NodeStatusCommand extends RemoteCommand {
         ApiNode whole = ApiJson.read(row, ApiNode.class);
         ApiNode.Summary summary = whole.summary();
         JsonNode allocations = agent.read("/v1/node/" + summary.id() + "/allocations");
+        JsonNode obstacles =
+                summary.drain() ? DrainObstacles.read(agent, summary.id()) : JsonNodeFactory.instance.arrayNode();
         print(
                 root -> {
                     root.set("node", row);
                     root.set("allocations", allocations);
+                    if (summary.drain()) {
+                        root.set("drainObstacles", obstacles);
+                    }
                 },
                 text -> {
                     NodeResources capacity = whole.nodeResources();
@@ -87,6 +93,7 @@ final class NodeStatusCommand extends RemoteCommand {
                     if (!summary.statusDescription().isEmpty()) {
                         text.line(summary.statusDescription());
                     }
+                    DrainObstacles.lines(obstacles).forEach(text::line);
                     if (!allocations.isEmpty()) {
                         text.line("");
                         AllocationListing.print(allocations, this::id, text);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.dev.ApiClient.Reply;
@@ -379,6 +380,26 @@ final class DevAgentTest {
         assertEquals(
                 "eligible",
                 client.read("/v1/node/" + node).path("SchedulingEligibility").asText());
+    }
+
+    @Test
+    void saysWhatBlocksADrain() throws Exception {
+        String node = client.read("/v1/nodes").at("/0/ID").asText();
+        ObjectNode job = (ObjectNode) new ObjectMapper().readTree(ApiJobs.service("pinned", 1, 1));
+        job.withObject("/Job")
+                .putArray("Constraints")
+                .addObject()
+                .put("LTarget", "${node.unique.id}")
+                .put("Operand", "=")
+                .put("RTarget", node);
+        deployed(job.toString());
+        String drain = "/v1/node/" + node + "/drain";
+
+        client.write(drain, "{\"DrainSpec\": {\"Deadline\": 0}}");
+
+        client.await(drain + "/obstacles", all -> all.findValuesAsText("Code").contains("no-place"));
+        client.write(drain, "{\"DrainSpec\": null, \"MarkEligible\": true}");
+        assertEquals(0, client.read(drain + "/obstacles").size());
     }
 
     @Test

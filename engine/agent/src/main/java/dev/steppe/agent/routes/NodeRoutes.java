@@ -10,6 +10,7 @@ import dev.steppe.agent.api.NodeWriter;
 import dev.steppe.agent.api.ReportedTasks;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.object.ApiAllocation;
+import dev.steppe.agent.object.ApiDrainObstacle;
 import dev.steppe.agent.object.ApiFleet;
 import dev.steppe.agent.object.ApiNode;
 import dev.steppe.agent.routing.Call;
@@ -38,6 +39,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.move.DrainReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -84,6 +86,12 @@ final class NodeRoutes {
                                 NodeRoutes::allocations)
                         .needs(Capability.NODE_READ)
                         .shared(),
+                Route.read(
+                                "/v1/node/{id}/drain/obstacles",
+                                "lists what the drain of a node waits for",
+                                ApiDrainObstacle[].class,
+                                NodeRoutes::obstacles)
+                        .needs(Capability.NODE_READ),
                 Route.write(
                                 "PUT",
                                 "/v1/node/{id}/drain",
@@ -209,6 +217,26 @@ final class NodeRoutes {
                             .map(writer::allocation),
                     call.query());
         });
+    }
+
+    private static Found obstacles(Call call, RegionState state) {
+        NodeRow node = named(call.path("id"), state);
+        if (node == null) {
+            return Found.nothing(state, Table.NODES, NO_NODE);
+        }
+        return Found.of(
+                state,
+                () -> DrainReport.of(state.view(), node.node().id()).stream()
+                        .filter(obstacle -> call.rights()
+                                .allows(
+                                        Capability.READ_JOB,
+                                        obstacle.slot().job().namespace()))
+                        .map(obstacle ->
+                                ApiDrainObstacle.of(obstacle, call.region().ids()))
+                        .toList(),
+                Table.NODES,
+                Table.KEY_VALUES,
+                Table.ALLOCATIONS);
     }
 
     private static NodeRow existing(Call call) {

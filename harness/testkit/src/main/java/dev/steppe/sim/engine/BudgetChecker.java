@@ -1,37 +1,40 @@
 package dev.steppe.sim.engine;
 
 import dev.steppe.command.Command;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.MemberLoss;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.Drain;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Allocation.ClientStatus;
+import dev.steppe.model.placement.Allocation.DesiredStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.StopCause;
 import dev.steppe.move.StoredMove;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BiConsumer;
-import java.util.function.Predicate;
 
 /**
- * Checks that drains and updates of a service keep the budget that they share with its moves (PL31).
- * {@link MoveChecker} does so for the moves.
+ * Checks that no entry takes a service below its budget (PL31). It compares the serving replicas before and after the
+ * entry, and asks neither why the others are down nor what the planner knew. A region below level 5 cannot promise
+ * that.
  */
 final class BudgetChecker {
     private final Findings findings;
-    /** The allocations that a drain has taken before its deadline, or a move that is not forced. Look-up only. */
-    private final Set<AllocationId> paced = new HashSet<>();
+    /** The allocations whose last verdict was that they are healthy. Look-up only. */
+    private final Set<AllocationId> healthy = new HashSet<>();
 
     private record Group(JobKey job, String name) {}
 
@@ -40,100 +43,96 @@ final class BudgetChecker {
     }
 
     void check(AppliedEntry entry) {
-        StateView before = entry.before();
-        Map<Group, List<Allocation>> drained = new LinkedHashMap<>();
-        Map<Group, List<Allocation>> updated = new LinkedHashMap<>();
-        for (Allocation row : entry.after().journal().allocationRows()) {
-            Allocation old = before.allocation(row.id());
-            if (old == null || old.isTerminal()) {
-                continue;
-            }
-            Group group = new Group(row.slot().job(), row.slot().group());
-            if (row.status().cause() == StopCause.UPDATED) {
-                updated.computeIfAbsent(group, unused -> new ArrayList<>()).add(old);
-            } else if (row.status().cause() == StopCause.MOVED) {
-                StoredMove move = StoredMove.of(before, row.id());
-                if (move != null && !move.terms().isForced() && !isMarked(old)) {
-                    paced.add(row.id());
-                }
-            } else if (isMarked(row) && !isMarked(old) && isOfPacedDrain(entry, row)) {
-                paced.add(row.id());
-                drained.computeIfAbsent(group, unused -> new ArrayList<>()).add(old);
+        List<Allocation> rows = entry.after().journal().allocationRows();
+        boolean isPromised = entry.before().follows(ApplyRule.REPLICAS_SHARE_ONE_BUDGET);
+        Map<Group, List<Allocation>> taken = new LinkedHashMap<>();
+        for (Allocation row : rows) {
+            Allocation old = entry.before().allocation(row.id());
+            if (isPromised && old != null && serves(entry.before(), old) && isTaken(entry, row)) {
+                taken.computeIfAbsent(new Group(row.slot().job(), row.slot().group()), unused -> new ArrayList<>())
+                        .add(row);
             }
         }
-        drained.values().forEach(rows -> judge(before, rows, (budget, group) -> checkDrain(budget, group, rows)));
-        updated.values()
-                .forEach(rows -> judge(before, rows, (budget, group) -> checkUpdate(entry, budget, group, rows)));
-    }
-
-    private static boolean isMarked(Allocation row) {
-        return row.history().transition().migrate();
-    }
-
-    private static boolean isOfPacedDrain(AppliedEntry entry, Allocation row) {
-        NodeRow node = entry.after().node(row.nodeId());
-        Drain drain = node == null ? null : node.drains().current();
-        return entry.command() instanceof Command.MarkAllocations mark
-                && mark.trigger() == Evaluation.Trigger.NODE_DRAIN
-                && drain != null
-                && drain.forceTimeMs() > entry.after().logTimeMs();
-    }
-
-    /** Calls the rule if a serving allocation of a service is among those that are taken from one group. */
-    private static void judge(StateView view, List<Allocation> taken, BiConsumer<JobBudget, TaskGroup> rule) {
-        JobVersion job = view.job(taken.get(0).slot().job());
-        if (job != null && !job.stopped() && job.spec().type() == JobType.SERVICE) {
-            JobBudget budget = JobBudget.of(view, job.key());
-            TaskGroup group = budget.groupOf(taken.get(0));
-            if (group != null && taken.stream().anyMatch(budget::serves)) {
-                rule.accept(budget, group);
+        taken.forEach((group, ofGroup) -> checkGroup(entry, group, ofGroup));
+        for (Allocation row : rows) {
+            Health health = row.status().health();
+            if (health == Health.HEALTHY && !row.isTerminal()) {
+                healthy.add(row.id());
+            } else if (health != Health.UNKNOWN || !isPromised) {
+                healthy.remove(row.id());
             }
         }
     }
 
-    private void checkDrain(JobBudget budget, TaskGroup group, List<Allocation> taken) {
-        Predicate<Allocation> counts = row -> budget.serves(row) || isAilingByItself(budget, row);
-        int countBefore = budget.names(group, counts).cardinality();
-        int countAfter = budget.without(taken::contains).names(group, counts).cardinality();
-        int lackingCount = group.count() - countAfter;
-        findings.check(
-                countAfter == countBefore
-                        || lackingCount <= group.policies().migrate().maxParallel(),
-                "PL31",
-                "a drain leaves its group without " + lackingCount + " of " + group.count() + ", by taking",
-                taken);
-        findings.metIf(
-                budget.live().stream().anyMatch(row -> JobBudget.isUnderWay(budget.view(), row.id())),
-                EngineMark.DRAINED_BESIDE_MOVE);
+    /** A replica serves while it runs on a connected node, and was last found healthy. */
+    private boolean serves(StateView view, Allocation row) {
+        Health health = row.status().health();
+        return !row.isTerminal()
+                && row.status().client() == ClientStatus.RUNNING
+                && (health == Health.HEALTHY || (health == Health.UNKNOWN && healthy.contains(row.id())))
+                && JobBudget.isConnected(view, row)
+                && isReplica(view, row);
     }
 
-    /** Whether it is unhealthy, and neither a move nor the active deployment has put it in the place of another. */
-    private static boolean isAilingByItself(JobBudget budget, Allocation row) {
-        Allocation previous = budget.previousOf(row);
-        return row.status().health() == Health.UNHEALTHY
-                && budget.stays(row)
-                && (previous == null || (previous.status().cause() != StopCause.MOVED && !budget.isOfDeployment(row)));
+    /** Canaries, successors on trial, those told to leave and those not yet accepted back are beside the count. */
+    private static boolean isReplica(StateView view, Allocation row) {
+        List<History.ServerState> states = row.history().states();
+        return !row.origin().canary()
+                && !JobBudget.isOnTrial(view, row)
+                && !row.history().transition().migrate()
+                && (states.isEmpty() || states.get(states.size() - 1).client() != ClientStatus.UNKNOWN);
     }
 
-    /** A planner cannot know of the newest failures, so only what updates, drains and moves have caused counts. */
-    private void checkUpdate(AppliedEntry entry, JobBudget budget, TaskGroup group, List<Allocation> taken) {
-        if (group.update().isNone()) {
+    /** Whether Steppe has stopped the replica, or has told it to leave before the deadline of its drain. */
+    private static boolean isTaken(AppliedEntry entry, Allocation row) {
+        if (entry.command() instanceof Command.MarkAllocations mark) {
+            NodeRow node = entry.after().node(row.nodeId());
+            Drain drain = node == null ? null : node.drains().current();
+            return mark.trigger() == Evaluation.Trigger.NODE_DRAIN
+                    && row.history().transition().migrate()
+                    && drain != null
+                    && drain.forceTimeMs() > entry.after().logTimeMs();
+        }
+        StoredMove move = StoredMove.of(entry.before(), row.id());
+        boolean isForced =
+                move != null && move.phase().isUnderWay() && move.terms().isForced();
+        return row.status().desired() == DesiredStatus.STOP
+                && row.status().client() == ClientStatus.RUNNING
+                && !isForced
+                && JobBudget.isConnected(entry.after(), row);
+    }
+
+    private void checkGroup(AppliedEntry entry, Group key, List<Allocation> taken) {
+        JobVersion job = entry.after().job(key.job());
+        TaskGroup group = job == null ? null : job.spec().group(key.name()).orElse(null);
+        if (job == null || group == null || job.stopped() || job.spec().type() != JobType.SERVICE) {
             return;
         }
-        BitSet lacking = budget.names(group, row -> taken.contains(row) || isDisrupted(entry, budget, row));
-        lacking.andNot(budget.without(taken::contains).names(group, budget::serves));
+        int countBefore = 0;
+        int countAfter = 0;
+        for (Allocation row : NodeUsage.ofGroup(entry.after().allocationsOfJob(key.job()), key.job(), key.name())) {
+            Allocation old = entry.before().allocation(row.id());
+            boolean hasServed = old != null && serves(entry.before(), old);
+            countBefore += hasServed ? 1 : 0;
+            countAfter += (hasServed ? !taken.contains(row) : serves(entry.after(), row)) ? 1 : 0;
+        }
+        int limit =
+                taken.stream().mapToInt(row -> limitOf(job, group, row)).max().orElseThrow();
         findings.check(
-                lacking.cardinality() <= group.update().maxParallel(),
+                countAfter >= Math.min(countBefore, group.count() - limit),
                 "PL31",
-                "an update leaves its group without " + lacking + ", beyond " + group.update() + ", by taking",
+                countAfter + " of " + group.count() + " replicas serve, and " + limit + " may be down, after taking",
                 taken);
     }
 
-    private boolean isDisrupted(AppliedEntry entry, JobBudget budget, Allocation row) {
-        Allocation after = entry.after().allocation(row.id());
-        boolean isSurplus = after == null || after.status().cause() == StopCause.NOT_NEEDED;
-        boolean isStarting = row.status().health() != Health.HEALTHY
-                && (budget.isOfDeployment(row) || paced.contains(row.previous()));
-        return !isSurplus && JobBudget.isConnected(budget.view(), row) && (isStarting || paced.contains(row.id()));
+    /** How many replicas the job itself allows to be down for the cause of this stop. */
+    private static int limitOf(JobVersion job, TaskGroup group, Allocation row) {
+        StopCause cause = row.status().cause();
+        if (MemberLoss.of(job.spec()) == MemberLoss.RESTART) {
+            return group.count();
+        } else if (cause == StopCause.NONE || cause.movesWork()) {
+            return group.policies().migrate().maxParallel();
+        }
+        return group.update().isNone() ? group.count() : group.update().maxParallel();
     }
 }

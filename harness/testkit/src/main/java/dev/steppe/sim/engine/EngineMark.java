@@ -115,7 +115,10 @@ enum EngineMark {
     SOURCE_DRAINED,
     TARGET_DRAINED,
     /** A drain took a serving allocation while another of its job moved. */
-    DRAINED_BESIDE_MOVE;
+    DRAINED_BESIDE_MOVE,
+    DRAIN_FOUND_NO_PLACE,
+    /** An allocation on another node was to make room for a drain. */
+    MOVED_FOR_DRAIN;
 
     static final List<EngineMark> ONLY_BASIC = List.of(LEVEL_RAISED);
     static final List<EngineMark> ONLY_MIXED = List.of(
@@ -160,5 +163,7 @@ enum EngineMark {
             ELECTED_DURING_MOVE,
             SOURCE_DRAINED,
             TARGET_DRAINED,
-            DRAINED_BESIDE_MOVE);
+            DRAINED_BESIDE_MOVE,
+            DRAIN_FOUND_NO_PLACE,
+            MOVED_FOR_DRAIN);
 }

@@ -14,7 +14,6 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
-import dev.steppe.model.rollout.Deployment;
 import dev.steppe.move.StoredMove;
 import dev.steppe.state.StateView;
 import java.util.BitSet;
@@ -64,6 +63,11 @@ record JobBudget(StateView view, JobVersion job, List<Allocation> live) {
         return node != null && node.status() != NodeStatus.DOWN && node.status() != NodeStatus.DISCONNECTED;
     }
 
+    static boolean isDrained(StateView view, Allocation row) {
+        NodeRow node = view.node(row.nodeId());
+        return node != null && node.eligibility() == NodeRow.Eligibility.DRAINING;
+    }
+
     static boolean isHealthy(Allocation row) {
         return !row.isTerminal()
                 && row.status().client() == ClientStatus.RUNNING
@@ -95,22 +99,20 @@ record JobBudget(StateView view, JobVersion job, List<Allocation> live) {
 
     /** Whether it is on a connected node, and neither marked to migrate nor part of a move that is under way. */
     boolean stays(Allocation row) {
-        Allocation previous = previousOf(row);
         return isConnected(view, row)
                 && !row.history().transition().migrate()
                 && !isUnderWay(view, row.id())
-                && !(previous != null && row.id().equals(previous.history().next()) && isUnderWay(view, previous.id()));
+                && !isOnTrial(view, row);
     }
 
-    @Nullable
-    Allocation previousOf(Allocation row) {
+    /** Whether it is the successor of a live allocation that moves. */
+    static boolean isOnTrial(StateView view, Allocation row) {
         AllocationId id = row.previous();
-        return id == null ? null : view.allocation(id);
-    }
-
-    boolean isOfDeployment(Allocation row) {
-        Deployment active = view.activeDeployment(job);
-        return active != null && row.origin().deploymentId() == active.id();
+        Allocation previous = id == null ? null : view.allocation(id);
+        return previous != null
+                && !previous.isTerminal()
+                && row.id().equals(previous.history().next())
+                && isUnderWay(view, previous.id());
     }
 
     /** The ordinals of the group's allocations that pass the test, in a new set. */
@@ -128,7 +130,7 @@ record JobBudget(StateView view, JobVersion job, List<Allocation> live) {
     }
 
     /** What the job lacks, so that a move must not take the allocation; empty if nothing. */
-    String shortage(Allocation row) {
+    private String shortage(Allocation row) {
         for (TaskGroup group : job.spec().groups()) {
             boolean isOwn = group.name().equals(row.slot().group());
             int lackingCount = group.count()
@@ -148,9 +150,7 @@ record JobBudget(StateView view, JobVersion job, List<Allocation> live) {
         if (group == null || view.activeDeployment(job) != null) {
             return "its job is being updated";
         }
-        boolean isDrained = liveOf(group).stream()
-                .map(other -> view.node(other.nodeId()))
-                .anyMatch(node -> node != null && node.eligibility() == NodeRow.Eligibility.DRAINING);
+        boolean isDrained = liveOf(group).stream().anyMatch(other -> isDrained(view, other));
         return isDrained ? "its group is being drained" : shortage(row);
     }
 }

@@ -48,7 +48,7 @@ final class MoveChecker {
 
     private long term;
 
-    private record Request(String toNodeId, boolean allowsOutage, boolean isForced) {}
+    private record Request(String toNodeId, boolean allowsOutage, boolean isForced, boolean isOfDrain) {}
 
     MoveChecker(Findings findings) {
         this.findings = findings;
@@ -61,7 +61,7 @@ final class MoveChecker {
             Allocation old = entry.before().allocation(row.id());
             if (old == null) {
                 checkPlaced(entry, row);
-            } else if (!old.isTerminal() && row.status().cause() == StopCause.MOVED) {
+            } else if (!old.isTerminal() && isStoppedForMove(old, row)) {
                 checkMoved(entry, old, row);
             } else if (!old.isTerminal() && row.status().cause() == StopCause.MOVE_GIVEN_UP) {
                 checkGivenUp(entry.after(), row);
@@ -78,6 +78,13 @@ final class MoveChecker {
         underWay.forEach(id -> checkPair(entry.after(), id));
     }
 
+    /** An allocation that is told to leave before it has a successor is replaced like any other. */
+    private static boolean isStoppedForMove(Allocation old, Allocation row) {
+        StopCause cause = row.status().cause();
+        return (cause == StopCause.MOVED || cause == StopCause.DRAINED)
+                && !old.history().transition().migrate();
+    }
+
     private Request requestOf(AllocationId id) {
         return Objects.requireNonNull(requests.get(id), "no entry has requested the move");
     }
@@ -89,16 +96,31 @@ final class MoveChecker {
         if (entry.command() instanceof Command.QueueMoves queue) {
             for (Command.ChangeMoves.Change move : queue.moves()) {
                 requests.put(
-                        move.id(), new Request(move.toNodeId(), queue.outages().contains(move.id()), false));
+                        move.id(), new Request(move.toNodeId(), queue.outages().contains(move.id()), false, false));
                 failed.remove(move.id());
             }
             findings.metIf(queue.roomFor() != null, EngineMark.MOVES_MAKE_ROOM);
         } else if (entry.command() instanceof Command.ChangeMoves change
                 && change.operation() == Command.ChangeMoves.Step.FORCE) {
             for (Command.ChangeMoves.Change move : change.changes()) {
-                requests.put(move.id(), new Request(move.toNodeId(), true, true));
+                requests.put(move.id(), new Request(move.toNodeId(), true, true, false));
                 failed.remove(move.id());
             }
+        } else if (entry.command() instanceof Command.ChangeMoves change) {
+            change.changes().forEach(move -> noteRequestOfDrain(entry, move));
+        }
+    }
+
+    /** Apply leaves out those whose allocations have ended or move. The job's own limit bounds what a drain stops. */
+    private void noteRequestOfDrain(AppliedEntry entry, Command.ChangeMoves.Change move) {
+        StoredMove stored = StoredMove.of(entry.after(), move.id());
+        Allocation row = entry.after().allocation(move.id());
+        if (stored != null && row != null && stored.requestIndex() == entry.index()) {
+            boolean isDrained = JobBudget.isDrained(entry.after(), row);
+            requests.put(move.id(), new Request(move.toNodeId(), isDrained, false, true));
+            failed.remove(move.id());
+            findings.metIf(move.toNodeId().isEmpty(), EngineMark.DRAIN_FOUND_NO_PLACE);
+            findings.metIf(!isDrained, EngineMark.MOVED_FOR_DRAIN);
         }
     }
 
@@ -173,8 +195,6 @@ final class MoveChecker {
         findings.check(move.phase() == Phase.PLACING_INSTEAD, "PL30", "was to start its successor first", old);
         JobBudget budget =
                 JobBudget.of(entry.before(), old.slot().job()).without(row -> isEvictedBefore(entry, row, successor));
-        String shortage = budget.shortage(old);
-        findings.check(shortage.isEmpty(), "PL31", shortage + ", and a move stops", old);
         boolean isOutage = budget.servingCountBeside(old) == 0;
         findings.check(!isOutage || request.allowsOutage(), "PL31", "nobody has allowed the outage of", old);
         findings.met(isOutage ? EngineMark.MOVE_WAS_OUTAGE : EngineMark.MOVE_STOPPED_FIRST);
@@ -202,7 +222,7 @@ final class MoveChecker {
         Allocation row = view.allocation(id);
         Allocation successor = row == null || row.isTerminal() ? null : successorOf(view, row);
         if (row != null && successor != null && !successor.isTerminal()) {
-            JobVersion job = view.job(row.slot().job());
+            JobVersion job = JobDemand.versionOf(successor, view);
             TaskGroup group =
                     job == null ? null : job.spec().group(row.slot().group()).orElse(null);
             findings.check(
@@ -253,9 +273,13 @@ final class MoveChecker {
 
     private void checkBegun(StateView view, Allocation row, StoredMove move) {
         JobBudget budget = JobBudget.of(view, row.slot().job());
-        String objection = budget.objection(row);
-        findings.check(objection.isEmpty(), "PL31", objection + ", and a move begins of", row);
         TaskGroup group = budget.groupOf(row);
+        checkPace(view, row, group);
+        findings.met(EngineMark.MOVE_BEGUN);
+        if (requestOf(row.id()).isOfDrain() || JobBudget.isDrained(view, row)) {
+            findings.metIf(underWay.size() > 1, EngineMark.DRAINED_BESIDE_MOVE);
+            return;
+        }
         if (group != null
                 && move.phase() == Phase.PLACING_INSTEAD
                 && JobBudget.allowsTwoAtOnce(budget.job().spec(), group)) {
@@ -273,13 +297,48 @@ final class MoveChecker {
                 failureCount + " moves have failed and " + arrivingCount + " are under way to",
                 move.toNodeId());
         findings.metIf(arrivingCount == PER_TARGET_MAX, EngineMark.TARGET_AT_ITS_PACE);
-        findings.met(EngineMark.MOVE_BEGUN);
+    }
+
+    /** A begin stops nothing, so the leader need not know of the newest failures. But it knows its own moves. */
+    private void checkPace(StateView view, Allocation row, @Nullable TaskGroup group) {
+        List<Allocation> moving = underWay.stream()
+                .filter(id -> !requestOf(id).isForced())
+                .map(view::allocation)
+                .filter(other ->
+                        other != null && other.slot().job().equals(row.slot().job()))
+                .filter(other -> !other.isTerminal() || !isHealthyOrGone(successorOf(view, other)))
+                .toList();
+        boolean isOfDrain = requestOf(row.id()).isOfDrain() || JobBudget.isDrained(view, row);
+        if (isOfDrain) {
+            moving = NodeUsage.ofGroup(moving, row.slot().job(), row.slot().group());
+        }
+        boolean isOneGroup = moving.stream()
+                .allMatch(other -> other.slot().group().equals(row.slot().group()));
+        JobVersion job = Objects.requireNonNull(view.job(row.slot().job()));
+        findings.check(
+                group == null
+                        || !row.origin().isOf(job)
+                        || (isOneGroup
+                                && moving.stream()
+                                                .map(Allocation::slot)
+                                                .distinct()
+                                                .count()
+                                        <= group.policies().migrate().maxParallel()),
+                "PL31",
+                "too many moves of a job are under way",
+                moving);
+    }
+
+    private static boolean isHealthyOrGone(@Nullable Allocation row) {
+        return row == null || row.isTerminal() || JobBudget.isHealthy(row);
     }
 
     private long countOn(String nodeId, Set<AllocationId> ids) {
         return ids.stream()
                 .map(this::requestOf)
-                .filter(request -> !request.isForced() && request.toNodeId().equals(nodeId))
+                .filter(request -> !request.isForced()
+                        && !request.isOfDrain()
+                        && request.toNodeId().equals(nodeId))
                 .count();
     }
 

@@ -189,6 +189,14 @@ final class PlacementChecker {
     }
 
     /** PL6 to PL8, and PL12. */
+    private static boolean keepsVersionInMove(AppliedEntry entry, Allocation row) {
+        AllocationId id = row.previous();
+        Allocation previous = id == null ? null : entry.before().allocation(id);
+        return previous != null
+                && JobBudget.isUnderWay(entry.before(), previous.id())
+                && previous.origin().jobVersion() == row.origin().jobVersion();
+    }
+
     private void checkPlaced(AppliedEntry entry, Allocation row) {
         StateView view = entry.after();
         NodeRow node = entry.before().node(row.nodeId());
@@ -205,7 +213,7 @@ final class PlacementChecker {
         } else if (current == null || current.stopped() || version == null || group == null) {
             findings.violate("PL6", "placed for a job or version that is not desired: " + Descriptions.describe(row));
         } else {
-            boolean mayBeOlder = JobDemand.hasUnfinishedDeployment(view, current);
+            boolean mayBeOlder = JobDemand.hasUnfinishedDeployment(view, current) || keepsVersionInMove(entry, row);
             findings.check(version.equals(current) || mayBeOlder, "PL6", "placed for an old version", row);
             findings.check(NodeUsage.admits(node.node(), version.spec(), group), "PL8", "breaks a constraint", row);
             findings.check(NodeUsage.isAsRequested(row, group, node.node()), "PL8", "is not as requested", row);

@@ -16,12 +16,14 @@ import dev.steppe.model.job.policy.Update;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Plan;
+import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.move.StoredMove;
 import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
 import dev.steppe.server.SteppedRegion;
 import dev.steppe.state.StateView;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -52,6 +54,11 @@ class MoveCheckerTest {
         Allocation third = place();
 
         apply(Command.Report.batch(List.of(healthy(third), healthy(second))));
+        apply(new ChangeMoves(
+                ChangeMoves.Step.FINISH,
+                Stream.of(first, second)
+                        .map(row -> new ChangeMoves.Change(row.id(), ReasonCode.NONE.reason()))
+                        .toList()));
 
         assertEquals(
                 StoredMove.Phase.DONE, StoredMove.of(region.view(), first.id()).phase());

@@ -32,7 +32,7 @@ export function NodePage({ params: { id } }) {
         <${NodeActions} node=${node} allocationCount=${use?.allocationCount} />`}>
       <${Loaded} read=${read}>${() => html`
         ${node.StatusDescription && html`<${Notice} tone="wait"><span>${node.StatusDescription}</span><//>`}
-        ${node.DrainStrategy && html`<${Drain} strategy=${node.DrainStrategy} />`}
+        ${node.DrainStrategy && html`<${Drain} id=${id} strategy=${node.DrainStrategy} />`}
         <div class="grid">
           <${Card} title="Allocated">${use && html`<${Allocated} use=${use} />`}<//>
           <${Details} node=${node} />
@@ -44,12 +44,16 @@ export function NodePage({ params: { id } }) {
     <//>`;
 }
 
-function Drain({ strategy }) {
+function Drain({ id, strategy }) {
+  const read = useRead(path`/v1/node/${id}/drain/obstacles`, { topics: [`Node:${id}`], everyMs: REFRESH_MS });
+  const [first, ...others] = read.data ?? [];
+  const more = others.length > 0 ? ` It waits for ${count(others.length)} more.` : '';
+  const obstacle = first ? ` It waits for ${first.Name}: ${first.Reason}.${more}` : '';
   const deadline = strategy.Deadline === 0 ? 'It has no deadline.'
     : `What remains is stopped at ${new Date(strategy.ForceDeadline).toLocaleString()}.`;
   return html`
     <${Notice} tone="wait">
-      <span>The drain began <${Ago} ms=${Date.parse(strategy.StartedAt)} />. ${deadline}</span>
+      <span>The drain began <${Ago} ms=${Date.parse(strategy.StartedAt)} />. ${deadline}${obstacle}</span>
     <//>`;
 }
 

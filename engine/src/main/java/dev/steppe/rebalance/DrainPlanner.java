@@ -1,0 +1,313 @@
+package dev.steppe.rebalance;
+
+import dev.steppe.base.InvariantBroken;
+import dev.steppe.claim.NodeClaim;
+import dev.steppe.command.Command;
+import dev.steppe.command.Command.ChangeMoves;
+import dev.steppe.feasible.PluginChecks;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.model.reason.ReasonCode;
+import dev.steppe.move.FailedSuccessors;
+import dev.steppe.move.MoveBudget;
+import dev.steppe.move.MoveRules;
+import dev.steppe.move.StoredMove;
+import dev.steppe.move.StoredMove.Phase;
+import dev.steppe.planner.PlacementTrial;
+import dev.steppe.planner.PlacementTrial.Work;
+import dev.steppe.rank.Scorer;
+import dev.steppe.rebalance.OpenMoves.Item;
+import dev.steppe.reconcile.DisruptionBudget;
+import dev.steppe.state.StateView;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds places for the services on draining nodes, and stores a move for each, which the {@link MoveRunner} carries out
+ * ({@code engine/docs/internals/moves.md#drains}). It stops nothing. Time is log time. Owned by the runner.
+ *
+ * <p>An allocation gets its target only when its group can spare it, so the choice is seldom outdated. For example, of
+ * five replicas with {@code max_parallel} 2, two get a move, and the third when one of these is over. What the planner
+ * remembers only delays or steers further attempts, so a new leader does without it.
+ */
+final class DrainPlanner {
+    /** An allocation without a place is tried again after this time, since no row shows all that may give it one. */
+    private static final long POLL_MS = 5_000;
+    /** A move that waits for its target for so long gets another one, if there is any. */
+    private static final long STUCK_MS = 30_000;
+    /** The pause after a move that has not succeeded doubles from a second up to this time. */
+    private static final long RETRY_MAX_MS = 300_000;
+    /** Bounds the searches for a node in one round, and the moves of one entry. */
+    private static final int TRIALS_MAX = 256;
+
+    private final PluginChecks checks;
+    private final List<Scorer> scorers;
+    private final OpenMoves moves;
+    private final Function<String, List<NodeClaim.Reservation>> reservations;
+    private final DrainRoom room;
+    private final Map<AllocationId, Attempts> attempts = new HashMap<>(); // its order has no effect
+
+    /** What was tried for one allocation. */
+    private static final class Attempts {
+        private long notBeforeMs;
+        private long endedPosition = -1;
+        private long pauseMs = 500;
+    }
+
+    DrainPlanner(
+            PluginChecks checks,
+            List<Scorer> scorers,
+            OpenMoves moves,
+            Function<String, List<NodeClaim.Reservation>> reservations) {
+        this.checks = checks;
+        this.scorers = scorers;
+        this.moves = moves;
+        this.reservations = reservations;
+        room = new DrainRoom(checks, scorers);
+    }
+
+    void clear() {
+        attempts.clear();
+        room.clear();
+    }
+
+    /** See {@link MoveRunner#drain}. */
+    long plan(
+            StateView view,
+            SortedMap<JobKey, SortedSet<AllocationId>> leaving,
+            long nowMs,
+            Consumer<Command> proposals) {
+        if (leaving.isEmpty()) {
+            clear();
+            return Long.MAX_VALUE;
+        }
+        Set<AllocationId> ids = new HashSet<>(); // look-up only
+        leaving.values().forEach(ids::addAll);
+        attempts.keySet().retainAll(ids);
+        Round round = new Round(view, nowMs);
+        leaving.forEach(round::visit);
+        round.makeRoom();
+        if (!round.queued.isEmpty()) {
+            proposals.accept(new ChangeMoves(ChangeMoves.Step.DRAIN, round.queued));
+        }
+        if (!round.blocked.isEmpty()) {
+            proposals.accept(new ChangeMoves(ChangeMoves.Step.BLOCK, round.blocked));
+        }
+        return round.nextMs;
+    }
+
+    /** The decisions on one view. */
+    private final class Round {
+        private final StateView view;
+        private final long nowMs;
+        private final List<ChangeMoves.Change> queued = new ArrayList<>();
+        private final List<ChangeMoves.Change> blocked = new ArrayList<>();
+        private final List<Allocation> placeless = new ArrayList<>();
+        /** The targets of the successors that are still to be placed. */
+        private final Set<String> promisedNodeIds = new HashSet<>(); // look-up only
+
+        private final Set<AllocationId> stopped = new HashSet<>(); // look-up only
+        private @Nullable PlacementTrial trial;
+        private int trialCount;
+        private long nextMs;
+
+        Round(StateView view, long nowMs) {
+            this.view = view;
+            this.nowMs = nowMs;
+            nextMs = nowMs + POLL_MS;
+        }
+
+        /** The replicas that are down go first, and then the oldest. */
+        void visit(JobKey key, SortedSet<AllocationId> ids) {
+            JobVersion job = view.job(key);
+            if (job == null) {
+                return;
+            }
+            MoveBudget budget = new MoveBudget(view, job);
+            Map<String, Integer> takenCounts = new HashMap<>(); // by group; look-up only
+            List<Allocation> rows = ids.stream()
+                    .map(id -> Objects.requireNonNull(view.allocation(id)))
+                    .filter(row -> MoveRules.obstacle(view, row, true) == null && budget.refusalOfDrain(row) == null)
+                    .sorted(Comparator.comparing(row -> !DisruptionBudget.isDown(row.status())))
+                    .toList();
+            for (Allocation row : rows) {
+                String group = row.slot().group();
+                if (takenCounts.getOrDefault(group, 0) < budget.turnCount(group) && securesPlace(row)) {
+                    takenCounts.merge(group, 1, Integer::sum);
+                }
+            }
+        }
+
+        /** Returns whether the allocation has a waiting move, or gets one. */
+        private boolean securesPlace(Allocation row) {
+            StoredMove move = StoredMove.of(view, row.id());
+            Attempts tried = attempts.computeIfAbsent(row.id(), unused -> new Attempts());
+            boolean waits = move != null && move.phase() == Phase.WAITING;
+            if (move != null && move.phase().isOver() && !isBlocked(move) && tried.endedPosition != move.position()) {
+                noteEnd(move, tried);
+            }
+            if (nowMs < tried.notBeforeMs || trialCount == TRIALS_MAX) {
+                nextMs = Math.min(nextMs, Math.max(tried.notBeforeMs, nowMs + 1));
+                return waits;
+            } else if (move != null && waits && move.reason().isNone()) {
+                return true;
+            }
+            trialCount++;
+            try {
+                return choose(row, waits ? move : null, tried) || waits;
+            } catch (InvariantBroken e) {
+                throw e;
+            } catch (RuntimeException | LinkageError | AssertionError | StackOverflowError e) {
+                trial = null; // A check or a scorer of the embedder threw.
+                tried.notBeforeMs = nowMs + STUCK_MS;
+                blocked.add(new ChangeMoves.Change(row.id(), ReasonCode.MOVE_PLANNING_THREW.with(e)));
+                return waits;
+            }
+        }
+
+        private void noteEnd(StoredMove move, Attempts tried) {
+            tried.endedPosition = move.position();
+            tried.pauseMs = Math.min(2 * tried.pauseMs, RETRY_MAX_MS);
+            tried.notBeforeMs = nowMs + tried.pauseMs;
+        }
+
+        /** Returns whether the allocation gets a new move. {@code waiting}: its move, which waits for its target. */
+        private boolean choose(Allocation row, @Nullable StoredMove waiting, Attempts tried) {
+            PlacementTrial own = trial();
+            Work work = Work.of(row, view);
+            boolean isStoppedHere = stopped.add(row.id());
+            if (isStoppedHere) {
+                own.stop(row);
+            }
+            IntPredicate isSound = node -> !isSuspect(node, row.slot().job());
+            int node = own.choose(
+                    work, isSound.and(each -> reservations.apply(idOf(each)).isEmpty()));
+            if (node == PlacementTrial.NO_NODE && waiting == null) {
+                node = own.choose(work, isSound);
+                node = node == PlacementTrial.NO_NODE ? own.choose(work, each -> !refuses(each, row)) : node;
+            }
+            boolean isFound = node != PlacementTrial.NO_NODE
+                    && (waiting == null || !waiting.toNodeId().equals(idOf(node)))
+                    && own.place(work, node) != null;
+            tried.notBeforeMs = nowMs + (isFound || waiting != null ? STUCK_MS : POLL_MS);
+            if (isFound) {
+                promisedNodeIds.add(idOf(node));
+                queued.add(new ChangeMoves.Change(row.id(), idOf(node)));
+                return true;
+            } else if (waiting == null) {
+                block(row, work, own);
+            }
+            if (isStoppedHere) {
+                own.keep(row);
+                stopped.remove(row.id());
+            }
+            return false;
+        }
+
+        /** Whether a successor has failed on the node, and nothing speaks for the node since. */
+        private boolean isSuspect(int node, JobKey job) {
+            return FailedSuccessors.on(view, idOf(node)).failures().stream()
+                    .anyMatch(failure -> failure.kind() != FailedSuccessors.Kind.EXCUSED
+                            || failure.job().equals(job));
+        }
+
+        private boolean refuses(int node, Allocation row) {
+            return FailedSuccessors.on(view, idOf(node)).refuses(row.slot().job());
+        }
+
+        /** Stores why no node takes the allocation. While no search is due, an earlier reason is good enough. */
+        private void block(Allocation row, Work work, PlacementTrial own) {
+            placeless.add(row);
+            StoredMove move = StoredMove.of(view, row.id());
+            if (move != null && isBlocked(move) && nowMs < room.nextSearchMs()) {
+                return;
+            }
+            CodedReason reason = whyNoPlace(row, work, own);
+            if (move == null || !isBlocked(move) || !move.hasReason(reason, view.level())) {
+                blocked.add(new ChangeMoves.Change(row.id(), reason));
+            }
+        }
+
+        /** Names the node that comes closest: one that is failing, else one that lacks only room, else any. */
+        private CodedReason whyNoPlace(Allocation row, Work work, PlacementTrial own) {
+            CodedReason closest = null;
+            boolean lacksOnlyRoom = false;
+            for (int node = 0; node < view.nodeCount(); node++) {
+                if (!view.nodeAt(node).isReady()) {
+                    continue;
+                }
+                CodedReason refusal = own.refusal(work, node);
+                if (refusal == null && refuses(node, row)) {
+                    return ReasonCode.NO_PLACE.with(ReasonCode.TARGET_FAILING.with(idOf(node)));
+                } else if (refusal != null
+                        && (closest == null || (!lacksOnlyRoom && own.violation(work, node) == null))) {
+                    closest = ReasonCode.TARGET_REFUSES.with(idOf(node), refusal);
+                    lacksOnlyRoom = own.violation(work, node) == null;
+                }
+            }
+            return closest == null ? ReasonCode.NO_OTHER_NODE.reason() : ReasonCode.NO_PLACE.with(closest);
+        }
+
+        /** Plans the moves of other services for the allocations that have found no node. */
+        void makeRoom() {
+            IntPredicate isClaimed = node -> promisedNodeIds.contains(idOf(node))
+                    || !reservations.apply(idOf(node)).isEmpty();
+            for (ChangeMoves.Change move : room.plan(view, placeless, isClaimed, nowMs)) {
+                queued.add(move);
+                blocked.removeIf(change -> change.id().equals(move.id()));
+            }
+        }
+
+        /** The view with the successors that stored moves are still to get. */
+        private PlacementTrial trial() {
+            if (trial != null) {
+                return trial;
+            }
+            PlacementTrial own = new PlacementTrial(view, scorers, checks);
+            stopped.clear();
+            for (Item item : moves.open) {
+                Allocation row = view.allocation(item.id);
+                NodeRow target = view.node(item.target.id);
+                boolean isComing = item.isToArrive()
+                        && (item.move().holdsRoom() || item.move().terms().isOfDrain());
+                if (isComing
+                        && row != null
+                        && target != null
+                        && MoveRules.obstacleOfBegun(view, row, item.move()) == null) {
+                    promisedNodeIds.add(item.target.id);
+                    if (MoveRules.isDraining(view, row) && stopped.add(row.id())) {
+                        own.stop(row);
+                    }
+                    own.place(Work.of(row, view), target.ordinal());
+                }
+            }
+            trial = own;
+            return own;
+        }
+
+        private String idOf(int node) {
+            return view.nodeAt(node).node().id();
+        }
+    }
+
+    /** Whether the row only says why its allocation has no target. */
+    private static boolean isBlocked(StoredMove move) {
+        return move.toNodeId().isEmpty();
+    }
+}

@@ -1,0 +1,99 @@
+package dev.steppe.verify;
+
+import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.Plan;
+import dev.steppe.model.placement.Plan.StopReason;
+import dev.steppe.move.MovesUnderWay;
+import dev.steppe.move.StoredMove;
+import dev.steppe.reconcile.DisconnectTimeouts;
+import dev.steppe.reconcile.DisruptionBudget;
+import dev.steppe.state.AllocationCursor;
+import dev.steppe.state.VerifyView;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Verifies that the groups can still spare the serving replicas that a plan stops, after its stops are noted. The
+ * planner has counted the same, but another replica may have failed since its view.
+ */
+final class BudgetCheck {
+    private BudgetCheck() {}
+
+    /** Why the whole plan is refused, or null. */
+    static @Nullable String refusal(PlanContext context) {
+        List<Plan.Stop> stops = context.plan().stops();
+        if (stops.isEmpty()
+                || context.isJobGone()
+                || context.job().stopped()
+                || !DisruptionBudget.protects(context.job().spec())
+                || !context.view().follows(ApplyRule.REPLICAS_SHARE_ONE_BUDGET)) {
+            return null;
+        }
+        Job job = context.job().spec();
+        SortedMap<String, Integer> limits = new TreeMap<>();
+        for (Plan.Stop stop : stops) {
+            AllocationCursor row = context.allocations().known(stop.id());
+            TaskGroup group = job.group(row.group()).orElse(null);
+            if (group != null && serves(context.view(), row)) {
+                limits.merge(group.name(), limitOf(context, stop, group), Math::max);
+            }
+        }
+        for (Map.Entry<String, Integer> limit : limits.entrySet()) {
+            int lackingCount = limit.getValue() == DisruptionBudget.UNLIMITED
+                    ? 0
+                    : lackingCount(context, job.group(limit.getKey()).orElseThrow());
+            if (lackingCount > limit.getValue()) {
+                return "group " + limit.getKey() + " would lack " + lackingCount + " replicas, and may lack "
+                        + limit.getValue();
+            }
+        }
+        return null;
+    }
+
+    /** A replacement that gives way to its reconnected original takes nothing from the group. */
+    private static int limitOf(PlanContext context, Plan.Stop stop, TaskGroup group) {
+        Job job = context.job().spec();
+        StoredMove move = stop.reason() == StopReason.MIGRATING ? MovesUnderWay.of(context.view(), stop.id()) : null;
+        if (move != null) {
+            return move.terms().lackingMax(job, group);
+        }
+        return stop.reason() == StopReason.UPDATED
+                        || (stop.reason() == StopReason.NOT_NEEDED && !followsReconnecting(context))
+                ? DisruptionBudget.limitOfUpdate(job, group)
+                : DisruptionBudget.UNLIMITED;
+    }
+
+    /** Whether the allocation at the cursor stands in for one that was disconnected, through others that have ended. */
+    private static boolean followsReconnecting(PlanContext context) {
+        AllocationCursor row = context.allocations().rows();
+        do {
+            AllocationId previous = row.previous();
+            row = previous == null ? null : context.allocations().find(previous);
+        } while (row != null && row.isServerTerminal());
+        return row != null && DisconnectTimeouts.hasToReconnect(row.record());
+    }
+
+    private static int lackingCount(PlanContext context, TaskGroup group) {
+        DisruptionBudget budget = new DisruptionBudget(group);
+        AllocationCursor row = context.allocations().rows();
+        for (int from = 0; row.nextLive(from); from = row.position() + 1) {
+            if (context.allocations().stopReason() == null
+                    && row.group().equals(group.name())
+                    && serves(context.view(), row)) {
+                budget.addServing(1);
+            }
+        }
+        return budget.lackingCount();
+    }
+
+    private static boolean serves(VerifyView view, AllocationCursor row) {
+        return DisruptionBudget.serves(row, view.node(row.nodeId()), view::wasHealthy)
+                && !MovesUnderWay.isOnTrial(view, row);
+    }
+}

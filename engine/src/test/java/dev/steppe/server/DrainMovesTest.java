@@ -1,0 +1,245 @@
+package dev.steppe.server;
+
+import static dev.steppe.server.ManualEngine.batch;
+import static dev.steppe.server.ManualEngine.node;
+import static dev.steppe.server.ManualEngine.service;
+import static dev.steppe.server.ManualEngine.task;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.steppe.api.AllocationReport;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.policy.Update;
+import dev.steppe.model.node.DrainSpec;
+import dev.steppe.model.node.NodeRow.Eligibility;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Allocation.ClientStatus;
+import dev.steppe.model.placement.Allocation.Health;
+import dev.steppe.model.placement.DrainObstacle;
+import dev.steppe.model.placement.StopCause;
+import dev.steppe.model.reason.ReasonCode;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A drain moves services: it secures the place of each successor first, and says what it waits for. */
+final class DrainMovesTest extends MoveScene {
+    private static final Duration MOMENT = Duration.ofSeconds(10);
+
+    private void drain(String nodeId) {
+        manual.must(engine().drain(nodeId, DrainSpec.within(Duration.ofHours(1))));
+        idle(MOMENT);
+    }
+
+    private void exclude(String... nodeIds) {
+        for (String nodeId : nodeIds) {
+            manual.must(engine().setEligibility(nodeId, Eligibility.INELIGIBLE));
+        }
+    }
+
+    private List<String> nodesOf(String job) {
+        return manual.live(job).stream().map(Allocation::nodeId).toList();
+    }
+
+    private List<ReasonCode> obstacles(String nodeId) {
+        return engine().view().drainObstacles(nodeId).stream()
+                .map(obstacle -> obstacle.codedReason().code())
+                .toList();
+    }
+
+    @Test
+    void startsTheSuccessorFirst() {
+        exclude("c", "d");
+        adopt(service("web", 1, task()), "a");
+        Allocation predecessor = live("web", 0);
+
+        drain("a");
+        assertEquals(List.of("a", "b"), nodesOf("web"));
+        assertEquals(List.of(ReasonCode.SUCCESSOR_STARTING), obstacles("a"));
+        startOn("b");
+
+        assertEquals(List.of("b"), nodesOf("web"));
+        assertEquals(
+                StopCause.DRAINED,
+                engine().view()
+                        .allocation(predecessor.id())
+                        .orElseThrow()
+                        .status()
+                        .cause());
+        assertEquals(List.of(), engine().view().moves());
+    }
+
+    @Test
+    void movesAsManyAtATimeAsTheJobAllows() {
+        exclude("c", "d");
+        adopt(service("web", 3, task()), "a", "a", "a");
+        drain("a");
+        for (int movedCount = 0; movedCount < 3; movedCount++) {
+            assertEquals(movedCount + 1, on("b").size());
+            startOn("b");
+            idle(MOMENT);
+        }
+        assertEquals(List.of("b", "b", "b"), nodesOf("web"));
+    }
+
+    @Test
+    void keepsAServiceWithoutAPlaceUntilTheDeadline() {
+        adopt(only("a", single("web", 1, task())), "a");
+
+        drain("a");
+        idle(Duration.ofMinutes(59));
+
+        assertEquals(List.of("a"), nodesOf("web"));
+        DrainObstacle obstacle = engine().view().drainObstacles("a").get(0);
+        assertEquals(live("web", 0).id(), obstacle.allocation());
+        assertTrue(obstacle.reason().startsWith("no node can take its successor: node b refuses"), obstacle.reason());
+        idle(Duration.ofMinutes(1));
+        assertEquals(List.of(), nodesOf("web"));
+    }
+
+    @Test
+    void stopsFirstOnceANodeHasJoined() {
+        exclude("b", "c", "d");
+        adopt(single("web", 1, task()), "a");
+        drain("a");
+        assertEquals(List.of(ReasonCode.NO_OTHER_NODE), obstacles("a"));
+
+        manual.register(node("e"));
+        idle(MOMENT);
+
+        assertEquals(List.of("e"), nodesOf("web"));
+    }
+
+    @Test
+    void movesAnotherServiceToMakeRoom() {
+        exclude("d");
+        adopt(service("large", 1, sized(6_000)), "a");
+        adopt(service("small", 2, sized(3_000)), "b", "c");
+
+        drain("a");
+        assertEquals(List.of("a"), nodesOf("large"));
+        for (int round = 0; round < 2; round++) {
+            manual.start("small");
+            manual.start("large");
+            idle(MOMENT);
+        }
+
+        assertEquals(1, nodesOf("small").stream().distinct().count());
+        assertEquals(List.of(), on("a"));
+        assertEquals(1, nodesOf("large").size());
+    }
+
+    @Test
+    void getsTheRoomThatBatchWorkFreesInSpiteOfABacklog() {
+        exclude("c", "d");
+        adopt(service("web", 1, sized(6_000)).withPriority(80), "a");
+        manual.submit(batch("sum", 20, sized(4_000)));
+        drain("a");
+        assertEquals(List.of(ReasonCode.TARGET_AWAITS_UNLIMITED_WORK), obstacles("a"));
+
+        for (Allocation row : on("b")) {
+            manual.report(List.of(row), AllocationReport::complete);
+            idle(MOMENT);
+        }
+
+        assertEquals(List.of("a", "b"), nodesOf("web"));
+    }
+
+    @Test
+    void triesAnotherNodeAfterASuccessorHasFailed() {
+        exclude("d");
+        adopt(service("web", 1, task()), "a");
+        drain("a");
+        String first = nodesOf("web").get(1);
+
+        failOn(first);
+        assertEquals(List.of(ReasonCode.SUCCESSOR_FAILED_WITH), obstacles("a"));
+        idle(MOMENT);
+
+        assertEquals("a", nodesOf("web").get(0));
+        assertNotEquals(first, nodesOf("web").get(1));
+    }
+
+    @Test
+    void stopsNoServingReplicaWhileAnotherIsDown() {
+        adopt(single("web", 2, task()), "a", "b");
+        manual.report(on("b"), id -> new AllocationReport(id, ClientStatus.RUNNING, Health.UNHEALTHY));
+
+        drain("a");
+
+        assertEquals(List.of("a", "b"), nodesOf("web"));
+        assertEquals(List.of(ReasonCode.MAX_PARALLEL), obstacles("a"));
+    }
+
+    @Test
+    void startsASuccessorFirstAlthoughAnotherReplicaIsDown() {
+        adopt(service("web", 2, task()), "a", "b");
+        manual.report(on("b"), id -> new AllocationReport(id, ClientStatus.RUNNING, Health.UNHEALTHY));
+
+        drain("a");
+
+        assertEquals(3, nodesOf("web").size());
+    }
+
+    @Test
+    void takesTheReplicaThatIsDownFirst() {
+        adopt(service("web", 2, task()), "a", "a");
+        Allocation serving = live("web", 0);
+        manual.report(List.of(live("web", 1)), id -> new AllocationReport(id, ClientStatus.RUNNING, Health.UNHEALTHY));
+
+        drain("a");
+
+        assertEquals(List.of(serving), on("a"));
+        assertEquals(2, nodesOf("web").size());
+    }
+
+    @Test
+    void keepsTheVersionThatServesAfterAFailedDeployment() {
+        adopt(Job.of("web", TaskGroup.of("g", 2, sized(100)).withUpdate(Update.DEFAULT)), "a", "b");
+        manual.submit(Job.of("web", TaskGroup.of("g", 2, sized(200)).withUpdate(Update.DEFAULT)));
+        manual.must(engine().fail(JobKey.of("web")));
+
+        drain("b");
+        manual.start("web");
+
+        assertNotEquals("b", live("web", 1).nodeId());
+        assertEquals(100, live("web", 1).resources().cpuMhz());
+    }
+
+    @Test
+    void beginsNoFurtherMoveAfterItsCancellation() {
+        adopt(service("web", 2, task()), "a", "a");
+        drain("a");
+
+        manual.must(engine().cancelDrain("a", true));
+        manual.start("web");
+        idle(MOMENT);
+
+        assertEquals(1, on("a").size());
+        assertEquals(2, nodesOf("web").size());
+    }
+
+    @Test
+    void neitherBlocksARebalancingNorEndsWithItsCancellation() {
+        adopt(service("web", 1, task()), "a");
+        adopt(service("api", 1, task()), "b");
+        drain("a");
+
+        rebalance(move("api", 0, "d"));
+        manual.must(engine().cancelMoves());
+
+        assertEquals("moving moving", states());
+        assertEquals(2, nodesOf("web").size());
+    }
+
+    @Test
+    void saysThatBatchWorkRunsToItsEnd() {
+        adopt(batch("sum", 1, task()), "a");
+        assertEquals(List.of(), obstacles("a"));
+        drain("a");
+        assertEquals(List.of(ReasonCode.RUNS_TO_ITS_END), obstacles("a"));
+    }
+}
