@@ -2,6 +2,7 @@ package dev.steppe.fsm;
 
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
@@ -45,6 +46,16 @@ final class Admission {
         }
         boolean isNewSpec = request == Request.SUBMIT || request == Request.STAGE || request == Request.REVERT;
         return isNewSpec ? JobReferences.check(state, job) : null;
+    }
+
+    /** Why a job that has ended cannot be started again; null if it can. Its namespace may have been deleted since. */
+    static @Nullable Refusal checkRevival(StateReads state, JobKey job) {
+        boolean isMissing = state.follows(ApplyRule.LEADERS_DECIDE)
+                && Namespaces.areDeclared(state)
+                && !Namespaces.exists(state, job.namespace());
+        return isMissing && !state.isUnderWay(job)
+                ? Refusal.of(RefusalCode.JOB_NAMESPACE_MISSING, job.id(), job.namespace())
+                : null;
     }
 
     /** A pool that is not stored vanishes with its last node; its jobs stay, and wait for the next node. */

@@ -25,6 +25,7 @@ import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.PackedTaskStates;
 import dev.steppe.model.placement.StopCause;
+import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.AllocationEdit;
@@ -159,6 +160,13 @@ final class ReportCommands {
 
     /** Transitions accumulate: a request never cancels an earlier one. */
     static CommandOutcome mark(EntryTx entry, Command.MarkAllocations command) {
+        for (AllocationId id : command.ids()) {
+            AllocationCursor row = entry.state().cursorAt(id);
+            Refusal refusal = row != null && row.isTerminal() ? Admission.checkRevival(entry.state(), row.job()) : null;
+            if (refusal != null) {
+                return entry.refused(refusal);
+            }
+        }
         ReportCommands marks = new ReportCommands(entry, Fields.NONE);
         for (AllocationId id : DrainCommands.spared(entry, command)) {
             AllocationEdit row = entry.state().editAllocation(id);

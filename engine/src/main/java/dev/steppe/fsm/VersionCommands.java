@@ -240,6 +240,10 @@ final class VersionCommands {
             String kind = current.spec().lineage().periodic() != null ? "periodic" : "parameterized";
             return entry.refused(RefusalCode.PARENT_NOT_EVALUATED, kind, key);
         }
+        Refusal refusal = Admission.checkRevival(entry.state(), key);
+        if (refusal != null) {
+            return entry.refused(refusal);
+        }
         if (command.forceReschedule()) {
             for (Allocation row : entry.state()
                     .cursorOfJob(key)

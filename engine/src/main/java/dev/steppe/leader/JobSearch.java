@@ -153,9 +153,7 @@ final class JobSearch {
 
     /** Whether something of the job runs, or will run without another submission. */
     private boolean usesNamespace(JobKey key, @Nullable Job spec) {
-        boolean neverEnds =
-                spec != null && (spec.lineage().isParent() || !spec.type().runsToCompletion());
-        return (neverEnds && !isStopped(key))
+        return runsUntilStopped(key, spec)
                 || isUnderWay(key)
                 || hasAllocation(key, AllocationCursor::isShuttingDown)
                 || (jobs.hasDeployments()
@@ -164,9 +162,7 @@ final class JobSearch {
     }
 
     private boolean usesPool(JobKey key, @Nullable Job spec, String name) {
-        return spec != null
-                && spec.nodePool().equals(name)
-                && (isUnderWay(key) || (spec.lineage().isParent() && !isStopped(key)));
+        return spec != null && spec.nodePool().equals(name) && (isUnderWay(key) || runsUntilStopped(key, spec));
     }
 
     private boolean isStagedFor(JobKey key, String name) {
@@ -177,8 +173,11 @@ final class JobSearch {
         return staged != null;
     }
 
-    private boolean isStopped(JobKey key) {
-        return Objects.requireNonNull(state.job(key)).stopped();
+    /** Even without allocations: a service may be scaled up, and a parent may get children. */
+    private boolean runsUntilStopped(JobKey key, @Nullable Job spec) {
+        return spec != null
+                && (spec.lineage().isParent() || !spec.type().runsToCompletion())
+                && !Objects.requireNonNull(state.job(key)).stopped();
     }
 
     private boolean isUnderWay(JobKey key) {

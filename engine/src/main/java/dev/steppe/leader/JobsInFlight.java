@@ -37,7 +37,7 @@ final class JobsInFlight {
         return false;
     }
 
-    /** Whether an entry may create, change, stop or remove any job. */
+    /** Whether an entry may create, change, revive, stop or remove any job. */
     boolean changesAnyJob() {
         return !entries.isEmpty();
     }
@@ -91,6 +91,8 @@ final class JobsInFlight {
                 || command instanceof Command.FailDeployment
                 || command instanceof Command.ResumePipeline
                 || command instanceof Command.SettleDependencies
+                || command instanceof Command.EvaluateJob
+                || command instanceof Command.MarkAllocations
                 || !jobsOf(command).isEmpty();
     }
 

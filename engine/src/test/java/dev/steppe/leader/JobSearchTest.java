@@ -19,7 +19,10 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Lineage;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.policy.Reschedule;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.History;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +32,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Deletions and launches that depend on all jobs are decided by the leader, in parts, as apply decided them at level 4.
@@ -247,15 +252,15 @@ final class JobSearchTest {
     }
 
     @Test
-    void aServiceWithoutAllocationsKeepsItsNamespaceAndTheDefaultOneIsBuiltIn() {
+    void aServiceWithoutAllocationsKeepsItsNamespaceAndPoolButTheDefaultNamespaceIsBuiltIn() {
         open(5);
         server = new ManualServer(log).lead();
         Job idle = Job.of("idle", TaskGroup.of("g", 0, Task.of("run", "exec", 100, 64)));
-        post(submit(idle), submit(idle.withKey(WORK)));
+        post(submit(idle), submit(idle.withKey(WORK).withNodePool(POOL)));
         responses();
-        post(DROP_NAMESPACE, new Command.WriteKeyValues(List.of(Namespace.TABLE.delete("default", ANY))));
+        post(DROP_POOL, DROP_NAMESPACE, new Command.WriteKeyValues(List.of(Namespace.TABLE.delete("default", ANY))));
 
-        assertEquals(List.of("NAMESPACE_IN_USE", "NAMESPACE_BUILT_IN"), responses());
+        assertEquals(List.of("POOL_HAS_JOBS", "NAMESPACE_IN_USE", "NAMESPACE_BUILT_IN"), responses());
     }
 
     @Test
@@ -292,5 +297,29 @@ final class JobSearchTest {
 
         part.applied(new CommandOutcome.Done(1));
         assertFalse(inFlight.changesAnyJob());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFailedJobIsEitherRetriedOrLosesItsNamespace(boolean isByMark) {
+        for (boolean isDeletedFirst : List.of(false, true)) {
+            open(5);
+            server = new ManualServer(log).lead();
+            Job job = batch(WORK);
+            post(submit(job.withGroups(List.of(job.groups().get(0).withReschedule(Reschedule.NEVER)))));
+            responses();
+            reportAll(Allocation.ClientStatus.FAILED);
+            Command retry = isByMark
+                    ? new Command.MarkAllocations(
+                            List.of(log.view().allocationsOfJob(WORK).get(0).id()),
+                            new History.Transition(false, true, true, false),
+                            Evaluation.Trigger.ALLOC_STOP)
+                    : new Command.EvaluateJob(WORK, true);
+            post(isDeletedFirst ? DROP_NAMESPACE : retry, isDeletedFirst ? retry : DROP_NAMESPACE);
+
+            assertEquals(
+                    List.of("Accepted", isDeletedFirst ? "JOB_NAMESPACE_MISSING" : "NAMESPACE_IN_USE"), responses());
+            assertEquals(!isDeletedFirst, log.view().isUnderWay(WORK));
+        }
     }
 }
