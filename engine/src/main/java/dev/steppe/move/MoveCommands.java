@@ -165,12 +165,22 @@ public final class MoveCommands {
                     ? CodedReason.ofText("it is listed twice")
                     : row.nodeId().equals(move.toNodeId())
                             ? CodedReason.ofText("it is on that node already")
-                            : MoveRules.obstacle(state, row, isPaced);
+                            : obstacle(state, row, isPaced);
             if (obstacle != null) {
                 return Refusal.of(RefusalCode.NOT_MOVABLE, row.slot().name(), obstacle.text());
             }
         }
         return null;
+    }
+
+    /** From level 5 on, what the job allows is checked before the request is proposed, and again before each begin. */
+    private static @Nullable CodedReason obstacle(StateReads state, Allocation row, boolean isPaced) {
+        if (!state.follows(ApplyRule.REPLICAS_SHARE_ONE_BUDGET)) {
+            return MoveRules.obstacle(state, row, isPaced);
+        } else if (row.isTerminal()) {
+            return ReasonCode.ALLOCATION_ENDING.reason();
+        }
+        return MoveRules.isMoving(state, row) ? ReasonCode.ALREADY_MOVING.reason() : null;
     }
 
     private static void store(ApplyTx entry, List<Change> moves, Function<AllocationId, Terms> terms) {

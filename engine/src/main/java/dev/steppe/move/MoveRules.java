@@ -15,7 +15,10 @@ import dev.steppe.state.StateReads;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Whether an allocation may move. Apply, the leader and the search use the same rules. Stateless, any thread. */
+/**
+ * Whether an allocation may move. The leader, the planners and the search use the same rules, and so does apply below
+ * level 5. Stateless, any thread.
+ */
 public final class MoveRules {
     private MoveRules() {}
 
@@ -24,12 +27,17 @@ public final class MoveRules {
      * limits.
      */
     public static @Nullable CodedReason obstacle(StateReads state, Allocation row, boolean isPaced) {
-        boolean isMoving =
-                MovesUnderWay.of(state, row.id()) != null || MovesUnderWay.isIn(Phase.PAIRED, state, row.previous());
-        return isMoving && !row.isTerminal() ? ReasonCode.ALREADY_MOVING.reason() : obstacleOfJob(state, row, isPaced);
+        return isMoving(state, row) && !row.isTerminal()
+                ? ReasonCode.ALREADY_MOVING.reason()
+                : obstacleOfJob(state, row, isPaced);
     }
 
-    /** The same, whatever moves are under way. */
+    /** Whether the allocation has a move under way, or is the successor in a pair. */
+    static boolean isMoving(StateReads state, Allocation row) {
+        return MovesUnderWay.of(state, row.id()) != null || MovesUnderWay.isIn(Phase.PAIRED, state, row.previous());
+    }
+
+    /** Like {@link #obstacle}, whatever moves are under way. */
     static @Nullable CodedReason obstacleOfJob(StateReads state, Allocation row, boolean isPaced) {
         JobVersion job = state.job(row.slot().job());
         if (row.isTerminal()

@@ -21,6 +21,7 @@ import dev.steppe.reconcile.Reconciler;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -107,12 +108,18 @@ final class GangReconciler {
                 view.follows(ApplyRule.GANGS_RESTART_WHOLE) ? StopReason.MEMBER_LOST : StopReason.NOT_NEEDED;
         List<Plan.Stop> stops = new ArrayList<>(wanted.stops());
         stopping.forEach(row -> stops.add(new Plan.Stop(row.id(), false, reason)));
-        List<Placement> placements = wanted.placements();
+        List<Placement> placements = wanted.placements().stream() // No other member may take the target of a move.
+                .sorted(Comparator.comparing(placement -> !isPinned(placement)))
+                .toList();
         if (isDown && !job.spec().type().runsToCompletion()) {
             failedSurplus(wanted).forEach(row -> stops.add(new Plan.Stop(row.id(), false, StopReason.NOT_NEEDED)));
             placements = placements.stream().map(this::stoppingFailedMember).toList();
         }
         return new Changes(with(wanted, placements, stops));
+    }
+
+    private static boolean isPinned(@Nullable Placement placement) {
+        return placement != null && !placement.onlyNodeId().isEmpty();
     }
 
     /** A failed member that looked lost is stopped when it is replaced, as in any update of a service. */
@@ -330,7 +337,10 @@ final class GangReconciler {
             return version != null && oldest.createIndex() > ended.createIndex() && isBeyondCount(ended, version);
         }
 
-        /** Lost members are stopped as such, and a disconnected one that must not be replaced is left alone. */
+        /**
+         * Lost members are stopped as such, and so is one that moves. A disconnected one that must not be replaced is
+         * left alone.
+         */
         boolean isStoppedForRestart(Allocation live) {
             Plan.Stop stop = stops.get(live.id());
             boolean isAway = live.status().client() == ClientStatus.UNKNOWN || disconnecting.contains(live.id());
@@ -338,7 +348,7 @@ final class GangReconciler {
                     ? !isAway
                             || replacements.containsKey(live.id())
                             || live.history().next() != null
-                    : !stop.lost();
+                    : !stop.lost() && !isPinned(replacements.get(live.id()));
         }
 
         /** Only what does not depend on placements. */

@@ -72,7 +72,7 @@ public record MoveRequests(List<Scorer> scorers, PluginChecks checks) {
      *
      * @param outages those of the moves that may leave a group without a serving allocation
      * @param roomFor the job that gets the room which they free; null if none
-     * @throws IllegalArgumentException if an allocation is not where its move begins
+     * @throws IllegalArgumentException if an allocation is not where its move begins, or cannot move
      */
     public static Command queue(StateView view, List<Move> moves, List<Move> outages, @Nullable JobKey roomFor) {
         if (moves.size() > StoredMove.MOVES_MAX) {
@@ -90,6 +90,10 @@ public record MoveRequests(List<Scorer> scorers, PluginChecks checks) {
                             && row.job().equals(slot.job())
                             && row.group().equals(slot.group()))) {
                 throw notMovable(slot, "it is not on node " + move.fromNodeId() + "; plan again");
+            }
+            CodedReason obstacle = MoveRules.obstacle(view, live.record(), true);
+            if (obstacle != null) {
+                throw notMovable(slot, obstacle.text());
             }
             changes.add(new ChangeMoves.Change(live.id(), move.toNodeId()));
             if (allowed.contains(move)) {

@@ -36,8 +36,10 @@ final class SystemGroupReconciler extends GroupStep {
             .thenComparing(Allocation::id);
     /** Nodes without capacity come last, so that they never block the others; nodes with nothing to lose come first. */
     private static final Comparator<Target> IN_TURN = Comparator.comparing((Target target) -> !target.fits())
+            .thenComparing(target -> target.previous() != null
+                    && !DisruptionBudget.isDown(target.previous().status()))
             .thenComparing(target ->
-                    target.previous() != null && target.previous().status().health() != Health.UNHEALTHY)
+                    target.previous() != null && target.previous().status().health() == Health.HEALTHY)
             .thenComparingInt(target -> target.node().ordinal())
             .thenComparingInt(Target::ordinal);
 

@@ -23,6 +23,9 @@ import dev.steppe.model.placement.StopCause;
 import dev.steppe.model.reason.ReasonCode;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** A drain moves services: it secures the place of each successor first, and says what it waits for. */
@@ -207,6 +210,23 @@ final class DrainMovesTest extends MoveScene {
 
         assertNotEquals("b", live("web", 1).nodeId());
         assertEquals(100, live("web", 1).resources().cpuMhz());
+    }
+
+    @Test
+    void restartsAGangOnlyOnceItsMemberHasAPlace() {
+        exclude("c", "d");
+        Job gang = service("web", 2, sized(6_000)).withAllAtOnce(true);
+        manual.submit(gang.withMeta(new TreeMap<>(Map.of("steppe_on_member_loss", "restart"))));
+        manual.start("web");
+        List<Allocation> members = manual.live("web");
+        drain("a");
+        assertEquals(members, manual.live("web"));
+
+        manual.register(node("e"));
+        idle(MOMENT);
+
+        assertEquals(Set.of("b", "e"), Set.copyOf(nodesOf("web")));
+        assertTrue(manual.live("web").stream().noneMatch(members::contains));
     }
 
     @Test

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.steppe.api.AllocationReport;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.Reschedule;
 import dev.steppe.model.job.policy.Update;
@@ -67,6 +68,30 @@ final class UpdateBudgetTest extends MoveScene {
         manual.submit(web(2, 300));
 
         assertEquals(List.of(200, 300), sizes());
+    }
+
+    @Test
+    void replacesTheStartingAllocationOfASystemJobFirst() {
+        manual.submit(web(1, 100).withType(JobType.SYSTEM));
+        manual.start("web");
+        manual.submit(web(1, 200).withType(JobType.SYSTEM));
+        manual.start("web");
+
+        manual.submit(web(1, 300).withType(JobType.SYSTEM));
+
+        assertEquals(List.of(100, 100, 200, 300), sizes().stream().sorted().toList());
+    }
+
+    @Test
+    void replacesAFailedReplicaThatTheUpdateWouldLeaveInPlace() {
+        adopt(web(2, 100), "a", "b");
+        report(1, ClientStatus.FAILED, Health.UNKNOWN);
+
+        manual.submit(only("b", web(2, 100)));
+        assertEquals(List.of("a", "b"), manual.nodesOf("web"));
+        manual.start("web");
+
+        assertEquals(List.of("b", "b"), manual.nodesOf("web"));
     }
 
     @Test

@@ -89,8 +89,9 @@ import java.util.function.LongSupplier;
  *   <li>PL30: A move leaves its group with neither fewer nor more allocations. It stops an allocation only once the
  *       successor is placed on the target. Where job, quota and limits allow both, the successor is healthy by then,
  *       unless the move is forced or the allocation must leave. A successor that is given up is stopped.
- *   <li>PL31: A move, a drain before its deadline and a rolling update take a serving allocation only within the one
- *       budget of the job. Its groups move one after another, and a move is an outage only if its request allows that.
+ *   <li>PL31: No entry stops a serving replica of a group that then lacks more than its job allows, whatever the others
+ *       lack it for, unless an operator or the deadline of a drain demands it. A rebalancing moves the groups of a job
+ *       one after another, and is an outage only if its request allows that.
  *   <li>PL32: An allocation and its successor are both live only while the job allows two at once.
  *   <li>PL33: A move is done only if its successor is healthy. At most three are under way to a node, and three
  *       failures in a row halt them.
