@@ -184,7 +184,9 @@ final class JobDemand {
             if (!names.add(row.slot().ordinal())) {
                 return "a name runs twice: " + Descriptions.describe(row);
             }
-            if (!current.equals(versionOf(row, view))) {
+            // A pair is updated once its move has ended, which evaluates the job.
+            boolean isPaired = row.history().next() != null && JobBudget.isUnderWay(view, row.id());
+            if (!current.equals(versionOf(row, view)) && !isPaired) {
                 return "outdated: " + Descriptions.describe(row);
             }
         }

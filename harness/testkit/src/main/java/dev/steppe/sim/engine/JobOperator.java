@@ -112,7 +112,7 @@ final class JobOperator {
         }
         MovePlan plan = REBALANCER.plan(world.view(), goal, MOVES_MAX);
         List<Move> moves = plan.moves();
-        WorkChecker.checkPlan(world.view(), moves, world.findings());
+        WorkChecker.checkPlan(world.view(), moves, job != null, world.findings());
         if (!moves.isEmpty()) {
             propose(MoveRequests.queue(
                     world.view(), moves, plan.outages(), plan.roomFor().orElse(null)));
@@ -122,8 +122,12 @@ final class JobOperator {
     /** Queues those of the moves whose allocations exist. */
     void queue(List<Move> moves, boolean allowsOutages, @Nullable JobKey roomFor) {
         List<Move> known = moves.stream().filter(move -> sourceOf(move) != null).toList();
-        if (!known.isEmpty()) {
-            propose(MoveRequests.queue(world.view(), known, allowsOutages ? known : List.of(), roomFor));
+        try {
+            if (!known.isEmpty()) {
+                propose(MoveRequests.queue(world.view(), known, allowsOutages ? known : List.of(), roomFor));
+            }
+        } catch (RefusedArgument refused) {
+            world.tell("operator", String.valueOf(refused.getMessage()));
         }
     }
 

@@ -119,8 +119,11 @@ final class WorkChecker {
                 >= job.spec().totalCount();
     }
 
-    /** Each move meets the constraints and finds room, once those before it are made. */
-    static void checkPlan(StateView view, List<Move> moves, Findings findings) {
+    /**
+     * Each move meets the constraints and finds room, once those before it are made. Room for a job may also await the
+     * end of batch work.
+     */
+    static void checkPlan(StateView view, List<Move> moves, boolean makesRoom, Findings findings) {
         Map<String, List<Allocation>> byNode = new HashMap<>(); // look-up only
         Function<String, List<Allocation>> live = id -> new ArrayList<>(
                 view.liveAllocationsOn(Objects.requireNonNull(view.node(id)).ordinal()));
@@ -135,7 +138,7 @@ final class WorkChecker {
             Job job = Objects.requireNonNull(view.job(row.slot().job())).spec();
             TaskGroup group = job.group(row.slot().group()).orElseThrow();
             NodeUsage usage = new NodeUsage(node.node());
-            target.forEach(usage::addAmounts);
+            target.stream().filter(each -> !makesRoom || !isBatch(view, each)).forEach(usage::addAmounts);
             boolean isApart = !NodeUsage.wantsDistinctHosts(group)
                     || NodeUsage.ofGroup(target, job.key(), group.name()).isEmpty();
             findings.check(
@@ -149,5 +152,10 @@ final class WorkChecker {
             source.remove(row);
             target.add(row);
         }
+    }
+
+    private static boolean isBatch(StateView view, Allocation row) {
+        JobVersion job = view.job(row.slot().job());
+        return job != null && job.spec().type().runsToCompletion();
     }
 }
