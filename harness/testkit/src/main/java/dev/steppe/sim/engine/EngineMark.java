@@ -116,9 +116,7 @@ enum EngineMark {
     TARGET_DRAINED,
     /** A drain took a serving allocation while another of its job moved. */
     DRAINED_BESIDE_MOVE,
-    DRAIN_FOUND_NO_PLACE,
-    /** An allocation on another node was to make room for a drain. */
-    MOVED_FOR_DRAIN;
+    DRAIN_FOUND_NO_PLACE;
 
     static final List<EngineMark> ONLY_BASIC = List.of(LEVEL_RAISED);
     static final List<EngineMark> ONLY_MIXED = List.of(
@@ -164,6 +162,5 @@ enum EngineMark {
             SOURCE_DRAINED,
             TARGET_DRAINED,
             DRAINED_BESIDE_MOVE,
-            DRAIN_FOUND_NO_PLACE,
-            MOVED_FOR_DRAIN);
+            DRAIN_FOUND_NO_PLACE);
 }

@@ -120,7 +120,6 @@ final class MoveChecker {
             requests.put(move.id(), new Request(move.toNodeId(), isDrained, false, true));
             failed.remove(move.id());
             findings.metIf(move.toNodeId().isEmpty(), EngineMark.DRAIN_FOUND_NO_PLACE);
-            findings.metIf(!isDrained, EngineMark.MOVED_FOR_DRAIN);
         }
     }
 
