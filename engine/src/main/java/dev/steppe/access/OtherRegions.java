@@ -33,7 +33,7 @@ final class OtherRegions {
                     || (propose.command() instanceof Command.PauseDeployment pause
                             && isInOpenRollout(view.deployment(pause.deploymentId())));
         }
-        return request instanceof GatewayMessage.SubmitRollout;
+        return request instanceof GatewayMessage.SubmitRollout || request instanceof GatewayMessage.SubmitRolloutWith;
     }
 
     private static boolean isOfOneRegion(JobKey job, StateView view) {

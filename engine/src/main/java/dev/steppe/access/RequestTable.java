@@ -61,6 +61,9 @@ final class RequestTable {
                     .grantedBy((submit, rights, view) -> TokenRules.maySubmit(rights, submit.job())),
             row(GatewayMessage.SubmitRollout.class, Role.JOB_OWNER)
                     .grantedBy((submit, rights, view) -> TokenRules.mayRollOut(rights, submit.job(), view)),
+            row(GatewayMessage.SubmitRolloutWith.class, Role.JOB_OWNER)
+                    .grantedBy((submit, rights, view) ->
+                            TokenRules.mayRollOut(rights, submit.submission().job(), view)),
             row(GatewayMessage.CommandRollout.class, Role.JOB_OWNER)
                     .grantedBy((command, rights, view) -> rights.allows(
                             TokenRules.capabilityOf(command.verb()),

@@ -7,6 +7,7 @@ import dev.steppe.model.rollout.Deployment.Canaries;
 import dev.steppe.model.rollout.Deployment.GroupState;
 import dev.steppe.model.rollout.RolloutMembership;
 import dev.steppe.model.rollout.RolloutMembership.StatusChange;
+import dev.steppe.model.rollout.RolloutOptions;
 import dev.steppe.model.rollout.RolloutReport;
 import dev.steppe.model.rollout.RolloutReport.RegionPart;
 import dev.steppe.model.rollout.StagedSpec;
@@ -110,6 +111,14 @@ public final class RolloutCodecs {
                 PARTS.put(report.regions(), out);
             },
             in -> new RolloutReport(BasicCodecs.JOB_KEY.take(in), in.text(), in.i64(), PARTS.take(in)));
+
+    /** The options of a submission. */
+    public static final ValueCodec<RolloutOptions> OPTIONS = ValueCodec.of(
+            (options, out) -> BasicCodecs.TEXTS.put(options.deferredRegions(), out.flag(options.isRevert())),
+            in -> RolloutOptions.builder()
+                    .revert(in.flag())
+                    .deferredRegions(BasicCodecs.TEXTS.take(in))
+                    .build());
 
     /** Check indexes by region. */
     public static final ValueCodec<SortedMap<String, Long>> CHECK_INDEXES =

@@ -363,6 +363,10 @@ public sealed interface Command {
         /** As {@link Submission#SOURCE}. */
         public static final Field<Opaque> SOURCE = FIELDS.declare(1, FieldTypes.OPAQUE, Opaque.NONE, 2, "do that");
 
+        /** The rollout follows the strategy of {@code membership}, and not that of {@code spec}. */
+        public static final Field<Boolean> OWN_STRATEGY =
+                FIELDS.declare(2, FieldType.FLAG, false, 5, "depart from the strategy of a job");
+
         /** Keeps of the membership what {@code spec} does not say. */
         public StageJob {
             membership = membership.toBasic();

@@ -2,10 +2,13 @@ package dev.steppe.fsm;
 
 import dev.steppe.command.Command.StopGlobally;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Multiregion;
+import dev.steppe.model.rollout.Deployment;
+import dev.steppe.model.rollout.RolloutMembership;
 import dev.steppe.model.rollout.StagedSpec;
 import dev.steppe.model.rollout.StatusReason;
 import dev.steppe.model.rollout.VerbOutcome;
@@ -38,10 +41,10 @@ public final class GlobalStopCommands {
         // A rollback has a new number, but the number of its specification and the time of its submission are old.
         if (current != null
                 && isLeft
-                && isLater(command, current.spec(), current.specVersion(), current.submitTimeMs())) {
+                && isLater(entry, command, current.spec(), current.specVersion(), current.submitTimeMs())) {
             return outcome(entry, VerbOutcome.SUPERSEDED);
         }
-        if (staged != null && isLater(command, staged.spec(), staged.version(), staged.submitTimeMs())) {
+        if (staged != null && isLater(entry, command, staged.spec(), staged.version(), staged.submitTimeMs())) {
             return outcome(entry, VerbOutcome.REFUSED);
         }
         if (isLocal) {
@@ -53,13 +56,25 @@ public final class GlobalStopCommands {
     }
 
     /**
-     * A version that lists the stop's region was staged there, so its number tells the order. Only clocks can order
-     * other versions, and those that are numbered from 0 again after a purge.
+     * A version that lists the stop's region was staged there, unless that was deferred, so its number tells the order.
+     * Only clocks can order other versions, and those that are numbered from 0 again after a purge.
      */
-    private static boolean isLater(StopGlobally command, Job spec, long version, long submitTimeMs) {
+    private static boolean isLater(EntryTx entry, StopGlobally command, Job spec, long version, long submitTimeMs) {
         Multiregion multiregion = spec.multiregion();
         boolean listsSender = multiregion != null && multiregion.regionNames().contains(command.fromRegion());
-        return (listsSender && version > command.version()) || submitTimeMs > command.timeMs();
+        return (listsSender && version > command.version() && !hasDeferredSender(entry, command, version))
+                || submitTimeMs > command.timeMs();
+    }
+
+    private static boolean hasDeferredSender(EntryTx entry, StopGlobally command, long version) {
+        RolloutMembership rollout = null;
+        for (Deployment deployment :
+                entry.state().deploymentsOfJob(command.stop().job())) {
+            rollout = deployment.version().jobVersion() == version ? deployment.membership() : rollout;
+        }
+        return rollout != null
+                && !rollout.regions().contains(command.fromRegion())
+                && entry.state().follows(ApplyRule.DEFERRED_REGIONS_STOP_BY_TIME);
     }
 
     private static CommandOutcome outcome(EntryTx entry, VerbOutcome outcome) {

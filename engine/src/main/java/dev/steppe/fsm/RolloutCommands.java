@@ -13,6 +13,7 @@ import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.reason.CodedReason;
 import dev.steppe.model.reason.ReasonCode;
+import dev.steppe.model.reason.ReleasedSpelling;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.Deployment;
@@ -57,8 +58,11 @@ final class RolloutCommands {
         JobVersion current = entry.state().job(spec.key());
         RolloutMembership membership = command.membership();
         if (spec.multiregion() != null && entry.state().follows(ApplyRule.ROLLOUTS_HAVE_STRATEGIES)) {
-            membership = DeploymentTransitions.sinceNow(
-                    entry, membership.withStrategyOf(spec.multiregion()), DeploymentStatus.PENDING);
+            membership = membership.withStrategyOf(spec.multiregion());
+            if (command.options().get(Command.StageJob.OWN_STRATEGY)) {
+                membership = membership.withStrategy(command.membership().strategy());
+            }
+            membership = DeploymentTransitions.sinceNow(entry, membership, DeploymentStatus.PENDING);
         }
         Deployment pending = DeploymentTransitions.create(
                 entry,
@@ -94,6 +98,14 @@ final class RolloutCommands {
         if (command.verb() == RolloutVerb.HOLD || command.verb() == RolloutVerb.RESUME) {
             return pause(entry, deployment, command.verb() == RolloutVerb.HOLD);
         }
+        if (isLeftToOperator(entry, deployment, command)) {
+            CodedReason cause = StatusReason.PEER.code().reason();
+            String description = ReleasedSpelling.DEPLOYMENT.spell(cause);
+            Deployment marked =
+                    deployment.withStatus(deployment.status(), StatusReason.NONE, description, entry.index());
+            entry.state().putDeployment(marked);
+            return applied(entry, marked);
+        }
         DeploymentStatus target =
                 RolloutLattice.target(deployment.status(), command.verb()).orElse(null);
         if (target == null) {
@@ -118,6 +130,14 @@ final class RolloutCommands {
             case HOLD, RESUME, DROP ->
                 throw Invariant.broken("no status follows", command.verb().name());
         };
+    }
+
+    /** Whether a blocked region records that another has failed, so that it knows by itself what it waits for. */
+    private static boolean isLeftToOperator(EntryTx entry, Deployment deployment, Command.MoveRollout command) {
+        return command.verb() == RolloutVerb.COMPLETE
+                && command.reason() == StatusReason.PEER
+                && deployment.status() == DeploymentStatus.BLOCKED
+                && entry.state().follows(ApplyRule.BLOCKED_REGIONS_RECORD_FAILURES);
     }
 
     /** The number of a version may be higher here than in other regions; see {@link StagedVersions}. */

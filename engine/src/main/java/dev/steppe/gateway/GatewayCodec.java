@@ -55,6 +55,7 @@ import dev.steppe.model.job.Opaque;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.model.rollout.RolloutOptions;
 import dev.steppe.model.rollout.RolloutVerb;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -82,6 +83,7 @@ public final class GatewayCodec {
     private static final int COMMAND_ROLLOUT = 46;
     private static final int SUBMIT_WITH_SOURCE = 55;
     private static final int SUBMIT_ROLLOUT_WITH_SOURCE = 56;
+    private static final int SUBMIT_ROLLOUT_WITH_OPTIONS = 82;
     private static final int STOP_EVERYWHERE = 80;
     private static final int WITH_TOKEN = 81;
     private static final int ACCEPTED = 11;
@@ -172,6 +174,20 @@ public final class GatewayCodec {
         writer.nested(jobs.encode(job, writer.level(), buffer, writer.offset() + Integer.BYTES));
     }
 
+    private void putRolloutWith(GatewayMessage.SubmitRolloutWith submit, MutableDirectBuffer buffer) {
+        writer.u8(SUBMIT_ROLLOUT_WITH_OPTIONS).i64(submit.requestId());
+        RolloutCodecs.OPTIONS.put(submit.options(), writer);
+        writer.flag(submit.submission().source().lengthBytes() > 0);
+        putRollout(submit.submission(), buffer);
+    }
+
+    private void putRollout(SubmitRollout submit, MutableDirectBuffer buffer) {
+        writer.i64(submit.submitTimeMs()).flag(submit.isForced());
+        RolloutCodecs.CHECK_INDEXES.put(submit.checkIndexes(), writer);
+        putJob(submit.job(), buffer);
+        putSource(submit.source());
+    }
+
     private void encodeRefusal(long requestId, Refusal refusal) {
         if (refusal.code() == RefusalCode.UNSPECIFIED) {
             writer.u8(REFUSED).i64(requestId).text(refusal.message());
@@ -210,13 +226,11 @@ public final class GatewayCodec {
             putJob(submit.job(), buffer);
             putSource(submit.source());
         } else if (request instanceof SubmitRollout submit) {
-            writer.u8(submit.source().lengthBytes() == 0 ? SUBMIT_ROLLOUT : SUBMIT_ROLLOUT_WITH_SOURCE)
-                    .i64(submit.requestId())
-                    .i64(submit.submitTimeMs())
-                    .flag(submit.isForced());
-            RolloutCodecs.CHECK_INDEXES.put(submit.checkIndexes(), writer);
-            putJob(submit.job(), buffer);
-            putSource(submit.source());
+            boolean hasSource = submit.source().lengthBytes() > 0;
+            writer.u8(hasSource ? SUBMIT_ROLLOUT_WITH_SOURCE : SUBMIT_ROLLOUT).i64(submit.requestId());
+            putRollout(submit, buffer);
+        } else if (request instanceof GatewayMessage.SubmitRolloutWith submit) {
+            putRolloutWith(submit, buffer);
         } else if (request instanceof CommandRollout command) {
             writer.u8(COMMAND_ROLLOUT).i64(command.requestId());
             writer.text(command.job().namespace()).text(command.job().id()).text(command.verb());
@@ -396,6 +410,10 @@ public final class GatewayCodec {
                 new Steer(requestId, new JobKey(reader.text(), reader.text()), reader.word(RolloutVerb.class));
             case SUBMIT_ROLLOUT, SUBMIT_ROLLOUT_WITH_SOURCE ->
                 submitRollout(requestId, buffer, kind == SUBMIT_ROLLOUT_WITH_SOURCE);
+            case SUBMIT_ROLLOUT_WITH_OPTIONS -> {
+                RolloutOptions options = RolloutCodecs.OPTIONS.take(reader);
+                yield new GatewayMessage.SubmitRolloutWith(submitRollout(requestId, buffer, reader.flag()), options);
+            }
             case COMMAND_ROLLOUT ->
                 new CommandRollout(
                         requestId,

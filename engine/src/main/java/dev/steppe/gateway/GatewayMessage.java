@@ -14,6 +14,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
 import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.rollout.RolloutOptions;
 import dev.steppe.model.rollout.RolloutReport;
 import dev.steppe.model.rollout.RolloutVerb;
 import java.util.List;
@@ -130,6 +131,20 @@ public sealed interface GatewayMessage {
         }
     }
 
+    /** Submits a job of several regions with options. Only for a region at apply level 5 or above. */
+    record SubmitRolloutWith(SubmitRollout submission, RolloutOptions options) implements Federated {
+        /** Refuses null. */
+        public SubmitRolloutWith {
+            Required.value("SubmitRolloutWith.submission", submission);
+            Required.value("SubmitRolloutWith.options", options);
+        }
+
+        @Override
+        public long requestId() {
+            return submission.requestId();
+        }
+    }
+
     /**
      * Queries the newest rollout of a job, or steers it in all of its regions; any of them answers {@link Rollout}.
      * What the verbs do is up to the rollout watcher.
@@ -137,7 +152,7 @@ public sealed interface GatewayMessage {
      * @param verb {@code status}, {@code hold}, {@code resume}, {@code release} or {@code abort}, or what else the
      *     watcher knows
      * @param arguments {@code region} names a single region; with {@code rollout}, the command is refused unless the
-     *     newest rollout has this ID
+     *     newest rollout has this ID; {@code wait} names what a release ends, {@code approval} or {@code regions}
      */
     record CommandRollout(long requestId, JobKey job, String verb, SortedMap<String, String> arguments)
             implements Federated {

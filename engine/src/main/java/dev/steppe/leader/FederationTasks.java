@@ -16,6 +16,7 @@ import dev.steppe.leader.retention.GrowthTable;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.model.rollout.RolloutOptions;
 import dev.steppe.model.rollout.VerbOutcome;
 import dev.steppe.raft.api.ProposeVerdict;
 import dev.steppe.raft.api.RaftServer;
@@ -346,12 +347,19 @@ public final class FederationTasks {
             output.drain(this::execute);
             for (RolloutEvent event = output.pollEvent(); event != null; event = output.pollEvent()) {
                 if (watcher != null && state.watcherAbsence().isEmpty()) {
-                    requireAccepted(watcher.post(new WatcherMessage.Event(event)));
+                    requireAccepted(watcher.post(messageOf(event)));
                 }
             }
             count++;
         }
         return count;
+    }
+
+    private WatcherMessage messageOf(RolloutEvent event) {
+        return event instanceof RolloutEvent.Submitted submitted
+                        && !state.optionsOf(submitted).equals(RolloutOptions.NONE)
+                ? new WatcherMessage.Submitted(submitted, state.optionsOf(submitted))
+                : new WatcherMessage.Event(event);
     }
 
     private void passRecords() {

@@ -32,6 +32,7 @@ import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutMembership;
+import dev.steppe.model.rollout.RolloutOptions;
 import dev.steppe.model.rollout.RolloutVerb;
 import dev.steppe.model.rollout.StatusReason;
 import dev.steppe.region.FederationState;
@@ -161,9 +162,11 @@ final class RequestHandler {
                     false,
                     submit.submitTimeMs(),
                     submit.source());
-            rollOut(rollout, tokenHash, view, onResponse);
+            rollOut(rollout, RolloutOptions.NONE, tokenHash, view, onResponse);
         } else if (request instanceof GatewayMessage.SubmitRollout submit) {
-            rollOut(submit, tokenHash, view, onResponse);
+            rollOut(submit, RolloutOptions.NONE, tokenHash, view, onResponse);
+        } else if (request instanceof GatewayMessage.SubmitRolloutWith submit) {
+            rollOut(submit.submission(), submit.options(), tokenHash, view, onResponse);
         } else if (request instanceof GatewayMessage.CommandRollout command) {
             federation.command(command, tokenHash, onResponse);
         } else if (request instanceof GatewayMessage.StopEverywhere stop) {
@@ -287,7 +290,11 @@ final class RequestHandler {
     }
 
     private void rollOut(
-            GatewayMessage.SubmitRollout submit, String tokenHash, StateView view, Consumer<Answer> onResponse) {
+            GatewayMessage.SubmitRollout submit,
+            RolloutOptions options,
+            String tokenHash,
+            StateView view,
+            Consumer<Answer> onResponse) {
         Command command = new Command.Submit(submit.job(), Command.ANY_INDEX, submit.submitTimeMs());
         Refusal refusal = validator.refusal(command, view, pendingRegistrations);
         refusal = refusal == null ? CommandRules.levelOf(command, view, view.level()) : refusal;
@@ -300,7 +307,8 @@ final class RequestHandler {
                     submit.checkIndexes(),
                     submit.isForced(),
                     stagedSource(submit.source()),
-                    tokenHash);
+                    tokenHash,
+                    options);
             federation.submit(submit.requestId(), submission, onResponse);
         } else {
             onResponse.accept(new Refused(submit.requestId(), refusal));

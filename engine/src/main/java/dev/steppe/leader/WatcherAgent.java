@@ -126,6 +126,12 @@ final class WatcherAgent implements WakeableAgent {
         }
     }
 
+    void onSubmitted(WatcherMessage.Submitted submitted) {
+        if (started && !isFailed) {
+            watcher.onSubmitted(submitted.event(), submitted.options(), raft.entryTimeMs(), intents::test);
+        }
+    }
+
     private void deliver(WatcherMessage message) {
         message.deliver(this);
     }

@@ -1,5 +1,6 @@
 package dev.steppe.leader;
 
+import dev.steppe.model.rollout.RolloutOptions;
 import dev.steppe.region.spi.RolloutEvent;
 import java.util.List;
 
@@ -29,6 +30,14 @@ sealed interface WatcherMessage {
         @Override
         public void deliver(WatcherAgent watcher) {
             watcher.onRegions(names);
+        }
+    }
+
+    /** A submission that has options. */
+    record Submitted(RolloutEvent.Submitted event, RolloutOptions options) implements WatcherMessage {
+        @Override
+        public void deliver(WatcherAgent watcher) {
+            watcher.onSubmitted(this);
         }
     }
 

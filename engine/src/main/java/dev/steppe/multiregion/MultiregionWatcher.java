@@ -5,6 +5,7 @@ import dev.steppe.model.job.Multiregion;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutMembership;
+import dev.steppe.model.rollout.RolloutOptions;
 import dev.steppe.model.rollout.StatusReason;
 import dev.steppe.region.spi.IntentSink;
 import dev.steppe.region.spi.RegionView;
@@ -104,11 +105,11 @@ final class MultiregionWatcher implements RolloutWatcher {
     @Override
     public void onEvent(RolloutEvent event, long nowMs, IntentSink intents) {
         if (event instanceof Submitted submitted) {
-            submitted(submitted);
+            submitted(submitted, RolloutOptions.NONE);
         } else if (event instanceof RolloutEvent.Commanded commanded) {
             OperatorCommand command = new OperatorCommand(settings, intentOutbox, commanded, federated, seen);
             commands.add(command);
-            command.begin(nowMs);
+            command.begin(rollouts.underWay(commanded.job()), nowMs);
         } else if (event instanceof RolloutEvent.Changed changed) {
             seen.changed(changed.view().job());
             changed(changed.view(), nowMs);
@@ -123,8 +124,14 @@ final class MultiregionWatcher implements RolloutWatcher {
         settle(intents);
     }
 
+    @Override
+    public void onSubmitted(Submitted submitted, RolloutOptions options, long nowMs, IntentSink intents) {
+        submitted(submitted, options);
+        settle(intents);
+    }
+
     /** The strategy is completed once, here, and reaches the other regions in their copies: so all of them agree. */
-    private void submitted(Submitted submitted) {
+    private void submitted(Submitted submitted, RolloutOptions options) {
         Job whole;
         try {
             whole = settings.defaults().complete(submitted.job());
@@ -133,16 +140,18 @@ final class MultiregionWatcher implements RolloutWatcher {
                     new RolloutIntent.Reply(submitted.ticket(), String.valueOf(wrongMeta.getMessage()), "", -1));
             return;
         }
-        begin(new Submitted(
-                submitted.ticket(),
-                whole,
-                submitted.sourceHash(),
-                submitted.submitTimeMs(),
-                submitted.checkIndexes(),
-                submitted.isForced()));
+        begin(
+                new Submitted(
+                        submitted.ticket(),
+                        whole,
+                        submitted.sourceHash(),
+                        submitted.submitTimeMs(),
+                        submitted.checkIndexes(),
+                        submitted.isForced()),
+                options);
     }
 
-    private void begin(Submitted submitted) {
+    private void begin(Submitted submitted, RolloutOptions options) {
         Multiregion multiregion = submitted.job().multiregion();
         if (multiregion == null) {
             intentOutbox.send(new RolloutIntent.Reply(
@@ -153,7 +162,7 @@ final class MultiregionWatcher implements RolloutWatcher {
         Submission submission =
                 new Submission(settings, intentOutbox, submitted, rolloutId, multiregion, ownRegion, federated);
         submissions.put(submitted.ticket(), submission);
-        submission.begin();
+        submission.begin(options);
     }
 
     private void changed(RegionView view, long nowMs) {

@@ -2,7 +2,10 @@ package dev.steppe.multiregion;
 
 import dev.steppe.deadline.DeadlineQueue;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.rollout.Deployment;
+import dev.steppe.model.rollout.RolloutMembership;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +37,17 @@ final class OpenRollouts {
         if (ofJob != null) {
             ofJob.values().forEach(rollout -> rollout.wake(nowMs));
         }
+    }
+
+    /** The newest rollout of {@code job} that is under way in this region; null if none is. */
+    @Nullable
+    RolloutMembership underWay(JobKey job) {
+        return byJob.getOrDefault(job, new TreeMap<>()).values().stream()
+                .map(RolloutEvaluator::underWay)
+                .filter(Objects::nonNull)
+                .max(Comparator.comparingLong(Deployment::id))
+                .map(Deployment::membership)
+                .orElse(null);
     }
 
     /** Starts the passes that are due. */

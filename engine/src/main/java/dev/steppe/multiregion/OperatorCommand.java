@@ -1,7 +1,6 @@
 package dev.steppe.multiregion;
 
 import dev.steppe.model.rollout.Deployment;
-import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutMembership;
 import dev.steppe.model.rollout.RolloutReport;
 import dev.steppe.model.rollout.RolloutVerb;
@@ -13,6 +12,7 @@ import dev.steppe.region.spi.RolloutEvent.Commanded;
 import dev.steppe.region.spi.RolloutEvent.Looked;
 import dev.steppe.region.spi.RolloutIntent;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,6 +43,10 @@ final class OperatorCommand implements IntentOutbox.ResponseHandler {
     private final TreeSet<String> open = new TreeSet<>();
 
     private final List<String> problems = new ArrayList<>();
+    private @Nullable RolloutMembership underWay;
+    /** The rollout that is meant although another has a higher number; null if the highest is meant. */
+    private @Nullable RolloutMembership uncovered;
+
     private boolean isMoved;
     private boolean isOver;
 
@@ -65,27 +69,71 @@ final class OperatorCommand implements IntentOutbox.ResponseHandler {
         return isOver;
     }
 
-    /** Answers at once if only the status is wanted, and it was read during the last tick. */
-    void begin(long nowMs) {
+    /**
+     * Answers at once if only the status is wanted, and it was read during the last tick.
+     *
+     * @param ownRollout the rollout of the job that is under way in this region; null if none is
+     */
+    void begin(@Nullable RolloutMembership ownRollout, long nowMs) {
+        underWay = ownRollout;
         if (!VERBS.contains(command.verb())) {
             refuse("a rollout takes no command " + command.verb() + "; there are " + String.join(", ", VERBS));
         } else if (command.verb().equals("status")
                 && command.rolloutId().isEmpty()
-                && seen.isFresh(command.job(), nowMs - settings.tickMs())) {
+                && seen.isFresh(command.job(), nowMs - settings.tickMs())
+                && !concernsOtherRegions()
+                && !isOwnRolloutCovered()) {
             newest().ifPresent(newest -> report(newest, nowMs));
         } else {
             look();
         }
     }
 
+    /** Whether the rollout defers or drops regions, which its own passes do not read. */
+    private boolean concernsOtherRegions() {
+        Map<String, Seen> regions = seen.regions(command.job());
+        Deployment deployment = regions == null ? null : RolloutReports.newest(regions);
+        RolloutMembership rollout = deployment == null ? null : deployment.membership();
+        return regions != null
+                && rollout != null
+                && (!rollout.formerRegions().isEmpty()
+                        || !RolloutReports.regionsOf(rollout, regions).equals(rollout.regions()));
+    }
+
     private void look() {
-        intentOutbox.request(this, id -> new RolloutIntent.Look(id, command.job(), "", federated));
+        String rolloutId = uncovered == null ? "" : uncovered.rolloutId();
+        intentOutbox.request(this, id -> new RolloutIntent.Look(id, command.job(), rolloutId, federated));
+    }
+
+    /**
+     * Whether the highest number belongs to a rollout that does not supersede the one under way here: it ended before
+     * it began, or was submitted on the other side of a partition. Operators must still be able to approve or abort.
+     */
+    private boolean isOwnRolloutCovered() {
+        Map<String, Seen> regions = seen.regions(command.job());
+        Deployment deployment = regions == null ? null : RolloutReports.newest(regions);
+        RolloutMembership highest = deployment == null ? null : deployment.membership();
+        if (underWay == null
+                || regions == null
+                || deployment == null
+                || highest == null
+                || highest.rolloutId().equals(underWay.rolloutId())) {
+            return false;
+        }
+        List<RegionStatus> parts =
+                RolloutReports.statusOf(deployment, highest, regions).regions();
+        return Collections.disjoint(highest.regions(), underWay.regions())
+                || (parts.stream().anyMatch(RegionStatus::isTerminal)
+                        && parts.stream().noneMatch(RegionStatus::hasRun));
     }
 
     @Override
     public void looked(Looked looked, long nowMs) {
         seen.add(command.job(), looked, nowMs);
-        if (isMoved || command.verb().equals("status")) {
+        if (uncovered == null && !isMoved && isOwnRolloutCovered()) {
+            uncovered = underWay;
+            look();
+        } else if (isMoved || command.verb().equals("status")) {
             newest().ifPresent(newest -> report(newest, nowMs));
         } else {
             newest().ifPresent(this::move);
@@ -95,7 +143,10 @@ final class OperatorCommand implements IntentOutbox.ResponseHandler {
     /** The newest rollout of the job; refuses the command if there is none, or the command is meant for another. */
     private Optional<Newest> newest() {
         Map<String, Seen> regions = seen.regions(command.job());
-        Deployment deployment = regions == null ? null : RolloutReports.newest(regions);
+        Deployment deployment = null;
+        if (regions != null) {
+            deployment = uncovered == null ? RolloutReports.newest(regions) : RolloutReports.partOf(uncovered, regions);
+        }
         RolloutMembership rollout = deployment == null ? null : deployment.membership();
         if (regions == null || deployment == null || rollout == null) {
             refuse("job " + command.job() + " has no rollout");
@@ -112,17 +163,25 @@ final class OperatorCommand implements IntentOutbox.ResponseHandler {
 
     private void move(Newest newest) {
         RolloutMembership rollout = newest.rollout();
+        List<String> regions = RolloutReports.regionsOf(rollout, newest.regions());
         String wanted = command.arguments().getOrDefault("region", "");
-        if (!wanted.isEmpty() && !rollout.regions().contains(wanted)) {
+        if (!wanted.isEmpty() && !regions.contains(wanted)) {
             refuse("region " + wanted + " has no part in the rollout of job " + command.job() + "; its regions are "
-                    + String.join(", ", rollout.regions()));
+                    + String.join(", ", regions));
+            return;
+        }
+        ReleasedWait wait =
+                ReleasedWait.of(command, RolloutReports.statusOf(newest.deployment(), rollout, newest.regions()));
+        if (wait == null) {
+            refuse("a release ends the wait \"approval\" or \"regions\", not \""
+                    + command.arguments().get("wait") + "\"");
             return;
         }
         isMoved = true;
-        for (String region : wanted.isEmpty() ? rollout.regions() : List.of(wanted)) {
+        for (String region : wanted.isEmpty() ? regions : List.of(wanted)) {
             Seen seen = newest.regions().get(region);
             Deployment part = seen == null ? null : seen.view().deployment();
-            RolloutVerb verb = verb(part, rollout);
+            RolloutVerb verb = verb(part, rollout, wait);
             if (part != null && verb != null) {
                 open.add(region);
                 intentOutbox.request(
@@ -144,7 +203,7 @@ final class OperatorCommand implements IntentOutbox.ResponseHandler {
     }
 
     /** What the command means for this part of the rollout; null for nothing. */
-    private @Nullable RolloutVerb verb(@Nullable Deployment deployment, RolloutMembership rollout) {
+    private @Nullable RolloutVerb verb(@Nullable Deployment deployment, RolloutMembership rollout, ReleasedWait wait) {
         RolloutMembership membership = deployment == null ? null : deployment.membership();
         if (deployment == null
                 || membership == null
@@ -156,15 +215,8 @@ final class OperatorCommand implements IntentOutbox.ResponseHandler {
             case "hold" -> RolloutVerb.HOLD;
             case "resume" -> RolloutVerb.RESUME;
             case "abort" -> RolloutVerb.FAIL;
-            default -> released(deployment.status());
+            default -> wait.verb(deployment.status());
         };
-    }
-
-    private static @Nullable RolloutVerb released(DeploymentStatus status) {
-        if (status.isAwaitingOthers()) {
-            return RolloutVerb.UNBLOCK;
-        }
-        return status == DeploymentStatus.RUNNING ? RolloutVerb.COMPLETE : null;
     }
 
     @Override

@@ -104,12 +104,14 @@ final class Probe {
     /**
      * Whether every region already has the submitted spec, or is about to. A rollout that no region has started does
      * not count: its coordinator may be gone.
+     *
+     * @param regions the {@code listed} regions of the job, without the deferred ones
      */
-    boolean isUnchanged(long sourceHash, List<String> regions) {
-        return regions.stream().allMatch(region -> isUnchanged(view(region), sourceHash, regions));
+    boolean isUnchanged(long sourceHash, List<String> listed, List<String> regions) {
+        return regions.stream().allMatch(region -> isUnchanged(view(region), sourceHash, listed, regions));
     }
 
-    private boolean isUnchanged(RegionView view, long sourceHash, List<String> regions) {
+    private boolean isUnchanged(RegionView view, long sourceHash, List<String> listed, List<String> regions) {
         RolloutMembership open = open(view);
         if (open != null) {
             return open.sourceHash() == sourceHash
@@ -118,7 +120,7 @@ final class Probe {
         }
         return view.sourceHash() == sourceHash
                 && !view.stopped()
-                && view.regions().equals(regions);
+                && view.regions().equals(listed);
     }
 
     /**

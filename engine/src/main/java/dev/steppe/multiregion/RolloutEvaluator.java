@@ -2,15 +2,18 @@ package dev.steppe.multiregion;
 
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.rollout.Deployment;
+import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutMembership;
 import dev.steppe.model.rollout.RolloutVerb;
 import dev.steppe.model.rollout.StatusReason;
 import dev.steppe.model.rollout.VerbOutcome;
+import dev.steppe.region.spi.RegionView;
 import dev.steppe.region.spi.RolloutEvent.Answered;
 import dev.steppe.region.spi.RolloutEvent.Looked;
 import dev.steppe.region.spi.RolloutIntent;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Drives one rollout on behalf of one region: a pass reads every region and takes the step that {@link RolloutRules}
@@ -82,6 +85,12 @@ final class RolloutEvaluator implements IntentOutbox.ResponseHandler {
         return job;
     }
 
+    /** The deployment of the own region, unless it has ended or is superseded; otherwise null. */
+    @Nullable
+    Deployment underWay() {
+        return own.status().isTerminal() || memory.isSuperseded() ? null : own;
+    }
+
     /** Whether nothing is left to do; it then gets no further events. */
     boolean isDone() {
         return isDone;
@@ -136,7 +145,9 @@ final class RolloutEvaluator implements IntentOutbox.ResponseHandler {
         RolloutStatus status = RolloutStatus.of(own, rollout, looked);
         version = Math.min(version, status.version());
         memory.observe(status);
-        seen.add(job, looked, nowMs);
+        if (isNewest(status, looked)) {
+            seen.add(job, looked, nowMs);
+        }
         stall.observe(status, nowMs);
         execute(RolloutRules.next(status, memory), status, nowMs);
         if (unansweredCount == 0 && isDirty && !isDone) {
@@ -144,16 +155,34 @@ final class RolloutEvaluator implements IntentOutbox.ResponseHandler {
         }
     }
 
+    /** Whether no later version is in sight. Operators must not be shown a superseded rollout, which may last long. */
+    private boolean isNewest(RolloutStatus status, Looked looked) {
+        for (Looked.Seen region : looked.seen()) {
+            RegionView view = region.view();
+            Deployment part = view == null ? null : view.deployment();
+            if (view != null
+                    && part != null
+                    && view.stagedVersion() > part.version().jobVersion()) {
+                return false;
+            }
+        }
+        return !memory.isSuperseded() && status.ending() == StatusReason.NONE;
+    }
+
     private void execute(RolloutStep step, RolloutStatus status, long nowMs) {
         if (!(step instanceof RolloutStep.Prepare)) {
             barrierSinceMs = Long.MAX_VALUE;
         }
-        if (step instanceof RolloutStep.Await) {
+        if (step instanceof RolloutStep.Await && status.hasUnrecordedFailure()) {
+            move(rollout.region(), RolloutVerb.COMPLETE, StatusReason.PEER);
+        } else if (step instanceof RolloutStep.Await) {
             awaitProgress(status, nowMs);
         } else if (step instanceof RolloutStep.Done) {
             isDone = true;
         } else if (step instanceof RolloutStep.Cancel cancel) {
-            move(rollout.region(), RolloutVerb.CANCEL, cancel.reason());
+            // The version may have started since the look. It must then keep its deployment, which UNSTAGE spares.
+            boolean isPending = status.self().is(DeploymentStatus.PENDING);
+            move(rollout.region(), isPending ? RolloutVerb.UNSTAGE : RolloutVerb.CANCEL, cancel.reason());
         } else if (step instanceof RolloutStep.Keep) {
             abandonMs = nowMs;
         } else if (step instanceof RolloutStep.Abandon) {

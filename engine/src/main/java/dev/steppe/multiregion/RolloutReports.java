@@ -10,32 +10,98 @@ import dev.steppe.model.rollout.RolloutReport.RegionPart;
 import dev.steppe.multiregion.SeenRollouts.Seen;
 import dev.steppe.region.spi.RegionView;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Describes a rollout for operators, from what was last read of its regions. */
 final class RolloutReports {
     private RolloutReports() {}
 
-    /** The newest rollout among {@code seen}: that of the highest version; null if there is none. */
+    /** A part of the newest rollout among {@code seen}: that of the highest version; null if there is none. */
     static @Nullable Deployment newest(Map<String, Seen> seen) {
-        Deployment newest = null;
-        for (Seen regionSeen : seen.values()) {
-            Deployment deployment = regionSeen.view().deployment();
-            if (deployment != null
-                    && deployment.membership() != null
-                    && (newest == null
-                            || newest.version().jobVersion()
-                                    < deployment.version().jobVersion())) {
-                newest = deployment;
-            }
-        }
-        return newest;
+        RolloutMembership newest = seen.values().stream()
+                .filter(region -> membershipOf(region) != null && !wasDeferred(region, seen))
+                .max(Comparator.comparingLong(RolloutReports::versionOf))
+                .map(RolloutReports::membershipOf)
+                .orElse(null);
+        return newest == null ? null : partOf(newest, seen);
     }
 
     /**
-     * The rollout of {@code newest} in all of its regions.
+     * The part of {@code rollout} as submitted, with the fewest regions and the lowest number; null if none is seen.
+     */
+    static @Nullable Deployment partOf(RolloutMembership rollout, Map<String, Seen> seen) {
+        return seen.values().stream()
+                .filter(region -> isPart(region.view().deployment(), rollout))
+                .min(Comparator.comparingInt((Seen region) -> Objects.requireNonNull(membershipOf(region))
+                                .regions()
+                                .size())
+                        .thenComparingLong(RolloutReports::versionOf))
+                .map(region -> region.view().deployment())
+                .orElse(null);
+    }
+
+    /** Whether another region of its rollout has gone on without it; the numbers of the two cannot be compared. */
+    private static boolean wasDeferred(Seen region, Map<String, Seen> seen) {
+        RolloutMembership rollout = Objects.requireNonNull(membershipOf(region));
+        for (String name : rollout.regions()) {
+            Seen other = seen.get(name);
+            RolloutMembership later = other == null || other.atMs() < region.atMs() ? null : membershipOf(other);
+            if (later != null
+                    && !later.rolloutId().equals(rollout.rolloutId())
+                    && !later.regions().contains(rollout.region())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static @Nullable RolloutMembership membershipOf(Seen region) {
+        Deployment deployment = region.view().deployment();
+        return deployment == null ? null : deployment.membership();
+    }
+
+    private static long versionOf(Seen region) {
+        return Objects.requireNonNull(region.view().deployment()).version().jobVersion();
+    }
+
+    /** The regions of {@code rollout}, followed by the other regions of its job, which it has deferred. */
+    static List<String> regionsOf(RolloutMembership rollout, Map<String, Seen> seen) {
+        LinkedHashSet<String> regions = new LinkedHashSet<>(rollout.regions());
+        for (Seen region : seen.values()) {
+            if (isPart(region.view().deployment(), rollout)
+                    && versionOf(region) == region.view().version()) {
+                regions.addAll(region.view().regions());
+            }
+        }
+        return List.copyOf(regions);
+    }
+
+    /** The rollout as its regions were last read, however long ago. */
+    static RolloutStatus statusOf(Deployment newest, RolloutMembership rollout, Map<String, Seen> seen) {
+        return new RolloutStatus(
+                rollout,
+                rollout.regions().stream()
+                        .map(region -> statusOf(region, newest, rollout, seen))
+                        .toList());
+    }
+
+    private static RegionStatus statusOf(
+            String region, Deployment newest, RolloutMembership rollout, Map<String, Seen> seen) {
+        long version = newest.version().jobVersion();
+        Seen regionSeen = seen.get(region);
+        RegionView view = regionSeen == null ? null : regionSeen.view();
+        return view != null && !isPart(view.deployment(), rollout)
+                ? new RegionStatus(region, true, null, view.version() > version)
+                : RegionStatus.of(region, view, version);
+    }
+
+    /**
+     * The rollout of {@code newest} in its regions, followed by those that it defers and those that it drops.
      *
      * @param nowMs log time of this region, as in {@code seen}
      */
@@ -46,16 +112,7 @@ final class RolloutReports {
             Map<String, Seen> seen,
             WatcherSettings settings,
             long nowMs) {
-        long version = newest.version().jobVersion();
-        List<RegionStatus> statuses = new ArrayList<>();
-        for (String region : rollout.regions()) {
-            Seen regionSeen = seen.get(region);
-            RegionView view = regionSeen == null ? null : regionSeen.view();
-            statuses.add(
-                    view != null && !isPart(view.deployment(), rollout)
-                            ? new RegionStatus(region, true, null, view.version() > version)
-                            : RegionStatus.of(region, view, version));
-        }
+        List<RegionStatus> statuses = statusOf(newest, rollout, seen).regions();
         RolloutStatus present = new RolloutStatus(rollout, withoutMissed(statuses, seen));
         List<RegionStatus> known = new ArrayList<>();
         for (int i = 0; i < statuses.size(); i++) {
@@ -73,34 +130,57 @@ final class RolloutReports {
             long dueAtMs = dueAtMs(present.regions().get(i), present, settings);
             parts.add(
                     regionSeen == null
-                            ? new RegionPart(
+                            ? outside(
                                     status.region(),
                                     "",
-                                    "",
-                                    -1,
-                                    0,
-                                    0,
-                                    RolloutReport.NO_TIME,
-                                    RolloutReport.NO_TIME,
+                                    null,
                                     "region " + status.region() + " was not reached yet",
-                                    RolloutReport.NO_TIME)
+                                    nowMs)
                             : part(status, regionSeen, waits.of(known.get(i)), dueAtMs, nowMs));
         }
-        return new RolloutReport(job, rollout.rolloutId(), version, parts);
+        List<String> regions = regionsOf(rollout, seen);
+        for (String region : regions.subList(rollout.regions().size(), regions.size())) {
+            RegionStatus status = statusOf(region, newest, rollout, seen);
+            Seen regionSeen = seen.get(region);
+            parts.add(
+                    regionSeen == null || status.deployment() == null
+                            ? outside(
+                                    region,
+                                    RegionPart.DEFERRED,
+                                    regionSeen,
+                                    waits.ofDeferred(current(region, seen)),
+                                    nowMs)
+                            : part(status, regionSeen, waits.of(status), Long.MAX_VALUE, nowMs));
+        }
+        for (String region : rollout.formerRegions()) {
+            Seen regionSeen = seen.get(region);
+            boolean isStopped = regionSeen != null
+                    && (regionSeen.view().stopped() || regionSeen.view().version() < 0);
+            parts.add(outside(region, RegionPart.DROPPED, regionSeen, isStopped ? "" : waits.ofDropped(), nowMs));
+        }
+        return new RolloutReport(job, rollout.rolloutId(), newest.version().jobVersion(), parts);
+    }
+
+    /** The view of the region if it responded to the last look; otherwise null. */
+    private static @Nullable RegionView current(String region, Map<String, Seen> seen) {
+        long lookedMs = seen.values().stream().mapToLong(Seen::atMs).max().orElse(0);
+        Seen regionSeen = seen.get(region);
+        return regionSeen != null && regionSeen.atMs() == lookedMs ? regionSeen.view() : null;
+    }
+
+    /** A region that has no deployment of the rollout. */
+    private static RegionPart outside(String region, String status, @Nullable Seen seen, String waitsFor, long nowMs) {
+        long version = seen == null ? -1 : seen.view().version();
+        long ageMs = seen == null ? RolloutReport.NO_TIME : Math.max(0, nowMs - seen.atMs());
+        return new RegionPart(
+                region, status, "", version, 0, 0, RolloutReport.NO_TIME, RolloutReport.NO_TIME, waitsFor, ageMs);
     }
 
     /** All regions are read together, so a region whose view is older than the others did not respond last time. */
     private static List<RegionStatus> withoutMissed(List<RegionStatus> statuses, Map<String, Seen> seen) {
-        long lookedMs = seen.values().stream().mapToLong(Seen::atMs).max().orElse(0);
-        List<RegionStatus> present = new ArrayList<>();
-        for (RegionStatus status : statuses) {
-            Seen regionSeen = seen.get(status.region());
-            present.add(
-                    regionSeen != null && regionSeen.atMs() == lookedMs
-                            ? status
-                            : RegionStatus.unread(status.region()));
-        }
-        return present;
+        return statuses.stream()
+                .map(status -> current(status.region(), seen) != null ? status : RegionStatus.unread(status.region()))
+                .toList();
     }
 
     private static boolean isPart(@Nullable Deployment deployment, RolloutMembership rollout) {

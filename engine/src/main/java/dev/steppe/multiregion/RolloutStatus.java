@@ -1,6 +1,7 @@
 package dev.steppe.multiregion;
 
 import dev.steppe.base.Invariant;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.RolloutStrategy;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
@@ -64,6 +65,17 @@ final class RolloutStatus {
     /** The region that read the status. */
     RegionStatus self() {
         return regions.get(rollout.position());
+    }
+
+    /** Whether the region that read the status is blocked by a failed one, and has yet to record that. */
+    boolean hasUnrecordedFailure() {
+        Deployment own = self().deployment();
+        return own != null
+                && own.status() == DeploymentStatus.BLOCKED
+                && own.description().isEmpty()
+                && any(DeploymentStatus.FAILED)
+                && ownView != null
+                && ApplyRule.BLOCKED_REGIONS_RECORD_FAILURES.holdsAt(ownView.level());
     }
 
     /** Whether a version awaits its turn in the region that read the status. */

@@ -3,8 +3,10 @@ package dev.steppe.multiregion;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutMembership;
+import dev.steppe.region.spi.RegionView;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Describes what each region of a rollout waits for, and who can move it. */
 final class RolloutWaits {
@@ -35,6 +37,31 @@ final class RolloutWaits {
             case BLOCKED, UNBLOCKING -> others(region);
             case PAUSED, SUCCESSFUL, FAILED, CANCELLED -> "";
         };
+    }
+
+    /** What a deferred region waits for; {@code view} is null if it cannot be reached. */
+    String ofDeferred(@Nullable RegionView view) {
+        if (hasFailed()) {
+            return "nothing: it keeps its version, as the rollout has failed";
+        } else if (view == null) {
+            return "its connection; it keeps its version, and catches up then";
+        } else if (regions.stream().noneMatch(region -> region.is(DeploymentStatus.SUCCESSFUL))) {
+            return "the rollout to succeed; it catches up then";
+        }
+        return view.stopped()
+                ? "an operator, as the job is stopped there: retry"
+                : "its catch-up; if that does not begin within seconds, retry";
+    }
+
+    /** What a region waits for that the version no longer lists, and that still runs the job. */
+    String ofDropped() {
+        return hasFailed()
+                ? "nothing: the job stays there, as the rollout has failed"
+                : "the rollout to succeed; the job is then stopped there";
+    }
+
+    private boolean hasFailed() {
+        return regions.stream().anyMatch(region -> region.is(DeploymentStatus.FAILED));
     }
 
     private String running(Deployment deployment) {

@@ -7,9 +7,12 @@ import dev.steppe.model.job.JobProblem;
 import dev.steppe.model.job.JobRules;
 import dev.steppe.model.job.Multiregion;
 import dev.steppe.model.job.Multiregion.RegionSpec;
+import dev.steppe.model.job.OnFailure;
+import dev.steppe.model.job.RolloutStrategy;
 import dev.steppe.model.job.Setting;
 import dev.steppe.model.job.SpecSettings;
 import dev.steppe.model.rollout.RolloutMembership;
+import dev.steppe.model.rollout.RolloutOptions;
 import dev.steppe.model.rollout.RolloutVerb;
 import dev.steppe.model.rollout.StatusReason;
 import dev.steppe.model.rollout.VerbOutcome;
@@ -26,8 +29,8 @@ import java.util.TreeSet;
  * Coordinates one submission: probes all regions, stages the job in the arbiter region, then in the others, and starts
  * the first regions; or takes everything back. Replies once. The arbiter is the region whose name sorts first: of two
  * concurrent submissions one is refused there, before it wrote anything elsewhere. Two that have no region in common
- * see each other because both look at all regions after they have staged the job in their first one. Owned by the
- * watcher. See {@code engine/docs/jobs/rollouts.md}, Submission.
+ * see each other because both look at all regions after they have staged the job in their first one. Deferred regions
+ * take no part in any of this. Owned by the watcher. See {@code engine/docs/jobs/rollouts.md}, Submission.
  */
 final class Submission implements IntentOutbox.ResponseHandler {
     private enum Phase {
@@ -40,6 +43,9 @@ final class Submission implements IntentOutbox.ResponseHandler {
         ABORTING,
         OVER
     }
+
+    /** A revert starts everywhere at once. Its failure in one region must not take it back in another. */
+    private static final RolloutStrategy REVERT = RolloutStrategy.of(0, OnFailure.FAIL_LOCAL);
 
     private final WatcherSettings settings;
     private final IntentOutbox intentOutbox;
@@ -55,6 +61,7 @@ final class Submission implements IntentOutbox.ResponseHandler {
     private final TreeMap<String, Job> copies = new TreeMap<>();
 
     private Phase phase = Phase.PROBING;
+    private boolean isRevert;
     private boolean isProbed;
     private String refusal = "";
     private long version;
@@ -91,8 +98,16 @@ final class Submission implements IntentOutbox.ResponseHandler {
         return Math.min(retryMs, others.untilMs());
     }
 
-    /** Validates the job and every copy here, before any message; then probes all regions. */
-    void begin() {
+    /** Validates the job and every copy here, before any message; then probes the regions that take part. */
+    void begin(RolloutOptions options) {
+        isRevert = options.isRevert();
+        for (String region : options.deferredRegions()) {
+            if (!multiregion.regionNames().contains(region)) {
+                refuse("region " + region + " cannot be deferred; the regions of the job are "
+                        + String.join(", ", multiregion.regionNames()));
+                return;
+            }
+        }
         List<JobProblem> problems = JobRules.check(submitted.job());
         if (!problems.isEmpty()) {
             refuse(problems.get(0).sentence());
@@ -108,9 +123,23 @@ final class Submission implements IntentOutbox.ResponseHandler {
             }
             copies.put(region.name(), copy);
         }
+        options.deferredRegions().forEach(copies::remove);
+        if (copies.isEmpty()) {
+            refuse("all regions of the job are deferred: one must take part");
+            return;
+        }
         others.look();
         intentOutbox.request(
-                this, id -> new RolloutIntent.Look(id, submitted.job().key(), "", multiregion.regionNames()));
+                this, id -> new RolloutIntent.Look(id, submitted.job().key(), "", regions()));
+    }
+
+    /** The regions that take part, in the order of the list. */
+    private List<String> regions() {
+        return multiregion.regionNames().stream().filter(copies::containsKey).toList();
+    }
+
+    private RolloutStrategy strategy() {
+        return isRevert ? REVERT : multiregion.strategy();
     }
 
     @Override
@@ -124,9 +153,11 @@ final class Submission implements IntentOutbox.ResponseHandler {
             return;
         }
         probe.add(looked);
-        if (!probe.unanswered().isEmpty()) {
+        if (isRevert && probe.unanswered().size() < copies.size()) {
+            probe.unanswered().forEach(copies::remove);
+        } else if (!probe.unanswered().isEmpty()) {
             refuse("region " + String.join(", ", probe.unanswered())
-                    + " did not answer, nothing was registered anywhere: submit again when it does");
+                    + " did not answer, nothing was registered anywhere: submit again when it does, or defer it");
             return;
         }
         isProbed = true;
@@ -152,16 +183,16 @@ final class Submission implements IntentOutbox.ResponseHandler {
     }
 
     private void register() {
-        List<String> regions = multiregion.regionNames();
         String reason = conflict(probe);
         if (!reason.isEmpty()) {
             refuse(reason);
-        } else if (!submitted.isForced() && probe.isUnchanged(submitted.sourceHash(), regions)) {
+        } else if (!submitted.isForced()
+                && probe.isUnchanged(submitted.sourceHash(), multiregion.regionNames(), regions())) {
             reply("", probe.nextVersion() - 1);
             phase = Phase.OVER;
         } else {
             version = probe.nextVersion();
-            formerRegions = probe.formerRegions(regions);
+            formerRegions = probe.formerRegions(multiregion.regionNames());
             phase = Phase.STAGING_ARBITER;
             stage(copies.firstKey());
         }
@@ -169,7 +200,7 @@ final class Submission implements IntentOutbox.ResponseHandler {
 
     /** Why the job cannot be registered, by what {@code seen} says; empty if it can. */
     private String conflict(Probe seen) {
-        List<String> elsewhere = seen.elsewhere(multiregion.regionNames());
+        List<String> elsewhere = seen.elsewhere(regions());
         if (!elsewhere.isEmpty()) {
             return "job " + submitted.job().key() + " is being rolled out over other regions, "
                     + String.join(", ", elsewhere) + ": list one of them too, or submit again when it is over";
@@ -184,9 +215,9 @@ final class Submission implements IntentOutbox.ResponseHandler {
 
     /** A region of an older release would accept these jobs, and ignore what it does not know. */
     private String levelConflict() {
-        for (String region : multiregion.regionNames()) {
+        for (String region : regions()) {
             int level = probe.level(region);
-            if (level == 0 && !multiregion.strategy().isBasic()) {
+            if (level == 0 && !strategy().isBasic()) {
                 return "region " + region + " runs an older build, which knows only MaxParallel and OnFailure of"
                         + " Multiregion.Strategy: update its servers, or remove the other members";
             }
@@ -214,9 +245,9 @@ final class Submission implements IntentOutbox.ResponseHandler {
         RolloutMembership membership = new RolloutMembership(
                 rolloutId,
                 region,
-                multiregion.regionNames(),
-                multiregion.maxParallel(),
-                multiregion.onFailure(),
+                regions(),
+                strategy().maxParallel(),
+                strategy().onFailure(),
                 submitted.sourceHash(),
                 stallAfterMs(),
                 0);
@@ -304,8 +335,10 @@ final class Submission implements IntentOutbox.ResponseHandler {
     /** Starts the first regions in list order, all at once; then replies to the operator. */
     private void start() {
         phase = Phase.STARTING;
-        List<String> order = multiregion.regionNames();
-        int limit = multiregion.maxParallel() == 0 ? order.size() : Math.min(order.size(), multiregion.maxParallel());
+        List<String> order = regions();
+        int limit = strategy().maxParallel() == 0
+                ? order.size()
+                : Math.min(order.size(), strategy().maxParallel());
         order.subList(0, limit).forEach(region -> move(region, RolloutVerb.RUN, StatusReason.NONE));
         reply(rolloutId, version);
     }

@@ -106,6 +106,9 @@ final class GroupReconciler extends GroupStep {
         for (Item item : items) {
             if (isReady || isRepair(item)) {
                 place(item);
+            } else if (item.ordinal() < update.haltedCount()) {
+                int count = Math.min(item.count(), update.haltedCount() - item.ordinal());
+                place(new Item(item.ordinal(), count, item.previous(), item.cause(), false));
             }
         }
         updateDestructively(isReady && !destructive.isEmpty() ? Math.max(0, limit() - placeableCount()) : 0);

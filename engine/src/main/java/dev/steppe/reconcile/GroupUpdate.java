@@ -2,6 +2,7 @@ package dev.steppe.reconcile;
 
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.Multiregion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.HealthSource;
 import dev.steppe.model.placement.Allocation;
@@ -136,6 +137,24 @@ public final class GroupUpdate extends GroupStep {
     JobVersion version() {
         JobVersion stable = context.isHalted() ? input.stable() : null;
         return stable != null && stable.spec().group(group.name()).isPresent() ? stable : job;
+    }
+
+    /**
+     * How many names the stable version fills in place of a halted one; 0 if the version is not halted. A higher count
+     * is part of what was given up, unless an operator has scaled the group to it.
+     */
+    int haltedCount() {
+        Multiregion multiregion = job.spec().multiregion();
+        if (multiregion == null
+                || version().version() == job.version()
+                || !input.rules().test(ApplyRule.HALTED_VERSIONS_KEEP_THEIR_COUNT)) {
+            return 0;
+        }
+        int stableCount =
+                version().spec().group(group.name()).map(TaskGroup::count).orElse(0);
+        return multiregion.unscaledCounts().containsKey(group.name())
+                ? group.count()
+                : Math.min(group.count(), stableCount);
     }
 
     /**

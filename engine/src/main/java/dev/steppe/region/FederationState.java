@@ -7,6 +7,7 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.OrderedCopy;
+import dev.steppe.model.rollout.RolloutOptions;
 import dev.steppe.model.rollout.RolloutVerb;
 import dev.steppe.model.rollout.StatusReason;
 import dev.steppe.model.rollout.VerbOutcome;
@@ -79,7 +80,8 @@ public final class FederationState {
             SortedMap<String, Long> checkIndexes,
             boolean isForced,
             Opaque source,
-            String tokenHash) {
+            String tokenHash,
+            RolloutOptions options) {
         /** Takes an ordered copy. */
         public Submission {
             checkIndexes = OrderedCopy.of(checkIndexes);
@@ -87,12 +89,12 @@ public final class FederationState {
 
         /** A submission without a source. */
         public Submission(Job job, long submitTimeMs, SortedMap<String, Long> checkIndexes, boolean isForced) {
-            this(job, submitTimeMs, checkIndexes, isForced, Opaque.NONE, "");
+            this(job, submitTimeMs, checkIndexes, isForced, Opaque.NONE, "", RolloutOptions.NONE);
         }
 
         /** The same with the source that each region stores with its version. */
         public Submission withSource(Opaque newSource) {
-            return new Submission(job, submitTimeMs, checkIndexes, isForced, newSource, tokenHash);
+            return new Submission(job, submitTimeMs, checkIndexes, isForced, newSource, tokenHash, options);
         }
 
         /** A submission without conditions. */
@@ -137,6 +139,7 @@ public final class FederationState {
     private final RolloutChanges changes;
     private final PendingSubmissions submissions;
     private final GlobalStops stops;
+    private final CatchUps catchUps;
     private final RegionAuthorizer authorizer = new RegionAuthorizer();
     private final TreeMap<Long, OpenQuery> queries = new TreeMap<>();
     /** The newest view that was passed in while this server leads. */
@@ -156,7 +159,8 @@ public final class FederationState {
         this.watcherAbsence = watcherAbsence;
         requests = new PendingRequests(timing, directory);
         inbound = new InboundRequests(directory.own());
-        changes = new RolloutChanges(directory);
+        catchUps = new CatchUps(directory, requests);
+        changes = new RolloutChanges(directory, catchUps);
         submissions = new PendingSubmissions(directory);
         stops = new GlobalStops(directory, requests, inbound::unansweredToken, timing.requestMs());
     }
@@ -176,6 +180,7 @@ public final class FederationState {
         authorizer.clear();
         newest = view;
         stops.start(view);
+        catchUps.start(view);
         changes.start(view, output);
     }
 
@@ -188,6 +193,7 @@ public final class FederationState {
         queries.clear();
         authorizer.clear();
         stops.clear();
+        catchUps.clear();
         newest = null;
         submissions.close(
                 "this server lost its leadership before the outcome was known: look at the job, then submit again",
@@ -233,8 +239,13 @@ public final class FederationState {
     /** An operator submits a multi-region job; answered once by an effect with {@code clientToken}. */
     public void submit(long clientToken, Submission submission, FederationOutput output) {
         if (isWatched(clientToken, output)) {
-            submissions.submit(clientToken, submission, output);
+            submissions.submit(clientToken, submission, newest(), output);
         }
+    }
+
+    /** The options of a submission that the watcher has not answered yet. */
+    public RolloutOptions optionsOf(RolloutEvent.Submitted submitted) {
+        return submissions.optionsOf(submitted.ticket());
     }
 
     /** An operator's request without a token. */
@@ -298,6 +309,7 @@ public final class FederationState {
         queries.clear();
         if (isLeading) {
             stops.start(view);
+            catchUps.start(view);
             changes.start(view, output);
         }
     }
@@ -333,10 +345,7 @@ public final class FederationState {
         if (intent instanceof RolloutIntent.Look look) {
             requestViews(look, nowMs, output);
         } else if (intent instanceof RolloutIntent.Stage stage) {
-            Command.StageJob command = new Command.StageJob(
-                    stage.spec(), stage.version(), stage.checkIndex(), stage.membership(), stage.submitTimeMs());
-            requestCommand(
-                    stage.requestId(), stage.region(), submissions.withSource(command, stage.region()), nowMs, output);
+            requestCommand(stage.requestId(), stage.region(), submissions.commandFor(stage), nowMs, output);
         } else if (intent instanceof RolloutIntent.Move move) {
             Command command = new Command.MoveRollout(
                     move.verb(), move.rolloutId(), move.job(), move.version(), move.reason(), directory.own());
@@ -498,6 +507,10 @@ public final class FederationState {
             stops.answered(request, response, newest(), nowMs, output);
             return;
         }
+        if (request.intentId == CatchUps.INTENT_ID) {
+            catchUps.answered(request, response, newest(), nowMs, output);
+            return;
+        }
         if (request.isRegistration) {
             submissions.countPair(jobOf(request.request), region);
         }
@@ -574,6 +587,8 @@ public final class FederationState {
         for (Pending request : requests.expire(nowMs, output)) {
             if (request.intentId == GlobalStops.INTENT_ID) {
                 stops.answered(request, null, newest(), nowMs, output);
+            } else if (request.intentId == CatchUps.INTENT_ID) {
+                catchUps.answered(request, null, newest(), nowMs, output);
             } else {
                 unknown(request, output);
             }
@@ -584,10 +599,14 @@ public final class FederationState {
         if (nowMs >= stops.nextDeadlineMs()) {
             stops.onTime(newest(), nowMs, output);
         }
+        if (nowMs >= catchUps.nextDeadlineMs()) {
+            catchUps.onTime(newest(), nowMs, output);
+        }
     }
 
     /** Log time of the next call to {@link #onTime}; {@code Long.MAX_VALUE} = none. */
     public long nextDeadlineMs() {
-        return Math.min(requests.nextDeadlineMs(), Math.min(authorizer.nextDeadlineMs(), stops.nextDeadlineMs()));
+        long deliveryMs = Math.min(stops.nextDeadlineMs(), catchUps.nextDeadlineMs());
+        return Math.min(requests.nextDeadlineMs(), Math.min(authorizer.nextDeadlineMs(), deliveryMs));
     }
 }

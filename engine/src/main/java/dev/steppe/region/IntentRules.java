@@ -53,7 +53,7 @@ final class IntentRules {
         if (membership.rolloutId().isEmpty()) {
             return "the rollout has no id";
         }
-        if (multiregion == null || !multiregion.regionNames().equals(membership.regions())) {
+        if (multiregion == null || !multiregion.regionNames().containsAll(membership.regions())) {
             return "the copy does not name the regions of its rollout: " + membership.regions();
         }
         return stage.version() < 0 ? "the version is below 0: " + stage.version() : "";

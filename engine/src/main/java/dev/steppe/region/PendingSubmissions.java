@@ -2,15 +2,17 @@ package dev.steppe.region;
 
 import dev.steppe.codec.JobCodec;
 import dev.steppe.command.Command;
-import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.Interpolation;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Multiregion;
 import dev.steppe.model.job.Opaque;
+import dev.steppe.model.rollout.RolloutOptions;
 import dev.steppe.region.FederationOutput.Effect;
 import dev.steppe.region.FederationState.Submission;
 import dev.steppe.region.spi.RolloutEvent;
 import dev.steppe.region.spi.RolloutIntent;
+import dev.steppe.state.StateView;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -24,12 +26,14 @@ final class PendingSubmissions {
         private final long clientToken;
         private final JobKey job;
         private final Submission submission;
+        private final RolloutOptions options;
         private final TreeMap<String, Integer> pairs = new TreeMap<>();
 
         private Effect.@Nullable Denied denial;
         private boolean isStopped;
 
-        private Open(long clientToken, Submission submission) {
+        private Open(long clientToken, Submission submission, RolloutOptions options) {
+            this.options = options;
             this.clientToken = clientToken;
             this.submission = submission;
             job = submission.job().key();
@@ -58,14 +62,17 @@ final class PendingSubmissions {
     }
 
     /** Passes a submission to the watcher, or refuses it at once. */
-    void submit(long clientToken, Submission submission, FederationOutput output) {
+    void submit(long clientToken, Submission submission, StateView view, FederationOutput output) {
         Job job = submission.job();
         String refusal = refusal(job);
         if (!refusal.isEmpty()) {
             output.addEffect(new Effect.Refused(clientToken, refusal));
             return;
         }
-        open.put(++lastTicket, new Open(clientToken, submission));
+        RolloutOptions options = submission.options().toBuilder()
+                .revert(submission.options().isRevert() && isStable(job, view))
+                .build();
+        open.put(++lastTicket, new Open(clientToken, submission, options));
         output.addEvent(new RolloutEvent.Submitted(
                 lastTicket,
                 job,
@@ -75,17 +82,30 @@ final class PendingSubmissions {
                 submission.isForced()));
     }
 
+    private static boolean isStable(Job job, StateView view) {
+        return view.jobVersions(job.key()).stream()
+                .anyMatch(kept -> kept.stable() && job.equals(Interpolation.submissionOf(kept.spec())));
+    }
+
+    RolloutOptions optionsOf(long ticket) {
+        Open pending = open.get(ticket);
+        return pending == null ? RolloutOptions.NONE : pending.options;
+    }
+
     void noteLevel(String region, int level) {
         levels.put(region, level);
     }
 
-    /** {@code stage} with the source of its submission, if that has one and all servers of the region can decode it. */
-    Command withSource(Command.StageJob stage, String region) {
+    /** The command for {@code stage}, with the source and the options of its submission. */
+    Command commandFor(RolloutIntent.Stage stage) {
         Open pending = submissionOf(stage.spec().key());
-        Opaque source = pending == null ? Opaque.NONE : pending.submission.source();
-        return source.lengthBytes() > 0 && ApplyRule.COMMANDS_COMMIT_TOGETHER.holdsAt(levels.getOrDefault(region, 0))
-                ? stage.withSource(source)
-                : stage;
+        return StageCommands.of(
+                stage,
+                pending != null
+                        && pending.options.isRevert()
+                        && stage.membership().strategy().isBasic(),
+                pending == null ? Opaque.NONE : pending.submission.source(),
+                levels.getOrDefault(stage.region(), 0));
     }
 
     private @Nullable Open submissionOf(JobKey job) {

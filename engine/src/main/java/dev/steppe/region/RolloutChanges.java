@@ -20,6 +20,7 @@ final class RolloutChanges {
     private static final int PAGE_MAX_COUNT = 256;
 
     private final RegionDirectory directory;
+    private final CatchUps catchUps;
     /** The last reported state of each deployment that is not terminal, by id. */
     private final TreeMap<Long, Deployment> reported = new TreeMap<>();
 
@@ -28,7 +29,8 @@ final class RolloutChanges {
 
     private long seenIndex;
 
-    RolloutChanges(RegionDirectory directory) {
+    RolloutChanges(RegionDirectory directory, CatchUps catchUps) {
+        this.catchUps = catchUps;
         this.directory = directory;
     }
 
@@ -109,6 +111,9 @@ final class RolloutChanges {
         Deployment before = deployment.status().isTerminal()
                 ? reported.remove(deployment.id())
                 : reported.put(deployment.id(), deployment);
+        if (deployment.status().isTerminal()) {
+            catchUps.changed(deployment.job(), view);
+        }
         output.addEvent(new RolloutEvent.Changed(
                 RegionViews.of(directory.own(), view, deployment.job(), membership.rolloutId())));
         if (before == null

@@ -199,7 +199,9 @@ final class PlacementCheck {
         if (places.jobVersion(row) != wanted) {
             return wrongVersion(row, wanted);
         }
-        return places.previous(row) == null
+        boolean mayFill =
+                wanted != context.job().version() && context.view().follows(ApplyRule.HALTED_VERSIONS_KEEP_THEIR_COUNT);
+        return places.previous(row) == null && !mayFill
                 ? context.nameOf(row) + " replaces nothing, and version "
                         + context.job().version() + " is halted"
                 : null;

@@ -60,6 +60,7 @@ final class AuthorizerTest {
     private static final Set<String> OF_JOB_OWNERS = Set.of(
             "Submit",
             "SubmitRollout",
+            "SubmitRolloutWith",
             "CommandRollout",
             "StopEverywhere",
             "Steer",

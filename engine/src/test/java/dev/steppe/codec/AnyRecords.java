@@ -10,6 +10,7 @@ import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.PackedTaskStates;
 import dev.steppe.model.reason.CodedReason;
 import dev.steppe.model.reason.ReasonCode;
+import dev.steppe.model.rollout.RolloutOptions;
 import java.lang.reflect.AnnotatedType;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
@@ -144,6 +145,11 @@ public final class AnyRecords {
             return random.nextBoolean()
                     ? new Command.ChangeMoves.Change(id, oneOf(NAMES))
                     : new Command.ChangeMoves.Change(id, (CodedReason) draw(CodedReason.class));
+        } else if (plain == RolloutOptions.class) {
+            return RolloutOptions.builder()
+                    .revert(random.nextBoolean())
+                    .deferredRegions(NAMES.subList(0, random.nextInt(3)))
+                    .build();
         } else if (plain == NamedAmounts.class) {
             return random.nextBoolean()
                     ? NamedAmounts.NONE

@@ -27,9 +27,9 @@ final class ProbeTest {
         Deployment pending = deployment(DeploymentStatus.PENDING);
         Probe probe = probe(view("a", 1, deployment(first)), view("b", 0, pending), view("c", 0, pending));
 
-        assertEquals(isUnchanged, probe.isUnchanged(SOURCE_HASH, REGIONS));
-        assertFalse(probe.isUnchanged(SOURCE_HASH + 1, REGIONS));
-        assertFalse(probe.isUnchanged(SOURCE_HASH, List.of("b", "a", "c")));
+        assertEquals(isUnchanged, probe.isUnchanged(SOURCE_HASH, REGIONS, REGIONS));
+        assertFalse(probe.isUnchanged(SOURCE_HASH + 1, REGIONS, REGIONS));
+        assertFalse(probe.isUnchanged(SOURCE_HASH, List.of("b", "a", "c"), List.of("b", "a", "c")));
     }
 
     @Test
@@ -38,20 +38,20 @@ final class ProbeTest {
         Deployment other = done.withMembership(RegionSamples.rollout("other", OnFailure.DEFAULT, REGIONS), 1);
         RegionView pending = view("a", 0, deployment(DeploymentStatus.PENDING));
 
-        assertFalse(probe(pending, view("b", 0, other), view("c", 0, null)).isUnchanged(SOURCE_HASH, REGIONS));
-        assertTrue(probe(pending, view("b", 1, done), view("c", 0, null)).isUnchanged(SOURCE_HASH, REGIONS));
+        assertFalse(probe(pending, view("b", 0, other), view("c", 0, null)).isUnchanged(SOURCE_HASH, REGIONS, REGIONS));
+        assertTrue(probe(pending, view("b", 1, done), view("c", 0, null)).isUnchanged(SOURCE_HASH, REGIONS, REGIONS));
     }
 
     @Test
     void aRunningJobIsUnchangedWithTheSameSourceAndRegions() {
         Probe probe = probe(view("a", 1, null), view("b", 1, null), view("c", 1, null));
-        assertTrue(probe.isUnchanged(SOURCE_HASH, REGIONS));
-        assertFalse(probe.isUnchanged(SOURCE_HASH + 1, REGIONS));
-        assertFalse(probe.isUnchanged(SOURCE_HASH, List.of("a", "b")));
+        assertTrue(probe.isUnchanged(SOURCE_HASH, REGIONS, REGIONS));
+        assertFalse(probe.isUnchanged(SOURCE_HASH + 1, REGIONS, REGIONS));
+        assertFalse(probe.isUnchanged(SOURCE_HASH, List.of("a", "b"), List.of("a", "b")));
 
         probe.replace(changed("c", 1, -1, 5, true));
 
-        assertFalse(probe.isUnchanged(SOURCE_HASH, REGIONS));
+        assertFalse(probe.isUnchanged(SOURCE_HASH, REGIONS, REGIONS));
         assertEquals(List.of("b"), probe.formerRegions(List.of("a")));
     }
 

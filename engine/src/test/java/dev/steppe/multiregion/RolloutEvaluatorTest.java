@@ -63,6 +63,14 @@ final class RolloutEvaluatorTest {
         assertInstanceOf(RolloutIntent.Look.class, only());
     }
 
+    /** A start may overtake the request. A cancelled version that runs would have no deadline and no rollback. */
+    @Test
+    void givesASupersededTurnUpOnlyWhileItIsPending() {
+        begin("PPPPP");
+        looked("PCPPP");
+        assertEquals(StatusReason.SUPERSEDED, move(RolloutVerb.UNSTAGE).reason());
+    }
+
     /** Both regions saw the other one running; the hint of the second completion triggers another look. */
     @Test
     void handsOffWhenAPeerIsCompleteAfterItLooked() {
@@ -300,9 +308,11 @@ final class RolloutEvaluatorTest {
             case 'B' -> DeploymentStatus.BLOCKED;
             case 'U' -> DeploymentStatus.UNBLOCKING;
             case 'S' -> DeploymentStatus.SUCCESSFUL;
+            case 'C' -> DeploymentStatus.CANCELLED;
             default -> DeploymentStatus.FAILED;
         };
-        StatusReason reason = letter == 'F' ? StatusReason.UNHEALTHY : StatusReason.NONE;
+        StatusReason reason =
+                letter == 'F' ? StatusReason.UNHEALTHY : letter == 'C' ? StatusReason.SUPERSEDED : StatusReason.NONE;
         RolloutStrategy strategy =
                 new RolloutStrategy(2, OnFailure.FAIL_LOCAL, onStall, Waiting.DEFAULT, 0, Approval.NONE, Commit.FAST);
         RolloutMembership rollout =

@@ -155,6 +155,7 @@ final class RolloutReportsTest {
     void theNewestRolloutIsTheFirstOfTheHighestVersion() {
         Deployment newer = deployment(RUNNING).toBuilder()
                 .version(new Deployment.Version(1, 2))
+                .membership(RegionSamples.rollout("newer", OnFailure.DEFAULT, RegionSamples.REGIONS))
                 .build();
         see(deployment(BLOCKED), newer, newer.toBuilder().id(2).build());
         assertEquals(newer, RolloutReports.newest(seen));

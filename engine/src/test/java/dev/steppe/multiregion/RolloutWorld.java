@@ -8,6 +8,7 @@ import dev.steppe.model.job.Opaque;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutMembership;
+import dev.steppe.model.rollout.RolloutOptions;
 import dev.steppe.region.FederationOutput.Effect;
 import dev.steppe.region.FederationState;
 import dev.steppe.region.RegionMessage;
@@ -93,6 +94,10 @@ final class RolloutWorld {
 
     /** Submits to the leader of {@code name}; {@link #responses} will have the response under the returned token. */
     long submit(String name, Job job) {
+        return submit(name, job, RolloutOptions.NONE);
+    }
+
+    long submit(String name, Job job, RolloutOptions options) {
         WorldRegion region = region(name);
         long token = ++lastClientToken;
         if (region.leader == null) {
@@ -101,7 +106,8 @@ final class RolloutWorld {
         }
         region.leader.federation.submit(
                 token,
-                new FederationState.Submission(job, nowMs, Collections.emptySortedMap(), false, Opaque.NONE, tokenHash),
+                new FederationState.Submission(
+                        job, nowMs, Collections.emptySortedMap(), options.isRevert(), Opaque.NONE, tokenHash, options),
                 region.leader.output);
         carryOut(region, region.leader);
         return token;

@@ -1,26 +1,38 @@
 package dev.steppe.multiregion;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.command.Command;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.Multiregion;
 import dev.steppe.model.job.OnFailure;
 import dev.steppe.model.job.RolloutStrategy;
 import dev.steppe.model.job.RolloutStrategy.Approval;
 import dev.steppe.model.job.RolloutStrategy.Commit;
 import dev.steppe.model.job.RolloutStrategy.Waiting;
+import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.model.rollout.DeploymentStatus;
+import dev.steppe.model.rollout.RolloutOptions;
+import dev.steppe.model.rollout.RolloutReport.RegionPart;
 import dev.steppe.model.rollout.StatusReason;
 import dev.steppe.region.FederationOutput.Effect;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every region keeps a version that serves when an operator corrects, reverts, repeats or aborts during a rollout. */
 final class SecondActionTest {
     private static final List<String> REGIONS = List.of("a", "b", "c");
     private static final long HOUR_MS = 3_600_000;
+    private static final RolloutOptions REVERT =
+            RolloutOptions.builder().revert(true).build();
 
     private final RolloutWorld world = new RolloutWorld(5, REGIONS);
 
@@ -91,6 +103,253 @@ final class SecondActionTest {
                         .toList());
     }
 
+    @Test
+    void operatorsAreShownTheNewestRolloutWhileASupersededOneLasts() {
+        blockedInAAndB();
+        String correction = awaitingApproval("v2");
+        for (int i = 0; i < 20; i++) {
+            world.runFor(1_000);
+            assertEquals(correction, command("b", "status", Map.of()).report().rolloutId());
+        }
+    }
+
+    /** Region a has staged a later version meanwhile, so that its numbers have reached that of the other side. */
+    @Test
+    void aStopFromADeferredRegionEndsTheVersionThatWentOnWithoutIt() {
+        register();
+        world.cutOff.add("a");
+        world.submit("b", app("v1", Approval.NONE, OnFailure.DEFAULT), deferring("a"));
+        world.runFor(60_000);
+        world.stopEverywhere("a", false, 0);
+        submit(app("v2", Approval.NONE, OnFailure.DEFAULT), deferring("b", "c"));
+        world.cutOff.clear();
+        world.runFor(60_000);
+        assertTrue(world.region("b").view().job(WorldJobs.APP).stopped());
+    }
+
+    @Test
+    void aWithdrawnVersionDoesNotHideTheRolloutThatAwaitsItsApproval() {
+        register();
+        String rollout = awaitingApproval("v1");
+        world.submit("a", app("v2", Approval.NONE, OnFailure.DEFAULT));
+        world.runUntil("a has staged it", () -> world.region("a").view().staged(WorldJobs.APP) != null);
+        world.cutOff.add("c");
+        world.runFor(60_000);
+        world.cutOff.clear();
+        world.runFor(60_000);
+
+        approve("a", rollout);
+        world.settle();
+        assertSuccessful(rollout, "v1");
+    }
+
+    @Test
+    void eachSideOfAPartitionSteersItsOwnRollout() {
+        register();
+        world.cutOff.add("c");
+        String own = submit(app("v1", Approval.FIRST, OnFailure.DEFAULT), deferring("c"));
+        for (String release : List.of("v2", "v3")) {
+            world.submit("c", app(release, Approval.NONE, OnFailure.DEFAULT), deferring("a", "b"));
+            world.runFor(60_000);
+        }
+        world.cutOff.clear();
+        approve("a", own);
+        world.runFor(60_000);
+        assertEquals(List.of("v1", "v1", "v3"), releases());
+    }
+
+    @Test
+    void aRevertStartsEverywhereAtOnceAndLeavesTheStrategyOfTheJob() {
+        blockedInAAndB();
+        world.region("a").worker.isOnHold = true;
+        String revert = submit(stable(), REVERT);
+        world.runFor(1_000);
+        assertEquals(List.of("v0", "v0", "v0"), releases());
+
+        world.regions().forEach(region -> region.worker.isOnHold = false);
+        world.settle();
+        assertSuccessful(revert, "v0");
+        assertEquals(stable().multiregion().strategy(), multiregionIn("b").strategy());
+    }
+
+    @Test
+    void aRevertToAVersionThatWasNeverStableFollowsItsStrategy() {
+        register();
+        String rollout = submit(app("v1", Approval.FIRST, OnFailure.DEFAULT), REVERT);
+        world.runFor(HOUR_MS);
+        assertEquals(DeploymentStatus.RUNNING, world.part("a", rollout).status());
+        assertEquals(List.of("v1", "v0", "v0"), releases());
+    }
+
+    /** Under the job's fail_all the others would go back to the version from which the operator has reverted. */
+    @Test
+    void aRevertThatFailsInOneRegionStaysInTheOthers() {
+        stableOn("v1");
+        world.region("b").worker.broken.add("v0");
+        submit(stable(), REVERT);
+        world.runFor(HOUR_MS);
+        assertEquals(List.of("v0", "v1", "v0"), releases());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {4, 5})
+    void aRevertGoesOnWithoutARegionThatIsCutOffWhichCatchesUpLater(int levelOfBAndC) {
+        world.region("b").holdAt(levelOfBAndC);
+        world.region("c").holdAt(levelOfBAndC);
+        stableOn("v1");
+        world.cutOff.add("c");
+        String revert = submit(stable(), REVERT);
+        world.runFor(60_000);
+        assertEquals(List.of("v0", "v0", "v1"), releases());
+        assertEquals(List.of("a successful", "b successful", "c deferred"), statuses());
+
+        world.loseLeader(world.region("a"));
+        world.cutOff.clear();
+        world.runFor(60_000);
+        assertSuccessful(revert, "v0");
+        assertEquals(List.of("a successful", "b successful", "c successful"), statuses());
+    }
+
+    @Test
+    void aDeferredRegionIsNotDroppedAndWaitsForTheSuccessOfTheRollout() {
+        register();
+        world.cutOff.add("b");
+        String rollout = submit(app("v1", Approval.FIRST, OnFailure.DEFAULT), deferring("b"));
+        awaitApproval("a", rollout);
+        world.cutOff.clear();
+        world.runFor(HOUR_MS);
+        assertEquals(List.of("v1", "v0", "v0"), releases());
+        assertEquals(REGIONS, multiregionIn("a").regionNames());
+
+        approve("a", rollout);
+        world.runFor(60_000);
+        assertSuccessful(rollout, "v1");
+        assertFalse(world.region("b").view().job(WorldJobs.APP).stopped());
+    }
+
+    @Test
+    void aDeferredRegionDoesNotCatchUpWithAVersionThatOnlyAnOperatorHasKept() {
+        register();
+        world.region("c").worker.broken.add("v1");
+        submit(app("v1", Approval.NONE, OnFailure.DEFAULT), deferring("b"));
+        world.settle();
+        command("release", Map.of());
+        world.runFor(HOUR_MS);
+        assertEquals(List.of("v1", "v0", "v0"), releases());
+    }
+
+    @Test
+    void aCatchUpUndoesNoStopAndNoSubmissionOnTheOtherSide() {
+        register();
+        world.cutOff.addAll(List.of("b", "c"));
+        submit(app("v1", Approval.NONE, OnFailure.DEFAULT), deferring("b", "c"));
+        world.apply("b", new Command.StopJob(WorldJobs.APP));
+        world.submit("c", app("v2", Approval.NONE, OnFailure.DEFAULT), deferring("a", "b"));
+        world.runFor(60_000);
+        world.cutOff.clear();
+        world.runFor(HOUR_MS);
+        assertEquals(List.of("v1", "v0", "v2"), releases());
+    }
+
+    /** The region that was cut off has rolled back meanwhile, and so has the higher number. */
+    @Test
+    void operatorsSteerTheRolloutThatWentOnWithoutARegion() {
+        blockedInAAndB();
+        awaitingApproval("v2");
+        world.cutOff.add("c");
+        world.runFor(HOUR_MS);
+        String rollout = submit(app("v3", Approval.FIRST, OnFailure.DEFAULT), deferring("c"));
+        awaitApproval("a", rollout);
+        world.region("c").worker.isOnHold = false;
+        world.cutOff.clear();
+        approve("a", rollout);
+        world.runFor(60_000);
+        assertSuccessful(rollout, "v3");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"d, region d cannot be deferred", "a b c, all regions of the job are deferred"})
+    void refusesToDeferAnUnlistedRegionOrAll(String regions, String refusal) {
+        long token = world.submit("a", stable(), deferring(regions.split(" ")));
+        world.runUntil("answered", () -> world.responses.containsKey(token));
+        String message = assertInstanceOf(Effect.Refused.class, world.responses.get(token))
+                .message();
+        assertTrue(message.startsWith(refusal), message);
+    }
+
+    @Test
+    void theStatusNamesADroppedRegion() {
+        register();
+        world.region("a").worker.isOnHold = true;
+        submit(WorldJobs.app("v1", List.of("a", "c"), 1, OnFailure.DEFAULT, true));
+        world.runFor(6_000);
+        RegionPart dropped = command("status", Map.of()).report().regions().get(2);
+        assertEquals("b dropped", dropped.region() + " " + dropped.status());
+        assertEquals("the rollout to succeed; the job is then stopped there", dropped.waitsFor());
+    }
+
+    @Test
+    void aRepeatedApprovalLeavesTheRegionToFailWithTheOthers() {
+        register();
+        world.region("c").worker.isOnHold = true;
+        String rollout = submit(app("v1", Approval.FIRST, OnFailure.FAIL_ALL));
+        awaitApproval("a", rollout);
+        approve("a", rollout);
+        world.runUntil("c has started", () -> world.region("c").release().equals("v1"));
+        assertEquals("", approve("a", rollout).refusal());
+        command("release", Map.of());
+        world.runFor(HOUR_MS);
+        assertEquals(List.of("v0", "v0", "v0"), releases());
+    }
+
+    @Test
+    void aLateApprovalDoesNotDecideAboutAFailure() {
+        register();
+        world.region("b").worker.broken.add("v1");
+        String rollout = awaitingApproval("v1");
+        approve("a", rollout);
+        world.runFor(60_000);
+        approve("a", rollout);
+        command("release", Map.of("wait", "approval"));
+        assertEquals(DeploymentStatus.BLOCKED, world.part("a", rollout).status());
+        assertEquals(
+                ReasonCode.PEER_FAILED, world.part("a", rollout).codedReason().code());
+
+        command("release", Map.of("region", "a", "rollout", rollout, "wait", "regions"));
+        assertEquals(DeploymentStatus.SUCCESSFUL, world.part("a", rollout).status());
+    }
+
+    @Test
+    void aReleaseOfTheWaitForOtherRegionsApprovesNothing() {
+        register();
+        String rollout = awaitingApproval("v1");
+        for (String wait : List.of("regions", "aproval")) {
+            world.command("a", "release", new TreeMap<>(Map.of("wait", wait)));
+            world.runFor(60_000);
+            assertEquals(DeploymentStatus.RUNNING, world.part("a", rollout).status(), wait);
+        }
+    }
+
+    private static RolloutOptions deferring(String... regions) {
+        return RolloutOptions.builder().deferredRegions(List.of(regions)).build();
+    }
+
+    private void stableOn(String release) {
+        register();
+        submit(app(release, Approval.NONE, OnFailure.DEFAULT));
+        world.settle();
+    }
+
+    private Multiregion multiregionIn(String region) {
+        return world.region(region).view().job(WorldJobs.APP).spec().multiregion();
+    }
+
+    private List<String> statuses() {
+        return command("status", Map.of()).report().regions().stream()
+                .map(part -> part.region() + " " + part.status())
+                .toList();
+    }
+
     private static Job app(String release, Approval approval, OnFailure policy) {
         return WorldJobs.with(
                 new RolloutStrategy(1, policy, Waiting.DEFAULT, Waiting.DEFAULT, 0, approval, Commit.FAST),
@@ -128,7 +387,11 @@ final class SecondActionTest {
     }
 
     private String submit(Job job) {
-        long token = world.submit("a", job);
+        return submit(job, RolloutOptions.NONE);
+    }
+
+    private String submit(Job job, RolloutOptions options) {
+        long token = world.submit("a", job, options);
         world.runUntil("answered", () -> world.responses.containsKey(token));
         return world.rolloutOf(token);
     }
@@ -138,7 +401,11 @@ final class SecondActionTest {
     }
 
     private Effect.Reported command(String verb, Map<String, String> arguments) {
-        long token = world.command("a", verb, new TreeMap<>(arguments));
+        return command("a", verb, arguments);
+    }
+
+    private Effect.Reported command(String region, String verb, Map<String, String> arguments) {
+        long token = world.command(region, verb, new TreeMap<>(arguments));
         world.runUntil("answered", () -> world.responses.containsKey(token));
         return assertInstanceOf(Effect.Reported.class, world.responses.get(token));
     }

@@ -81,6 +81,9 @@ final class WorldChecks {
         History history = rollouts.computeIfAbsent(
                 membership.rolloutId(),
                 id -> new History(membership, now.version().jobVersion()));
+        if (!history.any.regions().contains(region.name)) {
+            return; // It was deferred, and catches up.
+        }
         boolean isSame = (then != null || history.version == now.version().jobVersion())
                 && history.any.sourceHash() == membership.sourceHash()
                 && history.any.regions().equals(membership.regions())

@@ -61,6 +61,16 @@ final class WorldRegion {
         servers = List.of(
                 new Server(1, new RegionDirectory(name, 1, members), settings),
                 new Server(2, new RegionDirectory(name, 2, members), settings));
+        registerNode();
+    }
+
+    /** Begins anew at this apply level. */
+    void holdAt(int level) {
+        log.holdAt(level);
+        registerNode();
+    }
+
+    private void registerNode() {
         Node node = new Node(
                 RegionWorker.NODE,
                 RegionWorker.NODE,

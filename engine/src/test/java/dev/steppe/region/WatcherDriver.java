@@ -1,6 +1,7 @@
 package dev.steppe.region;
 
 import dev.steppe.base.Invariant;
+import dev.steppe.model.rollout.RolloutOptions;
 import dev.steppe.region.spi.RolloutEvent;
 import dev.steppe.region.spi.RolloutIntent;
 import dev.steppe.region.spi.RolloutWatcher;
@@ -59,7 +60,14 @@ public final class WatcherDriver {
         int callCount = 0;
         for (RolloutEvent event = output.pollEvent(); event != null; event = output.pollEvent()) {
             RolloutEvent told = event;
-            call(called -> called.onEvent(told, nowMs, this::offer), output);
+            if (told instanceof RolloutEvent.Submitted submitted
+                    && !federation.optionsOf(submitted).equals(RolloutOptions.NONE)) {
+                call(
+                        called -> called.onSubmitted(submitted, federation.optionsOf(submitted), nowMs, this::offer),
+                        output);
+            } else {
+                call(called -> called.onEvent(told, nowMs, this::offer), output);
+            }
             carry(nowMs, output);
             if (++callCount > CALLS_MAX_COUNT) {
                 throw Invariant.broken("watcher and federation keep each other busy: calls", callCount);

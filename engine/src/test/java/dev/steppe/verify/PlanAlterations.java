@@ -374,8 +374,9 @@ public final class PlanAlterations {
         row("off: places[0].jobVersion: halted", withPlace(plan, 0, ofVersion(only, 2)));
         row("off: places[0].jobVersion: not stable", withPlace(plan, 0, ofVersion(only, 1)));
         row("off: places[0].inDeployment", withPlace(plan, 0, deployed(only, true)));
-        row("off: places[0].previous: none", withPlace(plan, 0, replacing(only, null)));
-        row("off: places[0]: replaces nothing", withPlace(plan, 0, numbered(replacing(only, null), 1)));
+        row(
+                "off: places[0]: fills a name in the halted version",
+                withPlace(plan, 0, ofVersion(replacing(only, null), 2)));
         whole("off: basis.deploymentId", with(plan, new Basis(1, 2, 50, OFF_DEPLOYMENT, 70)));
         whole("off: deployment.create", with(plan, new DeploymentChange(List.of(new GroupGoal("g", 2)), 0, false)));
     }

@@ -455,6 +455,16 @@ public enum ApplyRule {
      * also if only allocations of an earlier version differ from the stable one. Before, it stays on them.
      */
     WAITING_REGIONS_ROLL_BACK(5),
+    /**
+     * Only clocks order a stop and a version whose rollout has deferred the stop's region. Before, none was deferred.
+     */
+    DEFERRED_REGIONS_STOP_BY_TIME(5),
+    /**
+     * A version that was given up in a rollout fills its free names with the stable version. Before, they stay free.
+     */
+    HALTED_VERSIONS_KEEP_THEIR_COUNT(5),
+    /** A blocked deployment records that another region has failed. Before, only the rollout's status shows that. */
+    BLOCKED_REGIONS_RECORD_FAILURES(5),
     /** Moves and outcomes store their reasons as codes with arguments. Before, they stored English sentences. */
     REASONS_ARE_CODES(5),
     /**

@@ -15,7 +15,7 @@ import java.util.Objects;
  *
  * @param rolloutId identity of the submission
  * @param region region of this deployment
- * @param regions all regions in rollout order
+ * @param regions in rollout order; those of the job, without the deferred ones
  * @param strategy how the version moves over them
  * @param sourceHash hash of the spec as submitted, before interpolation; equal in every region
  * @param stallAfterMs how long the deployment may be PENDING or BLOCKED without progress in any region
@@ -225,6 +225,22 @@ public record RolloutMembership(
                 stallAfterMs,
                 stallByMs,
                 replaced == null ? List.of() : replaced.formerRegions(),
+                statusSinceMs,
+                history);
+    }
+
+    /** The same membership with another strategy. */
+    @Internal
+    public RolloutMembership withStrategy(RolloutStrategy newStrategy) {
+        return new RolloutMembership(
+                rolloutId,
+                region,
+                regions,
+                newStrategy,
+                sourceHash,
+                stallAfterMs,
+                stallByMs,
+                formerRegions,
                 statusSinceMs,
                 history);
     }

@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * One rollout in all of its regions, for operators. Every region can make it.
  *
- * @param regions in the order of the list
+ * @param regions in the order of the list, followed by deferred and dropped regions
  */
 public record RolloutReport(JobKey job, String rolloutId, long version, List<RegionPart> regions) {
     /** As a time: there is none, or it is not known. */
@@ -40,5 +40,11 @@ public record RolloutReport(JobKey job, String rolloutId, long version, List<Reg
             long sinceMs,
             long dueMs,
             String waitsFor,
-            long ageMs) {}
+            long ageMs) {
+        /** As the status: the job lists the region, but the rollout goes on without it. */
+        public static final String DEFERRED = "deferred";
+
+        /** As the status: the version no longer lists the region, which stops the job once the rollout succeeds. */
+        public static final String DROPPED = "dropped";
+    }
 }

@@ -14,7 +14,10 @@ package dev.steppe.model.rollout;
 public enum RolloutVerb {
     /** PENDING to RUNNING: the staged specification becomes the current version. */
     RUN,
-    /** RUNNING to BLOCKED: a complete region was healthy for long enough, or an operator approved it. */
+    /**
+     * RUNNING to BLOCKED: a complete region was healthy for long enough, or an operator approved it. With the reason
+     * PEER, a BLOCKED region only records that another has failed.
+     */
     COMPLETE,
     /** BLOCKED to UNBLOCKING: a region's request to itself before it unblocks the others. */
     PREPARE,

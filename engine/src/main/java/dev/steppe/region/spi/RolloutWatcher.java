@@ -1,5 +1,6 @@
 package dev.steppe.region.spi;
 
+import dev.steppe.model.rollout.RolloutOptions;
 import java.util.List;
 
 /**
@@ -23,6 +24,20 @@ public interface RolloutWatcher extends AutoCloseable {
 
     /** An event; hints may be repeated and late, answers come at most once. */
     void onEvent(RolloutEvent event, long nowMs, IntentSink intents);
+
+    /**
+     * A submission that has options, in place of {@link #onEvent}. By default a revert is an ordinary submission, and
+     * deferred regions are refused. A watcher that defers regions leaves them out of the membership of each
+     * {@link RolloutIntent.Stage}; the engine stages the version there once the rollout has succeeded.
+     */
+    default void onSubmitted(RolloutEvent.Submitted submitted, RolloutOptions options, long nowMs, IntentSink intents) {
+        if (options.deferredRegions().isEmpty()) {
+            onEvent(submitted, nowMs, intents);
+        } else {
+            intents.offer(new RolloutIntent.Reply(
+                    submitted.ticket(), "the rollout watcher of this region cannot defer regions", "", -1));
+        }
+    }
 
     /** The time of {@link #nextDeadlineMs()} has come, or has passed. */
     void onTime(long nowMs, IntentSink intents);

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Follows a change of a job until its evaluation and its deployment have ended, in all regions of the job. Waits in
@@ -91,7 +92,10 @@ public final class ChangeFollower {
         return row.status() + (groups.isEmpty() ? "" : ", " + String.join(", ", groups));
     }
 
-    /** Follows the rollout of a job's version over its regions. A version has the same number in all of them. */
+    /**
+     * Follows the rollout of a job's version over its regions. A version is staged with the same number in all of them,
+     * and gets a higher one in a region that rolls back meanwhile.
+     */
     public ChangeEnding rollout(String job, long version, List<String> regions)
             throws OperatingFault, InterruptedException {
         String path = "/v1/job/" + AgentClient.encoded(job) + "/deployments";
@@ -99,12 +103,14 @@ public final class ChangeFollower {
         for (String region : regions) {
             replies.add(agent.inRegion(region).poll(path, 0, 0));
         }
+        String[] ids = new String[regions.size()];
         int quietReads = 0;
         while (true) {
             List<RegionDeployment> rows = new ArrayList<>();
             for (int i = 0; i < regions.size(); i++) {
-                rows.add(new RegionDeployment(
-                        regions.get(i), ofVersion(replies.get(i).json(), version)));
+                JsonNode deployment = find(replies.get(i).json(), version, ids[i]);
+                ids[i] = deployment.path("ID").textValue();
+                rows.add(new RegionDeployment(regions.get(i), deployment));
             }
             String line =
                     rows.stream().map(row -> row.region() + " " + describe(row)).collect(Collectors.joining("; "));
@@ -138,9 +144,12 @@ public final class ChangeFollower {
         return waiting;
     }
 
-    private static JsonNode ofVersion(JsonNode deployments, long version) {
+    /** The deployment with {@code id}, or that of {@code version} while its id is not known. */
+    private static JsonNode find(JsonNode deployments, long version, @Nullable String id) {
         for (JsonNode row : deployments) {
-            if (ApiJson.read(row, ApiDeployment.class).jobVersion() == version) {
+            if (id == null
+                    ? ApiJson.read(row, ApiDeployment.class).jobVersion() == version
+                    : id.equals(row.path("ID").textValue())) {
                 return row;
             }
         }

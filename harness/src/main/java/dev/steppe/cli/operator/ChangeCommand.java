@@ -7,6 +7,7 @@ import dev.steppe.agent.object.ApiEvaluation;
 import dev.steppe.agent.object.ApiJob;
 import dev.steppe.agent.object.ApiJobProgress;
 import dev.steppe.agent.object.ApiJson;
+import dev.steppe.agent.object.ApiRollout;
 import dev.steppe.agent.object.PlacementFailure;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.agent.remote.ChangeEnding;
@@ -16,6 +17,7 @@ import dev.steppe.agent.remote.ChangeFollower;
 import dev.steppe.agent.remote.RowLookup;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.console.Console;
+import dev.steppe.model.rollout.RolloutReport.RegionPart;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -57,8 +59,28 @@ abstract class ChangeCommand extends RemoteCommand {
         ChangeFollower follower = new ChangeFollower(agent, output()::progress);
         ChangeEnding ending = regions.isEmpty()
                 ? follower.change(evaluationId)
-                : follower.rollout(jobId, job.state().version(), regions);
+                : follower.rollout(jobId, job.state().version(), takingPart(agent, jobId, regions, change));
         return report(job, evaluationId, ending, ChangeVerdict.of(agent, job, ending));
+    }
+
+    /** The regions that the rollout has not deferred. A response without warnings has deferred none. */
+    private static List<String> takingPart(AgentClient agent, String jobId, List<String> regions, ApiJob.Changed change)
+            throws InterruptedException {
+        if (change.warnings().isEmpty()) {
+            return regions;
+        }
+        try {
+            List<String> deferred =
+                    ApiJson.read(agent.read("/v1/rollout/" + AgentClient.encoded(jobId)), ApiRollout.class)
+                            .regions()
+                            .stream()
+                            .filter(part -> part.status().equals(RegionPart.DEFERRED))
+                            .map(ApiRollout.Part::region)
+                            .toList();
+            return regions.stream().filter(region -> !deferred.contains(region)).toList();
+        } catch (OperatingFault noStatus) {
+            return regions; // A watcher that takes no commands defers no region.
+        }
     }
 
     private int report(ApiJob.Outline job, String evaluationId, ChangeEnding ending, ChangeVerdict verdict) {

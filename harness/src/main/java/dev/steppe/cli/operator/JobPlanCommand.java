@@ -43,7 +43,11 @@ final class JobPlanCommand extends RemoteCommand {
             responses.put(region, json);
             plans.put(region, ApiJson.read(json, JobPlan.class));
         }
-        warn(responses.values().iterator().next());
+        // A region that is new to the job does not know which regions the version drops.
+        responses.values().stream()
+                .flatMap(response -> response.path("Warnings").asText("").lines())
+                .distinct()
+                .forEach(line -> output().warn("warning: " + line));
         boolean isChange = plans.values().stream().anyMatch(PlanText::changesSomething);
         print(
                 root -> {

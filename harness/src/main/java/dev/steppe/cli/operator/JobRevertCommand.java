@@ -30,6 +30,7 @@ final class JobRevertCommand extends ChangeCommand {
         JsonNode written = agent.put(
                 "/v1/job/" + AgentClient.encoded(job) + "/revert",
                 JsonNodeFactory.instance.objectNode().put("JobID", job).put("JobVersion", number));
+        warn(written);
         return follow(agent, job, ApiJson.read(written, ApiJob.Changed.class));
     }
 }

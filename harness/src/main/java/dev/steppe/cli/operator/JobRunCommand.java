@@ -60,6 +60,9 @@ final class JobRunCommand extends ChangeCommand {
             description = "Keep the current resources of each task.")
     private boolean preservesResources;
 
+    @Mixin
+    private DeferOption deferred = new DeferOption();
+
     JobRunCommand() {}
 
     @Override
@@ -83,6 +86,7 @@ final class JobRunCommand extends ChangeCommand {
         if (preservesResources) {
             submission.body().put("PreserveResources", true);
         }
+        deferred.addTo(submission.body());
         return submission.body();
     }
 
@@ -90,9 +94,11 @@ final class JobRunCommand extends ChangeCommand {
             throws OperatingFault, InterruptedException {
         warn(written);
         // A job of several regions may have gone to one that was not asked.
-        AgentClient followed = submission.regions().isEmpty()
-                ? own
-                : own.inRegion(submission.regions().get(0));
+        AgentClient followed = submission.regions().stream()
+                .filter(region -> !deferred.contains(region))
+                .findFirst()
+                .map(own::inRegion)
+                .orElse(own);
         return follow(followed, submission.job().key().id(), ApiJson.read(written, ApiJob.Changed.class));
     }
 

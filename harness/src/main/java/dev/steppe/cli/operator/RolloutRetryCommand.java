@@ -8,6 +8,7 @@ import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.base.OperatingFault;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -25,6 +26,9 @@ final class RolloutRetryCommand extends ChangeCommand {
             description = "Only if the newest rollout still has this ID, as rollout status shows it.")
     private String rolloutId = "";
 
+    @Mixin
+    private DeferOption deferred = new DeferOption();
+
     RolloutRetryCommand() {}
 
     @Override
@@ -33,7 +37,9 @@ final class RolloutRetryCommand extends ChangeCommand {
         if (!rolloutId.isEmpty()) {
             body.put("RolloutID", rolloutId);
         }
+        deferred.addTo(body);
         JsonNode written = agent.put("/v1/rollout/" + AgentClient.encoded(job) + "/retry", body);
-        return follow(agent, job, ApiJson.read(written, ApiJob.Changed.class).evalId());
+        warn(written);
+        return follow(agent, job, ApiJson.read(written, ApiJob.Changed.class));
     }
 }

@@ -4,6 +4,7 @@ import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.object.ApiRollout;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.model.rollout.RolloutReport.RegionPart;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -13,7 +14,8 @@ import picocli.CommandLine.Parameters;
 @Command(name = "status", description = "Shows the regions of a job in the order of its rollout.")
 final class RolloutStatusCommand extends RemoteCommand {
     private static final long FOLLOW_MS = 1_000;
-    private static final List<String> FINAL = List.of("successful", "failed", "cancelled");
+    private static final List<String> FINAL =
+            List.of("successful", "failed", "cancelled", RegionPart.DEFERRED, RegionPart.DROPPED);
 
     @Parameters(paramLabel = "JOB", description = "Id of a job with several regions.")
     private String job = "";

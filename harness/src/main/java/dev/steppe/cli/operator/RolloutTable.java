@@ -1,10 +1,14 @@
 package dev.steppe.cli.operator;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.object.ApiRollout;
+import dev.steppe.agent.object.ApiServing;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Shows a rollout over regions, as the agent answers it. */
 final class RolloutTable {
@@ -20,7 +24,7 @@ final class RolloutTable {
     static String state(ApiRollout rollout) {
         List<String> parts = new ArrayList<>();
         for (ApiRollout.Part region : rollout.regions()) {
-            parts.add(region.region() + " " + status(region) + " " + healthy(region));
+            parts.add(region.region() + " " + status(region) + " " + updated(region));
         }
         return String.join(", ", parts);
     }
@@ -32,12 +36,13 @@ final class RolloutTable {
             rows.add(List.of(
                     region.region(),
                     status(region),
+                    serves(region.serving()),
                     healthy(region),
                     time(region.sinceMs()),
                     time(region.dueMs()),
                     region.waitsFor()));
         }
-        text.table(List.of("REGION", "STATUS", "HEALTHY", "SINCE", "DUE IN", "WAITS FOR"), rows);
+        text.table(List.of("REGION", "STATUS", "SERVES", "HEALTHY", "SINCE", "DUE IN", "WAITS FOR"), rows);
         for (ApiRollout.Part region : rollout.regions()) {
             String name = region.region();
             if (region.ageMs() > OLD_MS) {
@@ -61,7 +66,7 @@ final class RolloutTable {
         root.put("version", rollout.jobVersion());
         root.put("problem", rollout.problem());
         for (ApiRollout.Part region : rollout.regions()) {
-            root.withArrayProperty("regions")
+            ObjectNode row = root.withArrayProperty("regions")
                     .addObject()
                     .put("region", region.region())
                     .put("status", region.status())
@@ -73,8 +78,22 @@ final class RolloutTable {
                     .put("dueMs", region.dueMs())
                     .put("waitsFor", region.waitsFor())
                     .put("ageMs", region.ageMs());
+            ApiServing serving = region.serving();
+            row.set("serving", serving == null ? null : fields(serving));
         }
         return root;
+    }
+
+    private static ObjectNode fields(ApiServing serving) {
+        ObjectNode fields = JsonNodeFactory.instance.objectNode();
+        fields.put("stopped", serving.stopped())
+                .put("healthy", serving.healthy())
+                .put("desired", serving.desired());
+        ArrayNode versions = fields.putArray("versions");
+        for (ApiServing.Version version : serving.versions()) {
+            versions.addObject().put("version", version.jobVersion()).put("healthy", version.healthy());
+        }
+        return fields;
     }
 
     private static String status(ApiRollout.Part region) {
@@ -82,7 +101,29 @@ final class RolloutTable {
         return status.isEmpty() ? "-" : status;
     }
 
+    /** For example {@code v3}, or {@code v4 (1), v3 (2)} with the healthy allocations of each. */
+    private static String serves(@Nullable ApiServing serving) {
+        if (serving == null) {
+            return "unknown";
+        } else if (serving.versions().isEmpty()) {
+            return serving.stopped() ? "stopped" : "nothing";
+        }
+        boolean isMixed = serving.versions().size() > 1;
+        return serving.versions().stream()
+                .map(version -> "v" + version.jobVersion() + (isMixed ? " (" + version.healthy() + ")" : ""))
+                .collect(Collectors.joining(", "));
+    }
+
+    /** If it is not known what serves, only the progress of the rollout can be shown. */
     private static String healthy(ApiRollout.Part region) {
+        ApiServing serving = region.serving();
+        if (serving == null) {
+            return region.desired() == 0 ? "-" : updated(region) + " updated";
+        }
+        return serving.healthy() + "/" + serving.desired();
+    }
+
+    private static String updated(ApiRollout.Part region) {
         return region.healthy() + "/" + region.desired();
     }
 

@@ -41,10 +41,16 @@ abstract class RolloutVerbCommand extends RemoteCommand {
         if (!rolloutId.isEmpty()) {
             body.put("RolloutID", rolloutId);
         }
+        addOptions(body);
         JsonNode json = agent.put("/v1/rollout/" + AgentClient.encoded(job) + "/" + verb, body);
         ApiRollout rollout = ApiJson.read(json, ApiRollout.class);
         print(root -> root.setAll(RolloutTable.fields(rollout)), text -> RolloutTable.print(rollout, text));
         return rollout.problem().isEmpty() ? 0 : Console.ERROR_EXIT_CODE;
+    }
+
+    /** Adds the options that only this verb has. */
+    void addOptions(ObjectNode body) {
+        // Most verbs have none.
     }
 
     /** {@code steppe rollout hold} */
@@ -66,10 +72,23 @@ abstract class RolloutVerbCommand extends RemoteCommand {
     /** {@code steppe rollout release} */
     @Command(
             name = "release",
-            description = "Approves complete regions: they no longer wait for time, an approval or other regions.")
+            description = "Approves complete regions, or lets them keep a version without the other regions.")
     static final class Release extends RolloutVerbCommand {
+        @Option(
+                names = "--wait",
+                paramLabel = "WAIT",
+                description = "Which wait to end: approval, which includes the bake time, or regions.")
+        private String wait = "";
+
         Release() {
             super("release");
+        }
+
+        @Override
+        void addOptions(ObjectNode body) {
+            if (!wait.isEmpty()) {
+                body.put("Wait", wait);
+            }
         }
     }
 

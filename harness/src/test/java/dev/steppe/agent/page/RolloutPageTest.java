@@ -34,7 +34,7 @@ final class RolloutPageTest {
         page.awaitText("east waits for an approval");
         page.checkLayout("rollouts");
         page.click(job);
-        page.awaitText(lane("east"), "3 of 3 healthy");
+        page.awaitText(lane("east"), "v0 serves: 3 of 3 healthy");
         page.awaitText(lane("west"), "Waits for east to complete");
         assertEquals("east\nwest\nnorth", page.text(".lane h3"));
         assertEquals(0, page.count("main img"));
@@ -155,7 +155,7 @@ final class RolloutPageTest {
         page.open(site.url("/ui/rollouts/canaries@default?region=north"));
         page.awaitText("Complete in west and north");
         site.run(PageJobs.service("canaries", 65, regions));
-        page.awaitText(lane("west"), "1 of 3 healthy");
+        page.awaitText(lane("west"), "1 of 3 updated");
         page.await("!document.querySelector('main').innerText.includes('Deadline')"); // A promotion has none.
         steer(page, "Promote in west", "1 canary of app", "Promote");
         page.awaitText(lane("west") + " .status", "blocked");

@@ -36,7 +36,10 @@ public record ApiJobCondition(
         List<ApiJob.GroupCounts> groups,
 
         @JsonPropertyDescription("whether the job is kept from starting allocations until its release")
-        boolean held) {
+        boolean held,
+
+        @JsonPropertyDescription("whether its deployment waits for a person; the reason says for what")
+        boolean awaitsDecision) {
     /** Some jobs; {@code counts} has the numbers of all that match, by condition. */
     @Schema("JobConditions")
     public record Page(List<ApiJobCondition> jobs, Map<String, Integer> counts) {}

@@ -1,10 +1,13 @@
 package dev.steppe.agent.object;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import dev.steppe.jobspec.PublicIds;
 import dev.steppe.model.rollout.RolloutReport;
 import dev.steppe.model.rollout.RolloutReport.RegionPart;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** The newest rollout of a job in all its regions; {@code problem} is why a command was not carried out. */
 @Schema("Rollout")
@@ -26,8 +29,13 @@ public record ApiRollout(
             long sinceMs,
             long dueMs,
             String waitsFor,
-            long ageMs) {
-        static Part of(RegionPart row) {
+            long ageMs,
+
+            @JsonPropertyDescription(
+                    "absent if the region cannot be read with this token, or runs release 1.1 or older")
+            @Nullable
+            ApiServing serving) {
+        static Part of(RegionPart row, @Nullable ApiServing serving) {
             return new Part(
                     row.region(),
                     row.status(),
@@ -38,12 +46,16 @@ public record ApiRollout(
                     row.sinceMs(),
                     row.dueMs(),
                     row.waitsFor(),
-                    row.ageMs());
+                    row.ageMs(),
+                    serving);
         }
     }
 
-    public static ApiRollout of(RolloutReport report, String problem) {
-        List<Part> regions = report.regions().stream().map(Part::of).toList();
+    /** {@code serving} has the regions that could be read, by name. */
+    public static ApiRollout of(RolloutReport report, String problem, Map<String, ApiServing> serving) {
+        List<Part> regions = report.regions().stream()
+                .map(row -> Part.of(row, serving.get(row.region())))
+                .toList();
         return new ApiRollout(
                 report.job().namespace(), report.job().id(), report.rolloutId(), report.version(), problem, regions);
     }

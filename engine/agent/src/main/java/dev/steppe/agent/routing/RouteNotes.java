@@ -15,12 +15,14 @@ public final class RouteNotes {
             entry(
                     "PUT /v1/rollout/{job}/retry",
                     "With `RolloutID`, this and the other verbs are refused unless that rollout is still"
-                            + " the newest."),
+                            + " the newest. `DeferredRegions` lists regions without which the rollout goes on, as"
+                            + " for a submission."),
             entry(
                     "GET /v1/rollout/{job}",
                     "A region's `DueMs` is -1 unless a deadline counts. None counts for healthy canaries"
                             + " that await promotion, for an unreachable region, or for a stall while any region is"
-                            + " running or paused."),
+                            + " running or paused. `Healthy` and `Desired` count this rollout's allocations, and"
+                            + " `Serving` those of any version. A `deferred` or `dropped` region comes last."),
             entry(
                     "PUT /v1/jobs",
                     "`PreserveCounts` keeps counts within their `scaling` blocks, and loses no concurrent scaling."
@@ -109,7 +111,7 @@ public final class RouteNotes {
             entry(
                     "PUT /v1/rollout/{job}/release",
                     "With `Region` in the body, acts on that region only. Your monitoring can thus approve a"
-                            + " canary region."),
+                            + " canary region. `Wait` names the wait that ends: `approval` or `regions`."),
             entry("PUT /v1/rollout/{job}/abort", "With `Region` in the body, acts on that region only."),
             entry(
                     "GET /v1/rehearsal",

@@ -1,5 +1,6 @@
 package dev.steppe.agent.state;
 
+import dev.steppe.agent.api.AwaitedDecision;
 import dev.steppe.agent.api.JobCondition;
 import dev.steppe.agent.api.JobCondition.Kind;
 import dev.steppe.agent.api.JobWriter;
@@ -51,8 +52,19 @@ public final class JobConditions {
     private Set<JobKey> changed = new HashSet<>();
     private long unreadRowCount;
 
-    /** A job; {@code parent} is null unless another job has launched it. */
-    public record Entry(JobKey key, @Nullable JobKey parent, JobType type, long createIndex, JobCondition condition) {}
+    /**
+     * A job.
+     *
+     * @param parent null unless another job has launched it
+     * @param awaitedDecision see {@link AwaitedDecision}
+     */
+    public record Entry(
+            JobKey key,
+            @Nullable JobKey parent,
+            JobType type,
+            long createIndex,
+            JobCondition condition,
+            String awaitedDecision) {}
 
     JobConditions(RegionRows first) {
         latest = first;
@@ -174,7 +186,7 @@ public final class JobConditions {
             return launches.getOrDefault(parent, Collections.emptyNavigableSet());
         }
 
-        /** The jobs that are failed or degraded, or have a failed deployment. */
+        /** The jobs that are failed or degraded, have a failed deployment, or wait for a person. */
         public Collection<Entry> notable() {
             return notable.values();
         }
@@ -218,7 +230,8 @@ public final class JobConditions {
                     isLaunch ? new JobKey(key.namespace(), parentId) : null,
                     job.spec().type(),
                     job.indexes().createIndex(),
-                    JobCondition.of(rows.view(), job, children));
+                    JobCondition.of(rows.view(), job, children),
+                    AwaitedDecision.of(rows.view(), key));
         }
 
         private void remove(JobKey key, Set<JobKey> parents) {
@@ -235,7 +248,9 @@ public final class JobConditions {
         private void add(Entry entry, Set<JobKey> parents) {
             Kind kind = entry.condition().kind();
             entries.put(entry.key(), entry);
-            if (kind.isFaulty() || entry.condition().failedDeployment() != null) {
+            if (kind.isFaulty()
+                    || entry.condition().failedDeployment() != null
+                    || !entry.awaitedDecision().isEmpty()) {
                 notable.put(entry.key(), entry);
             }
             if (entry.type() == JobType.SYSTEM

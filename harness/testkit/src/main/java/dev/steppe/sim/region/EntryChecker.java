@@ -5,6 +5,7 @@ import dev.steppe.command.Command;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.DesiredStatus;
@@ -75,6 +76,7 @@ final class EntryChecker {
                 placed(region, now, before, after);
             } else if (now != null && then != null && then.status().desired() == DesiredStatus.RUN) {
                 stopped(region, command, then, now, after);
+                budget(region, command, then, after);
             }
         }
         for (long id : after.journal().evaluations()) {
@@ -197,10 +199,25 @@ final class EntryChecker {
         boolean hasOther = stable != null && stable.version() != version;
         boolean isCurrent = current != null && version == current.version();
         require(
-                rollout == null || !hasOther || !isGivenUp(region, rollout, version, isCurrent, before),
+                rollout == null
+                        || !hasOther
+                        || isMoved(now, before)
+                        || !isGivenUp(region, rollout, version, isCurrent, before),
                 "S7",
                 region,
                 "places " + now.slot().name() + " of version " + version + ", which it has given up");
+    }
+
+    /** A drain moves a running replica as it is, which spreads no version. */
+    private static boolean isMoved(Allocation successor, StateView before) {
+        AllocationId previousId = successor.previous();
+        Allocation previous = previousId == null ? null : before.allocation(previousId);
+        NodeRow node = previous == null ? null : before.node(previous.nodeId());
+        return previous != null
+                && node != null
+                && !previous.status().client().isTerminal()
+                && previous.origin().jobVersion() == successor.origin().jobVersion()
+                && node.drains().current() != null;
     }
 
     /**
@@ -211,13 +228,13 @@ final class EntryChecker {
     private boolean isGivenUp(
             SimRegion region, RolloutHistory rollout, long version, boolean isCurrent, StateView before) {
         if (isCurrent || rollout.isGivenUpIn(region.name())) {
-            return rollout.over.contains(region.name());
+            return rollout.over.contains(region.name()) || rollout.isGivenUpIn(region.name());
         }
         boolean hasServed = before.allocationsOfJob(SimJobs.APP).stream()
                 .anyMatch(allocation -> allocation.origin().jobVersion() == version
                         && !allocation.origin().canary());
         boolean isLeftBehind = rollouts.rollouts().stream()
-                .anyMatch(newer -> newer.version > rollout.version
+                .anyMatch(newer -> newer.sequence > rollout.sequence
                         && newer.started.contains(region.name())
                         && newer.isGivenUpIn(region.name()));
         return !hasServed || isLeftBehind;
@@ -249,6 +266,37 @@ final class EntryChecker {
                 region,
                 "stops " + now.slot().name() + " of version " + then.origin().jobVersion()
                         + ", which is current and well");
+    }
+
+    /**
+     * A plan cannot know of a crash that was not reported yet, so this counts the replicas that are reported to run.
+     */
+    private static void budget(SimRegion region, Command command, Allocation then, StateView after) {
+        JobVersion current = after.job(SimJobs.APP);
+        Allocation now = after.allocation(then.id());
+        NodeRow node = after.node(then.nodeId());
+        boolean isStopped = command instanceof Command.CommitPlans && now != null && isUp(then) && !isUp(now);
+        if (!isStopped || current == null || current.stopped() || node == null || node.status() != NodeStatus.READY) {
+            return;
+        }
+        long upCount = after.allocationsOfJob(SimJobs.APP).stream()
+                .filter(EntryChecker::isUp)
+                .count();
+        boolean hasServed = region.runningTasks().stream()
+                .anyMatch(task -> task.allocationId().equals(then.id()) && task.serves());
+        require(
+                !hasServed
+                        || then.origin().canary()
+                        || upCount >= current.spec().totalCount() - SimJobs.MAX_PARALLEL,
+                "S21",
+                region,
+                "stops " + then.slot().name() + ", which serves, and leaves " + upCount + " replicas");
+    }
+
+    private static boolean isUp(Allocation allocation) {
+        return !allocation.isTerminal()
+                && allocation.status().client() == ClientStatus.RUNNING
+                && allocation.status().health() != Health.UNHEALTHY;
     }
 
     /** A canary shares its slot with another allocation, which may have been replaced by one of the same version. */

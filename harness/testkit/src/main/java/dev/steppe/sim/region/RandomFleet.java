@@ -47,6 +47,16 @@ final class RandomFleet implements SimFleet {
         return ofRelease == SimTask.Fate.WORKS ? own : ofRelease;
     }
 
+    @Override
+    public boolean isBroken(SimRegion region, String release) {
+        return releases.getOrDefault(region.name() + " " + release, SimTask.Fate.WORKS) != SimTask.Fate.WORKS;
+    }
+
+    @Override
+    public void breakRelease(SimRegion region, String release) {
+        releases.put(region.name() + " " + release, SimTask.Fate.HANGS);
+    }
+
     private static SimTask.Fate fateOfRelease(SimRegion region, String release) {
         SimTask.Fate fate = choose(region, "release", RELEASE_FATES);
         if (fate != SimTask.Fate.WORKS) {

@@ -43,6 +43,12 @@ enum RegionMark {
     VERSION_ABANDONED,
     /** A region rolled back while a newer version awaited its turn. */
     ROLLED_BACK_WHILE_WAITING,
+    /** A revert to a stable version was accepted. */
+    REVERT_ACCEPTED,
+    /** A deferred region got its version. */
+    REGION_CAUGHT_UP,
+    /** A request was sent a second time. */
+    REQUEST_REPEATED,
     /** A version was withdrawn before it started. */
     VERSION_WITHDRAWN,
     /** A region left a rollout because the job was stopped there. */

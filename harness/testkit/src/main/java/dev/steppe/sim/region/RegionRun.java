@@ -6,6 +6,7 @@ import dev.steppe.sim.Script;
 import dev.steppe.sim.Trace;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** One run, from empty logs to a release that serves everywhere. */
@@ -16,6 +17,7 @@ final class RegionRun implements SimRun {
     private static final List<Long> NODE_GAPS_MS = List.of(1_100L, 10L, 400L);
     private static final int LOCAL_JOB_PERMILLE = 800;
     private static final long FIRST_RELEASE_MS = 60_000;
+    private static final long APPROVE_EVERY_MS = 500;
 
     private final Trace trace;
     private final RegionWorld world;
@@ -48,8 +50,10 @@ final class RegionRun implements SimRun {
     RegionRun(Setting setting, Course course, long faultsMs, @Nullable PrintWriter lines, SimPlugin plugin) {
         trace = new Trace(lines);
         this.faultsMs = faultsMs;
-        world = new RegionWorld(course, Rates.of(course), setting, trace, plugin, new RandomFleet());
-        world.tell("all", setting.toString());
+        // The watcher of someone else need not take the commands that approve.
+        Setting played = plugin.isOwn() ? setting : setting.withoutApproval();
+        world = new RegionWorld(course, Rates.of(course), played, trace, plugin, new RandomFleet());
+        world.tell("all", played.toString());
         operator = new SimOperator(world);
         script = new Script(course, this::execute);
     }
@@ -83,11 +87,14 @@ final class RegionRun implements SimRun {
         }
         world.run(2_000, () -> false);
         operator.submit(world.regions().get(0), world.setting().regions());
-        boolean isSuccessful = world.run(
-                FIRST_RELEASE_MS,
-                () -> world.checker().rollouts().stream()
-                        .anyMatch(rollout ->
-                                rollout.successful.size() == world.regions().size()));
+        BooleanSupplier isEverywhere = () -> world.checker().rollouts().stream()
+                .anyMatch(
+                        rollout -> rollout.successful.size() == world.regions().size());
+        boolean isSuccessful = false;
+        for (long waitedMs = 0; !isSuccessful && waitedMs < FIRST_RELEASE_MS; waitedMs += APPROVE_EVERY_MS) {
+            world.regions().forEach(operator::approve);
+            isSuccessful = world.run(APPROVE_EVERY_MS, isEverywhere);
+        }
         if (!isSuccessful) {
             throw new InvariantViolated("L1", "the first release did not succeed everywhere, though nothing failed");
         }

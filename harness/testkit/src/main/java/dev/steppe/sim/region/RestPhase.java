@@ -9,9 +9,13 @@ import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutMembership;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** The end of a run: all faults end, and every rollout has to come to rest. Then one more has to succeed. */
+/**
+ * The end of a run: the faults end, and every region has to serve: first while the partitions last, then while
+ * approvals are withheld, and then once every rollout has come to rest. After that one more has to succeed.
+ */
 final class RestPhase {
     /** How often operators look for what they have paused. */
     private static final long RESUME_EVERY_MS = 5_000;
@@ -24,6 +28,8 @@ final class RestPhase {
     /** Longer than a new leader waits for the first heartbeat of a node. */
     private static final long AGREEMENT_MAX_MS = 120_000;
 
+    /** The return of the nodes, a progress deadline and a rollback, several times over. */
+    private static final long SERVICE_MAX_MS = 240_000;
     /** Several attempts to deliver a stop. */
     private static final long STOP_MAX_MS = 20_000;
 
@@ -32,8 +38,8 @@ final class RestPhase {
     private static final long UNCHANGED_MS = 2_000;
 
     private static final int SUBMISSIONS_MAX = 8;
-    /** A region takes a few seconds for a release that works, and the next one starts at once. */
-    private static final long REGION_MAX_MS = 15_000;
+    /** A region takes a few seconds for a release that works and its approval, and the next one starts at once. */
+    private static final long REGION_MAX_MS = 15_000 + 2 * RESUME_EVERY_MS;
 
     /** One tick of the watcher, and what a round trip takes. */
     private static final long START_MAX_MS = 6_000;
@@ -42,14 +48,18 @@ final class RestPhase {
 
     private final RegionWorld world;
     private final SimOperator operator;
+    private final ServingChecker serving;
+    private boolean isApproving;
 
     RestPhase(RegionWorld world, SimOperator operator) {
         this.world = world;
         this.operator = operator;
+        serving = new ServingChecker(world);
     }
 
     void run() {
         world.course().calm(true);
+        operator.rest();
         world.tell("all", "faults end");
         SimRegion lost = world.setting().isOneLostForGood() ? world.regions().get(0) : null;
         List<SimRegion> living =
@@ -60,20 +70,41 @@ final class RestPhase {
         }
         living.forEach(region -> {
             region.comeBack();
-            world.cutOff(region, false);
             region.nodes().forEach(SimNode::recover);
         });
         restore(living);
+        await("L10", living, serving::shortage);
+        living.forEach(region -> world.cutOff(region, false));
         world.run(SUBMISSION_MAX_MS, () -> false);
         boolean isWhole = world.run(AGREEMENT_MAX_MS, () -> living.stream().allMatch(RestPhase::hasWholeNodes));
         check(isWhole, "TK10", living, "has a node that stays too small", RestPhase::hasWholeNodes);
-        boolean isAtRest = world.run(REST_MAX_MS, () -> living.stream().allMatch(this::isAtRest));
-        check(isAtRest, "L2", living, "did not come to rest", this::isAtRest);
+        awaitService(living);
+        isApproving = true;
+        awaitService(living);
         awaitStops(living);
         awaitAgreement(living);
         if (!living.isEmpty()) {
             rollOut(living);
             awaitAgreement(living);
+        }
+    }
+
+    private void awaitService(List<SimRegion> living) {
+        boolean isAtRest = world.run(REST_MAX_MS, () -> living.stream().allMatch(this::isAtRest));
+        check(isAtRest, "L2", living, "did not come to rest", this::isAtRest);
+        await("L12", living, serving::lag);
+        await("L11", living, serving::abandonedRelease);
+        await("L10", living, serving::shortage);
+    }
+
+    /** Waits until no region has a {@code fault}. Only the watcher of Steppe promises that. */
+    private void await(String rule, List<SimRegion> living, Function<SimRegion, String> fault) {
+        Predicate<SimRegion> isSound =
+                region -> !world.plugin().isOwn() || fault.apply(region).isEmpty();
+        if (!world.run(SERVICE_MAX_MS, () -> living.stream().allMatch(isSound))) {
+            SimRegion faulty =
+                    living.stream().filter(isSound.negate()).findFirst().orElseThrow();
+            check(false, rule, living, fault.apply(faulty), isSound);
         }
     }
 
@@ -107,15 +138,60 @@ final class RestPhase {
         for (SimRegion region : living) {
             operator.returnNodes(region);
             operator.resume(region);
+            if (isApproving) {
+                operator.approve(region);
+            }
+            endHangingTasks(region);
         }
         world.after(RESUME_EVERY_MS, () -> restore(living));
+    }
+
+    /** A task that hangs is a fault too. Within a deployment its health check finds it; any other ends by a crash. */
+    private static void endHangingTasks(SimRegion region) {
+        for (SimTask task : region.runningTasks()) {
+            Allocation allocation = region.view().allocation(task.allocationId());
+            Deployment deployment = allocation == null
+                    ? null
+                    : region.view().deployment(allocation.origin().deploymentId());
+            if (!task.serves()
+                    && !task.release().isEmpty()
+                    && (deployment == null || !deployment.status().isActive())) {
+                task.crash();
+            }
+        }
     }
 
     /** Whether nothing moves in the region any more, or only after a decision of an operator. */
     private boolean isAtRest(SimRegion region) {
         boolean[] isMoving = {!region.hasLeader()};
-        region.view().forEachOpenDeployment(deployment -> isMoving[0] |= !waitsForOperator(deployment));
+        region.view()
+                .forEachOpenDeployment(deployment -> isMoving[0] |= !waitsForOperator(deployment)
+                        && !waitsForApproval(deployment)
+                        && !waitsForSuccessor(region, deployment));
         return !isMoving[0];
+    }
+
+    /** Whether operators withhold an approval, which every region of the job may be waiting for. */
+    private boolean waitsForApproval(Deployment deployment) {
+        boolean isWaiting = deployment.status() == DeploymentStatus.PENDING
+                || deployment.status().isAwaitingOthers();
+        return !isApproving
+                && (isUnapproved(deployment)
+                        || (isWaiting
+                                && world.regions().stream()
+                                        .flatMap(region -> region.view().deploymentsOfJob(SimJobs.APP).stream())
+                                        .anyMatch(RestPhase::isUnapproved)));
+    }
+
+    /** Whether it is complete, and a newer version awaits its turn, whose own deployment has to come to rest. */
+    private static boolean waitsForSuccessor(SimRegion region, Deployment deployment) {
+        return (deployment.status().isAwaitingOthers() || isUnapproved(deployment))
+                && region.view().staged(SimJobs.APP) != null;
+    }
+
+    private static boolean isUnapproved(Deployment deployment) {
+        RolloutMembership membership = deployment.membership();
+        return membership != null && membership.stallByMs() == RolloutMembership.UNAPPROVED_MS;
     }
 
     /** Whether the rollout cannot succeed, and its strategy keeps the region as it is. */
@@ -207,8 +283,8 @@ final class RestPhase {
     private boolean hasEmptySlot(RolloutHistory rollout) {
         int runningCount = 0;
         boolean isWaiting = false;
-        for (SimRegion region : world.regions()) {
-            Deployment part = region.part(rollout.first.rolloutId());
+        for (String name : rollout.first.regions()) {
+            Deployment part = world.region(name).part(rollout.first.rolloutId());
             isWaiting |= part != null && part.status() == DeploymentStatus.PENDING;
             runningCount += part != null && part.status() == DeploymentStatus.RUNNING ? 1 : 0;
         }

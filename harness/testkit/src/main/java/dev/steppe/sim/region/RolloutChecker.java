@@ -41,6 +41,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>S16: Whatever happens to other regions, a healthy allocation of the current version is not stopped.
  *   <li>S17: A stop from another region spares every version that was submitted after it.
  *   <li>S18: It spares no version that was accepted before it, unless it waits for a staged version.
+ *   <li>S19: An approval makes no region successful, however often it arrives.
+ *   <li>S20: A deferred region gets a version only after that has succeeded in another region.
+ *   <li>S21: No plan stops a serving replica and leaves its group more than {@code max_parallel} below its count.
  *   <li>L1: Once all faults have ended, a version that works succeeds in every region.
  *   <li>L2: Every rollout ends, or reaches a status that only an operator can change. A region does not wait if the
  *       policy fails it with another region.
@@ -48,6 +51,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>L7: A region that is no longer listed stops the job once the others run the new version.
  *   <li>L8: No region keeps planning while each of its plans is rejected.
  *   <li>L9: A recorded stop is confirmed by every region, and none goes on running a version that was accepted before.
+ *   <li>L10 to L12: see {@link ServingChecker}.
  * </ul>
  *
  * <p>No check of its own has the rule that no decision compares clocks of two regions: the clocks here are hours apart
@@ -55,10 +59,15 @@ import org.jspecify.annotations.Nullable;
  * from one wall clock.
  */
 final class RolloutChecker {
+    /** An operator's request is carried out within this time, or never. */
+    private static final long REQUEST_MAX_MS = 20_000;
+
     private final RegionWorld world;
     private final EntryChecker entries;
     private final StopChecker stops;
     private final TreeMap<String, RolloutHistory> rollouts = new TreeMap<>();
+
+    private long mayUnblockUntilMs;
 
     RolloutChecker(RegionWorld world) {
         this.world = world;
@@ -70,15 +79,20 @@ final class RolloutChecker {
         return stops;
     }
 
+    /** An operator has sent a request that may make a region successful without the others. */
+    void unblockRequested() {
+        mayUnblockUntilMs = world.nowMs() + REQUEST_MAX_MS;
+    }
+
     Collection<RolloutHistory> rollouts() {
         return rollouts.values();
     }
 
-    /** The rollout of the highest version; null if there is none. */
+    /** The rollout that was staged last; null if there is none. */
     @Nullable
     RolloutHistory newest() {
         return rollouts.values().stream()
-                .max(Comparator.comparingLong(history -> history.version))
+                .max(Comparator.comparingInt(history -> history.sequence))
                 .orElse(null);
     }
 
@@ -141,8 +155,12 @@ final class RolloutChecker {
             return;
         }
         long version = now.version().jobVersion();
-        RolloutHistory history =
-                rollouts.computeIfAbsent(membership.rolloutId(), id -> new RolloutHistory(membership, version));
+        RolloutHistory history = rollouts.computeIfAbsent(
+                membership.rolloutId(), id -> new RolloutHistory(membership, version, rollouts.size()));
+        if (!history.first.regions().contains(region.name())) {
+            caughtUp(region, history, membership, now);
+            return;
+        }
         boolean isSameVersion = then != null || version == history.version;
         require(
                 isSameVersion && history.agrees(membership),
@@ -160,6 +178,17 @@ final class RolloutChecker {
             case CANCELLED -> cancelled(region, history, now);
         }
         parallel(region, history, now);
+    }
+
+    private void caughtUp(SimRegion region, RolloutHistory history, RolloutMembership membership, Deployment now) {
+        require(membership.sourceHash() == history.first.sourceHash(), "S4", region, now, "it is another submission");
+        require(!history.successful.isEmpty(), "S20", region, now, "it is deferred, and no region has succeeded");
+        if (now.status() == DeploymentStatus.RUNNING) {
+            world.met(RegionMark.REGION_CAUGHT_UP);
+            history.started.add(region.name());
+        } else if (now.status().isAbsorbed()) {
+            history.abandoned.add(region.name());
+        }
     }
 
     /** The first batch is started at once, so its own order is open. */
@@ -187,6 +216,7 @@ final class RolloutChecker {
                 && move.verb() == RolloutVerb.UNBLOCK
                 && move.reason() == StatusReason.OPERATOR;
         if (isUnblocked) {
+            require(world.nowMs() <= mayUnblockUntilMs, "S19", region, now, "operators have only approved");
             world.met(RegionMark.OPERATOR_UNBLOCKED);
             history.isForced = true;
         } else {
@@ -278,15 +308,16 @@ final class RolloutChecker {
         });
         return isCurrent
                 || rollouts.values().stream()
-                        .anyMatch(newer -> newer.version > history.version
+                        .anyMatch(newer -> newer.sequence > history.sequence
                                 && !newer.started.isEmpty()
-                                && newer.first.regions().stream().anyMatch(regions::contains));
+                                && regions.stream()
+                                        .anyMatch(name -> world.region(name).part(newer.first.rolloutId()) != null));
     }
 
     private void parallel(SimRegion changed, RolloutHistory history, Deployment now) {
         int runningCount = 0;
-        for (SimRegion region : world.regions()) {
-            Deployment part = region.part(history.first.rolloutId());
+        for (String name : history.first.regions()) {
+            Deployment part = world.region(name).part(history.first.rolloutId());
             boolean isRunning = part != null
                     && (part.status() == DeploymentStatus.RUNNING || part.status() == DeploymentStatus.PAUSED);
             runningCount += isRunning ? 1 : 0;

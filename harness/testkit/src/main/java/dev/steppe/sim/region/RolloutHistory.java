@@ -12,6 +12,9 @@ final class RolloutHistory {
 
     /** The number with which it was submitted. */
     final long version;
+    /** How many rollouts were staged anywhere before it. Versions tell no order across a partition. */
+    final int sequence;
+
     /** Regions that have ever run it. */
     final TreeSet<String> started = new TreeSet<>();
     /** Regions in which it was complete at some time. */
@@ -22,7 +25,7 @@ final class RolloutHistory {
     final TreeSet<String> detached = new TreeSet<>();
 
     final TreeSet<String> failed = new TreeSet<>();
-    /** Regions that gave it up because it was superseded, and the newer version did not start there. */
+    /** Regions that gave it up without failing the rollout: it was superseded, or they were deferred. */
     final TreeSet<String> abandoned = new TreeSet<>();
 
     final TreeSet<String> successful = new TreeSet<>();
@@ -35,7 +38,8 @@ final class RolloutHistory {
     /** Regions in which it failed or was cancelled. */
     final TreeSet<String> over = new TreeSet<>();
 
-    RolloutHistory(RolloutMembership first, long version) {
+    RolloutHistory(RolloutMembership first, long version, int sequence) {
+        this.sequence = sequence;
         this.first = first;
         this.version = version;
     }

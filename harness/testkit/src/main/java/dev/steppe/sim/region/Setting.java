@@ -36,6 +36,7 @@ record Setting(
             List.of(OnFailure.DEFAULT, OnFailure.FAIL_ALL, OnFailure.FAIL_LOCAL);
     private static final List<RolloutStrategy.Waiting> WAITING =
             List.of(RolloutStrategy.Waiting.DEFAULT, RolloutStrategy.Waiting.HOLD, RolloutStrategy.Waiting.FAIL);
+    private static final List<RolloutStrategy.Approval> APPROVALS = List.of(RolloutStrategy.Approval.values());
     private static final int REGIONS_MAX = 16;
     private static final int COUNT_MAX = 3;
     /** All regions together then take longer than the stall time. */
@@ -107,6 +108,29 @@ record Setting(
                 isOneLostForGood);
     }
 
+    /** The same with a strategy that awaits no approval. */
+    Setting withoutApproval() {
+        RolloutStrategy unapproved = new RolloutStrategy(
+                strategy.maxParallel(),
+                strategy.onFailure(),
+                strategy.onStall(),
+                strategy.onUnreachable(),
+                strategy.bakeMs(),
+                RolloutStrategy.Approval.NONE,
+                strategy.commit());
+        return new Setting(
+                regions,
+                counts,
+                unapproved,
+                autoRevert,
+                jitterSeed,
+                progressDeadlineMs,
+                canaryCount,
+                stallMs,
+                failsUnread,
+                isOneLostForGood);
+    }
+
     private static RolloutStrategy strategy(Course course, int regionCount) {
         int maxParallel = (1 + course.roll(regionCount + 1)) % (regionCount + 1);
         boolean isStrict = course.roll(200, 2) == 1;
@@ -117,7 +141,7 @@ record Setting(
                 WAITING.get(course.roll(WAITING.size())),
                 RolloutStrategy.Waiting.DEFAULT,
                 BAKE_MS * course.roll(200, 2),
-                RolloutStrategy.Approval.NONE,
+                APPROVALS.get(course.roll(350, APPROVALS.size())),
                 isStrict ? RolloutStrategy.Commit.STRICT : RolloutStrategy.Commit.FAST);
     }
 }

@@ -8,8 +8,18 @@ enum SimEvent {
     SUBMIT,
     /** Submits a new release for all regions but this one. */
     SUBMIT_WITHOUT,
-    /** Submits the release before the newest one, to this region: the way to revert a job everywhere. */
+    /** Submits the release before the newest one, to this region, as an ordinary version. */
     SUBMIT_EARLIER,
+    /** Submits a new release to another region, and defers this one. */
+    SUBMIT_DEFERRING,
+    /** Submits a release that is broken in this region; corrects, reverts or aborts it once it has started there. */
+    SUBMIT_BROKEN,
+    /** Reverts the job to the stable version of this region. */
+    REVERT,
+    /** Approves this region, if it waits for that. */
+    APPROVE,
+    /** Sends the last submission or command again, as a retry would. */
+    REPEAT,
     /** The same command in all regions at once. */
     HOLD_ROLLOUT,
     RESUME_ROLLOUT,

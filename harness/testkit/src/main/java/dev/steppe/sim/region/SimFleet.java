@@ -18,4 +18,12 @@ interface SimFleet {
 
     /** What becomes of a run that starts now; throws if it cannot start. {@code release} may be empty. */
     SimTask.Fate fate(SimRegion region, String release) throws DriverFault;
+
+    /** Whether a task of {@code release} was started in the region, and no such task can work there. */
+    default boolean isBroken(SimRegion region, String release) {
+        return false;
+    }
+
+    /** From now on the checks of {@code release} fail in the region, if the fleet leaves that to operators. */
+    default void breakRelease(SimRegion region, String release) {}
 }

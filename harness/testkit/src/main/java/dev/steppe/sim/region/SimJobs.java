@@ -9,6 +9,7 @@ import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.TaskLife;
 import dev.steppe.model.job.policy.HealthSource;
+import dev.steppe.model.job.policy.Reschedule;
 import dev.steppe.model.job.policy.Update;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +22,7 @@ final class SimJobs {
 
     static final String RELEASE = "RELEASE";
     static final String DRIVER = "exec";
+    static final int MAX_PARALLEL = 2;
 
     /** A failure of the task fails its allocation, and so does a check that never passes. */
     private static final Opaque CHECKED = Opaque.of("""
@@ -30,6 +32,9 @@ final class SimJobs {
     private static final Opaque UNCHECKED = Opaque.of("""
             {"LogConfig": {"Disabled": true}, "RestartPolicy": {"Attempts": 0}}""");
 
+    /** The default delay grows to an hour, which no run would await. */
+    private static final Reschedule SOON = new Reschedule(0, 0, 5_000, Reschedule.Growth.CONSTANT, 0, true);
+
     private SimJobs() {}
 
     /** The job as an operator submits it. */
@@ -38,7 +43,7 @@ final class SimJobs {
         env.put(RELEASE, release);
         Task task = Task.of("server", DRIVER, 100, 64).withEnv(env).withOpaque(CHECKED);
         Update update = new Update(
-                2,
+                MAX_PARALLEL,
                 2_000,
                 setting.progressDeadlineMs() == 0 ? 15_000 : setting.progressDeadlineMs() / 2,
                 setting.progressDeadlineMs(),
@@ -48,6 +53,7 @@ final class SimJobs {
                 HealthSource.CHECKS,
                 30_000);
         TaskGroup web = TaskGroup.of("web", 0, task).withUpdate(update).withDiskMb(100);
+        web = web.withPolicies(web.policies().withReschedule(SOON));
         List<RegionSpec> specs = new ArrayList<>();
         for (String region : regions) {
             int count = setting.counts().get(setting.regions().indexOf(region));

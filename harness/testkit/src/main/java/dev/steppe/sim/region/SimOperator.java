@@ -4,6 +4,7 @@ import dev.steppe.command.Command;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Accepted;
 import dev.steppe.gateway.GatewayMessage.Propose;
+import dev.steppe.model.job.Interpolation;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.node.DrainSpec;
@@ -11,14 +12,25 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
+import dev.steppe.model.rollout.RolloutMembership;
+import dev.steppe.model.rollout.RolloutOptions;
 import dev.steppe.model.rollout.RolloutVerb;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.TreeMap;
 
 /** Operators and accidents: makes a {@link SimEvent} happen to a region, or a {@link NodeEvent} to a node. */
 final class SimOperator {
+    /** What an operator does when a release turns out to be broken. */
+    private static final List<SimEvent> REACTIONS = List.of(SimEvent.SUBMIT, SimEvent.REVERT, SimEvent.ABORT_ROLLOUT);
+
+    private static final long REACTION_MS = 2_000;
+    private static final int REACTION_LOOKS_MAX = 15;
+
     private final RegionWorld world;
+    private Runnable lastRequest = () -> {};
+    private boolean isResting;
     private int releaseCount;
     private int localVersionCount;
 
@@ -35,13 +47,26 @@ final class SimOperator {
 
     /** Submits {@code release} to {@code region}. */
     void submit(SimRegion region, String release, List<String> regions) {
-        Job job = SimJobs.app(release, world.setting(), regions);
         world.tell(region.name(), "is given release " + release + " for " + String.join(", ", regions));
+        submit(region, SimJobs.app(release, world.setting(), regions), RolloutOptions.NONE);
+    }
+
+    private void submit(SimRegion region, Job job, RolloutOptions options) {
+        lastRequest = () -> submit(region, job, options);
+        String release = SimJobs.release(job);
         long submitTimeMs = world.nowMs();
-        region.request(new GatewayMessage.Submit(0, job, Command.ANY_INDEX, submitTimeMs), true, response -> {
+        GatewayMessage.Ask request = options.equals(RolloutOptions.NONE)
+                ? new GatewayMessage.Submit(0, job, Command.ANY_INDEX, submitTimeMs)
+                : new GatewayMessage.SubmitRolloutWith(
+                        new GatewayMessage.SubmitRollout(0, job, new TreeMap<>(), options.isRevert(), submitTimeMs),
+                        options);
+        region.request(request, true, response -> {
             boolean isAccepted = response instanceof Accepted;
             if (isAccepted) {
                 world.checker().stops().submitted(submitTimeMs);
+            }
+            if (isAccepted && options.isRevert()) {
+                world.met(RegionMark.REVERT_ACCEPTED);
             }
             world.met(isAccepted ? RegionMark.SUBMISSION_ACCEPTED : RegionMark.SUBMISSION_REFUSED);
             world.tell(region.name(), "release " + release + ": " + response);
@@ -62,11 +87,22 @@ final class SimOperator {
                         region,
                         "r" + Math.max(1, releaseCount - 1),
                         world.setting().regions());
+            case SUBMIT_DEFERRING -> submitDeferring(region);
+            case SUBMIT_BROKEN -> submitBroken(region);
+            case REVERT -> revert(region);
+            case APPROVE -> approve(region);
+            case REPEAT -> {
+                world.met(RegionMark.REQUEST_REPEATED);
+                lastRequest.run();
+            }
             case HOLD_ROLLOUT -> command(region, "hold");
             case RESUME_ROLLOUT -> command(region, "resume");
             case RELEASE_ROLLOUT -> command(region, "release");
             case ABORT_ROLLOUT -> command(region, "abort");
-            case UNBLOCK -> request(region, new GatewayMessage.Steer(0, SimJobs.APP, RolloutVerb.UNBLOCK));
+            case UNBLOCK -> {
+                world.checker().unblockRequested();
+                request(region, new GatewayMessage.Steer(0, SimJobs.APP, RolloutVerb.UNBLOCK));
+            }
             case FAIL -> request(region, new GatewayMessage.Steer(0, SimJobs.APP, RolloutVerb.FAIL));
             case PAUSE -> pause(region, true);
             case RESUME -> pause(region, false);
@@ -148,6 +184,66 @@ final class SimOperator {
         }
     }
 
+    private void submitDeferring(SimRegion deferred) {
+        SimRegion receiver =
+                world.regions().get((deferred.position() + 1) % world.regions().size());
+        String release = "r" + ++releaseCount;
+        world.tell(receiver.name(), "is given release " + release + ", deferring " + deferred.name());
+        submit(
+                receiver,
+                SimJobs.app(release, world.setting(), world.setting().regions()),
+                RolloutOptions.builder()
+                        .deferredRegions(List.of(deferred.name()))
+                        .build());
+    }
+
+    private void revert(SimRegion region) {
+        JobVersion stable = region.view().stableVersion(SimJobs.APP);
+        Job submission = stable == null ? null : Interpolation.submissionOf(stable.spec());
+        if (submission != null) {
+            submit(region, submission, RolloutOptions.builder().revert(true).build());
+        }
+    }
+
+    /** Names the region and its rollout, as monitoring would. */
+    void approve(SimRegion region) {
+        for (Deployment deployment : region.view().deploymentsOfJob(SimJobs.APP)) {
+            RolloutMembership rollout = deployment.membership();
+            if (rollout != null && rollout.stallByMs() == RolloutMembership.UNAPPROVED_MS) {
+                TreeMap<String, String> arguments =
+                        new TreeMap<>(Map.of("region", region.name(), "rollout", rollout.rolloutId()));
+                lastRequest =
+                        () -> request(region, new GatewayMessage.CommandRollout(0, SimJobs.APP, "release", arguments));
+                lastRequest.run();
+            }
+        }
+    }
+
+    /** Submits a release whose checks fail in {@code region}, and acts again once it has started there. */
+    private void submitBroken(SimRegion region) {
+        String release = submit(region, world.setting().regions());
+        world.fleet().breakRelease(region, release);
+        reactTo(release, region, REACTION_LOOKS_MAX);
+    }
+
+    private void reactTo(String release, SimRegion region, int lookCount) {
+        JobVersion current = region.view().job(SimJobs.APP);
+        if (isResting) {
+            return;
+        }
+        if (current != null && SimJobs.release(current.spec()).equals(release)) {
+            happen(REACTIONS.get(world.course().draw("reaction in " + region.name(), REACTIONS.size())), region);
+        } else if (lookCount > 0) {
+            world.regions().forEach(this::approve);
+            world.after(REACTION_MS, () -> reactTo(release, region, lookCount - 1));
+        }
+    }
+
+    /** From now on operators begin nothing by themselves. */
+    void rest() {
+        isResting = true;
+    }
+
     void returnNodes(SimRegion region) {
         List<String> nodes = region.nodeIds();
         propose(region, new Command.SetNodeStatus(nodes, NodeStatus.READY));
@@ -192,7 +288,11 @@ final class SimOperator {
         }
     }
 
-    private static void command(SimRegion region, String verb) {
+    private void command(SimRegion region, String verb) {
+        lastRequest = () -> command(region, verb);
+        if (verb.equals("release")) {
+            world.checker().unblockRequested();
+        }
         request(region, new GatewayMessage.CommandRollout(0, SimJobs.APP, verb, new TreeMap<>()));
     }
 

@@ -108,6 +108,11 @@ final class SimTask implements RunningTask {
         return !exit.isDone();
     }
 
+    /** Whether it runs, passes its checks and will go on doing so. */
+    boolean serves() {
+        return isRunning() && (fate == Fate.WORKS || fate == Fate.IGNORES_SIGNAL);
+    }
+
     /** Fails by itself. */
     void crash() {
         if (isRunning()) {

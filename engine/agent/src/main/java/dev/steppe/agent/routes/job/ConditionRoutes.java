@@ -61,6 +61,7 @@ public final class ConditionRoutes {
     private static final Rule LISTING = Rule.listing(Capability.LIST_JOBS).or(Rule.listing(Capability.READ_JOB));
     private static final Comparator<Entry> WORST_FIRST = Comparator.comparing(
                     (Entry entry) -> entry.condition().kind())
+            .thenComparing(entry -> entry.awaitedDecision().isEmpty())
             .thenComparingLong(entry -> -entry.condition().faultIndex());
 
     private final LongSupplier wallClock;
@@ -80,7 +81,8 @@ public final class ConditionRoutes {
                         .with("condition", "type", "parent", "search", "per_page", "next_token"),
                 Route.read(
                                 "/v1/jobs/attention",
-                                "lists jobs that are failed or degraded, or whose deployment failed within a day",
+                                "lists jobs that are failed, degraded or wait for a person, or whose deployment"
+                                        + " failed within a day",
                                 ApiJobCondition.Page.class,
                                 (call, state) -> found(call, state, table -> attention(call, table)))
                         .needs(LISTING)
@@ -182,7 +184,8 @@ public final class ConditionRoutes {
         for (Entry entry : table.notable()) {
             Deployment failed = entry.condition().failedDeployment();
             boolean isRecent = failed != null && table.rows().times().appliedMs(failed.modifyIndex()) >= sinceMs;
-            if ((entry.condition().kind().isFaulty() || isRecent) && isWanted.test(entry)) {
+            boolean isWaiting = !entry.awaitedDecision().isEmpty();
+            if ((entry.condition().kind().isFaulty() || isRecent || isWaiting) && isWanted.test(entry)) {
                 wanted.add(entry);
             }
         }
@@ -223,7 +226,7 @@ public final class ConditionRoutes {
                 lineage.parameterized() != null && !lineage.dispatched(),
                 job.submitTimeMs() * Times.NANOS_PER_MILLI,
                 condition.kind().text(),
-                isReadable ? condition.reason() : "",
+                isReadable ? (condition.reason() + " " + entry.awaitedDecision()).strip() : "",
                 isReadable ? rows.ids().text(condition.allocation()) : "",
                 isReadable ? rows.times().appliedNanos(condition.faultIndex()) : 0,
                 nextLaunch(rows.view().job(key)),
@@ -231,7 +234,8 @@ public final class ConditionRoutes {
                 JobProgress.of(rows.view(), job).groups().values().stream()
                         .map(JobProgress.Counts::summary)
                         .toList(),
-                JobGate.of(rows.view(), key).isHeld());
+                JobGate.of(rows.view(), key).isHeld(),
+                !entry.awaitedDecision().isEmpty());
     }
 
     /** The leader launches by the timetable of the current version, not of a staged one. */

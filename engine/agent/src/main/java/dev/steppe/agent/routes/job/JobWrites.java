@@ -51,6 +51,7 @@ import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutMembership;
+import dev.steppe.model.rollout.RolloutOptions;
 import dev.steppe.model.rollout.StagedSpec;
 import dev.steppe.state.StateView;
 import java.util.LinkedHashSet;
@@ -88,6 +89,7 @@ public final class JobWrites {
             Field.object("CheckIndexes"),
             Field.number("EvalPriority"),
             Field.list("SubmittedWith"),
+            RolloutRoutes.DEFERRED,
             Field.object(
                     "Submission",
                     Field.text("Source"),
@@ -205,6 +207,7 @@ public final class JobWrites {
             Job job,
             long checkIndex,
             SortedMap<String, Long> checkIndexes,
+            RolloutOptions options,
             Region region,
             @Nullable JobSource source,
             int evalPriority,
@@ -213,7 +216,16 @@ public final class JobWrites {
             Rights rights) {
         Submitted with(Job newJob, long newCheckIndex) {
             return new Submitted(
-                    newJob, newCheckIndex, checkIndexes, region, source, evalPriority, togetherIds, verdict, rights);
+                    newJob,
+                    newCheckIndex,
+                    checkIndexes,
+                    options,
+                    region,
+                    source,
+                    evalPriority,
+                    togetherIds,
+                    verdict,
+                    rights);
         }
     }
 
@@ -261,10 +273,20 @@ public final class JobWrites {
             verdict = verdict.withWarning("job " + job.key().id()
                     + " does not run again with the jobs that it awaits, unless it is changed: " + obstacle);
         }
+        RolloutOptions options = RolloutRoutes.options(call, region);
+        if (job.multiregion() == null && !options.deferredRegions().isEmpty()) {
+            throw new RequestRefused(BAD_REQUEST, "only a job with a multiregion block can defer regions");
+        }
+        if (capability == Capability.PLAN_JOB) {
+            for (String warning : RegionWarnings.ofPlan(region.feed().state().view(), job)) {
+                verdict = verdict.withWarning(warning);
+            }
+        }
         return new Submitted(
                 stored == null ? job : StoredSpelling.of(job, stored.spec(), accepted.literalGroups()),
                 request.checkIndex(),
                 request.checkIndexes(),
+                options,
                 region,
                 request.source(),
                 evalPriority(call.options(), job),
@@ -372,6 +394,7 @@ public final class JobWrites {
         return register(
                         region,
                         job,
+                        submitted.options(),
                         (requestId, source) -> GatewayMessage.WithToken.of(
                                 submitted.rights(), message(submitted, preservation, requestId, source)),
                         submitted.source() == null
@@ -401,8 +424,10 @@ public final class JobWrites {
     private GatewayMessage.Ask message(Submitted submitted, Preservation preservation, long requestId, Opaque source) {
         Job job = submitted.job();
         long nowMs = wallClock.getAsLong();
-        if (!submitted.checkIndexes().isEmpty()) {
-            return new GatewayMessage.SubmitRollout(requestId, job, submitted.checkIndexes(), false, nowMs, source);
+        if (!submitted.checkIndexes().isEmpty() || !submitted.options().equals(RolloutOptions.NONE)) {
+            return RolloutRoutes.request(
+                    new GatewayMessage.SubmitRollout(requestId, job, submitted.checkIndexes(), false, nowMs, source),
+                    submitted.options());
         }
         boolean isStep = !submitted.togetherIds().isEmpty();
         if (submitted.evalPriority() == 0 && preservation.isEmpty() && !isStep) {
@@ -422,7 +447,8 @@ public final class JobWrites {
     }
 
     /** Submits {@code job} with its encoded source, which may be empty, and answers once its evaluation is known. */
-    static CompletionStage<Written> register(Region region, Job job, SubmitRequest request, Opaque source) {
+    static CompletionStage<Written> register(
+            Region region, Job job, RolloutOptions options, SubmitRequest request, Opaque source) {
         StateView before = region.access().view();
         Opaque carried = region.commitsTogether() && SubmissionRoutes.isKeepable(source) ? source : Opaque.NONE;
         LongFunction<GatewayMessage.Ask> message = requestId -> request.of(requestId, carried);
@@ -431,8 +457,15 @@ public final class JobWrites {
                     ApiJob.Changed outcome = job.multiregion() == null
                             ? JobResponses.changed(job.key(), done)
                             : JobResponses.rolledOut(job.key(), done, before.index());
+                    String ofRegions = job.multiregion() == null
+                            ? ""
+                            : String.join(
+                                    "\n",
+                                    RegionWarnings.ofSubmission(
+                                            before, done.state().view(), job, done.version(), options));
                     return SubmissionRoutes.keep(region, job.key(), done, source)
-                            .thenApply(warning -> JobResponses.written(outcome.withWarnings(warning)));
+                            .thenApply(warning -> JobResponses.written(outcome.withWarnings(
+                                    ofRegions.isEmpty() ? warning : (ofRegions + "\n" + warning).strip())));
                 });
     }
 

@@ -1,21 +1,28 @@
 package dev.steppe.agent.routes.job;
 
+import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
 import static dev.steppe.agent.http.HttpStatus.ERROR;
 import static dev.steppe.agent.http.HttpStatus.FORBIDDEN;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.api.ServingWriter;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.object.ApiJob;
 import dev.steppe.agent.object.ApiRollout;
+import dev.steppe.agent.object.ApiServing;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Field;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Written;
+import dev.steppe.agent.state.Found;
 import dev.steppe.agent.state.Region;
+import dev.steppe.agent.state.RegionState.Table;
 import dev.steppe.fsm.TokenRules;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.keyvalue.JobSource;
 import dev.steppe.model.acl.Capability;
 import dev.steppe.model.acl.Rights;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Interpolation;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -26,6 +33,7 @@ import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.RolloutMembership;
+import dev.steppe.model.rollout.RolloutOptions;
 import dev.steppe.model.rollout.StagedSpec;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
@@ -43,6 +51,14 @@ public final class RolloutRoutes {
     /** The field that makes a verb conditional: it is refused unless the job's newest rollout has this ID. */
     private static final String ROLLOUT_ID = "RolloutID";
 
+    /** The field that names the wait which a release ends. */
+    private static final String WAIT = "Wait";
+
+    private static final String DEFERRED_REGIONS = "DeferredRegions";
+
+    /** The regions without which a submission or retry goes on. */
+    static final Field DEFERRED = Field.list(DEFERRED_REGIONS);
+
     private final LongSupplier wallClock;
 
     /** @param wallClock Unix milliseconds */
@@ -58,6 +74,17 @@ public final class RolloutRoutes {
                         ApiRollout.class,
                         call -> command(call, "status"))
                 .needs(Capability.READ_JOB));
+        routes.add(Route.read(
+                        "/v1/rollout/{job}/serving",
+                        "counts the healthy allocations of a job in one region, by version",
+                        ApiServing.class,
+                        (call, state) -> Found.of(
+                                state,
+                                () -> ServingWriter.of(state.view(), call.job()),
+                                Table.JOBS,
+                                Table.ALLOCATIONS,
+                                Table.DEPLOYMENTS))
+                .needs(Capability.READ_JOB));
         Map<String, String> verbs = new TreeMap<>();
         verbs.put("hold", "pauses a rollout, whatever its regions wait for");
         verbs.put("resume", "resumes a rollout");
@@ -70,7 +97,8 @@ public final class RolloutRoutes {
                         ApiRollout.class,
                         call -> command(call, verb).thenApply(rollout -> new Written(0, rollout)))
                 .needs(TokenRules.capabilityOf(verb))
-                .reading(Field.text("Region"), Field.text(ROLLOUT_ID))));
+                .reading(Field.text("Region"), Field.text(ROLLOUT_ID))
+                .reading(verb.equals("release") ? List.of(Field.text(WAIT)) : List.of())));
         routes.add(Route.write(
                         "PUT",
                         "/v1/rollout/{job}/retry",
@@ -78,7 +106,7 @@ public final class RolloutRoutes {
                         ApiJob.Changed.class,
                         this::retry)
                 .needs(Capability.REGISTER_JOB)
-                .reading(Field.text(ROLLOUT_ID)));
+                .reading(Field.text(ROLLOUT_ID), DEFERRED));
         return routes;
     }
 
@@ -88,6 +116,43 @@ public final class RolloutRoutes {
             throw new RequestRefused(
                     FORBIDDEN, Refusal.of(RefusalCode.GLOBAL_TOKEN_REQUIRED).message());
         }
+    }
+
+    /** The options of a submission or retry. Only a body that has any is parsed for them. */
+    static RolloutOptions options(Call call, Region region) {
+        List<String> deferred = new ArrayList<>();
+        for (JsonNode name :
+                call.options().has(DEFERRED_REGIONS) ? call.json().path(DEFERRED_REGIONS) : List.<JsonNode>of()) {
+            if (!name.isTextual()) {
+                throw new RequestRefused(BAD_REQUEST, DEFERRED_REGIONS + " must list the names of regions");
+            }
+            deferred.add(name.asText());
+        }
+        if (!deferred.isEmpty()) {
+            requireUpgraded(region, DEFERRED_REGIONS);
+        }
+        return RolloutOptions.deferring(deferred);
+    }
+
+    /** The leader of a region below this level may be of a release that knows neither options nor named waits. */
+    private static boolean isUpgraded(Region region) {
+        return region.access().view().follows(ApplyRule.WAITING_REGIONS_ROLL_BACK);
+    }
+
+    private static void requireUpgraded(Region region, String field) {
+        if (!isUpgraded(region)) {
+            throw new RequestRefused(
+                    BAD_REQUEST,
+                    field + " needs apply level 5 in region " + region.name()
+                            + ": upgrade all its servers and remove their max_level, or ask another region");
+        }
+    }
+
+    /** The request that submits with {@code options}. */
+    static GatewayMessage.Ask request(GatewayMessage.SubmitRollout submission, RolloutOptions options) {
+        return options.equals(RolloutOptions.NONE)
+                ? submission
+                : new GatewayMessage.SubmitRolloutWith(submission, options);
     }
 
     private static String rolloutId(Call call) {
@@ -103,13 +168,18 @@ public final class RolloutRoutes {
         if (!rolloutId(call).isEmpty()) {
             arguments.put("rollout", rolloutId(call));
         }
+        String wait = call.optionalJson().path(WAIT).asText("");
+        if (!wait.isEmpty()) {
+            requireUpgraded(call.region(), WAIT);
+            arguments.put("wait", wait);
+        }
         return call.region()
                 .read(
                         requestId -> GatewayMessage.WithToken.of(
                                 call.rights(),
                                 new GatewayMessage.CommandRollout(requestId, call.job(), verb, arguments)),
                         GatewayMessage.Rollout.class)
-                .thenApply(rollout -> ApiRollout.of(rollout.report(), rollout.problem()));
+                .thenCompose(rollout -> ServingInRegions.add(call, rollout.report(), rollout.problem()));
     }
 
     /**
@@ -153,12 +223,11 @@ public final class RolloutRoutes {
         }
         long version = newest.version().jobVersion();
         Region region = call.region();
-        Job copy = copy(region, call.job(), version);
-        if (copy == null && !region.name().equals(rollout.regions().get(0))) {
+        if (copy(region, call.job(), version) == null
+                && !region.name().equals(rollout.regions().get(0))) {
             region = call.regions().named(rollout.regions().get(0));
-            copy = copy(region, call.job(), version);
         }
-        return submit(call, region, copy, version, checkIndexes);
+        return submit(call, region, version, checkIndexes, options(call, region));
     }
 
     private static @Nullable Job copy(Region region, JobKey key, long version) {
@@ -172,15 +241,17 @@ public final class RolloutRoutes {
         return row == null ? null : row.spec();
     }
 
-    /** Submits an earlier version again, in all regions that it had. */
+    /** Submits an earlier version again, in all regions that it had. A stable one starts at once. */
     CompletionStage<Written> revert(Call call, long version) {
-        return submit(
-                call, call.region(), copy(call.region(), call.job(), version), version, Collections.emptySortedMap());
+        RolloutOptions options =
+                RolloutOptions.builder().revert(isUpgraded(call.region())).build();
+        return submit(call, call.region(), version, Collections.emptySortedMap(), options);
     }
 
     private CompletionStage<Written> submit(
-            Call call, Region region, @Nullable Job copy, long version, SortedMap<String, Long> checkIndexes) {
+            Call call, Region region, long version, SortedMap<String, Long> checkIndexes, RolloutOptions options) {
         JobKey key = call.job();
+        Job copy = copy(region, key, version);
         Job submission = copy == null ? null : Interpolation.submissionOf(copy);
         if (submission == null) {
             String reason = copy == null
@@ -194,10 +265,13 @@ public final class RolloutRoutes {
         return JobWrites.register(
                 region,
                 submission,
+                options,
                 (requestId, source) -> GatewayMessage.WithToken.of(
                         rights,
-                        new GatewayMessage.SubmitRollout(
-                                requestId, submission, checkIndexes, true, wallClock.getAsLong(), source)),
+                        request(
+                                new GatewayMessage.SubmitRollout(
+                                        requestId, submission, checkIndexes, true, wallClock.getAsLong(), source),
+                                options)),
                 stored == null ? Opaque.NONE : stored.value());
     }
 }

@@ -88,9 +88,10 @@ function jobRows(reads, namespace) {
     ];
     const status = isFaulty(job)
       ? html`<${JobStatus} job=${job} />`
-      : html`<${Status} tone="wait" label="rolled back" />`;
+      : html`<${Status} tone="wait" label=${job.AwaitsDecision ? 'waits for you' : 'rolled back'} />`;
     return row(status, job.ID, href(['jobs', key], job.region === reads[0].region ? {} : { region: job.region }),
-      job.Reason, places.filter(Boolean).flatMap((place) => [' · ', place]));
+      [...new Set([job, ...jobs.filter((other) => other.AwaitsDecision)].map(({ Reason }) => Reason))].join(' '),
+      places.filter(Boolean).flatMap((place) => [' · ', place]));
   });
   const more = reads.flatMap(({ region, data }) => {
     const restCount = data ? sum(Object.values(data.Counts), Number) - data.Jobs.length : 0;

@@ -4,7 +4,7 @@ import { count, duration } from '../../frame/format.js';
 import { html, useEffect } from '../../frame/preact.js';
 import { href } from '../../frame/router.js';
 import { useDeployment } from './history.js';
-import { hasEnded, statusOf } from './model.js';
+import { hasEnded, isOutside, servingOf, statusOf } from './model.js';
 import { Timeline } from './timeline.js';
 import { Promote, Verbs } from './verbs.js';
 
@@ -25,11 +25,11 @@ export function Lane({ rollout, part, number, changes, span, nowMs, sinceReadMs,
         <h3><a href=${jobUrl}>${part.Region}</a></h3>
         <div class="row">
           <${Status} status=${statusOf(part)} />
-          ${part.JobVersion >= 0 && html`<span class="muted small">on v${part.JobVersion}</span>`}
         </div>
       </div>
       <div class="lane-health">
-        ${part.Status !== '' && html`<${Health} part=${part} deployment=${deployment} />`}
+        <div class="small serving"><strong>${servingOf(part)}</strong></div>
+        ${part.Status !== '' && !isOutside(part) && html`<${Progress} part=${part} deployment=${deployment} />`}
       </div>
       <div class="lane-time">
         ${deployment && !deployment.StatusHistory
@@ -47,8 +47,8 @@ export function Lane({ rollout, part, number, changes, span, nowMs, sinceReadMs,
     </li>`;
 }
 
-/** A cell for each allocation: full if healthy, crossed if unhealthy, outlined if placed. */
-function Health({ part: { Healthy: healthy, Desired: desired }, deployment }) {
+/** A cell for each allocation of the rollout: full if healthy, crossed if unhealthy, outlined if placed. */
+function Progress({ part: { Healthy: healthy, Desired: desired }, deployment }) {
   const sum = (field) => Object.values(deployment?.TaskGroups ?? {}).reduce((total, group) => total + group[field], 0);
   const [unhealthy, placed] = [sum('UnhealthyAllocs'), sum('PlacedAllocs')];
   const kindOf = (index) => {
@@ -58,17 +58,18 @@ function Health({ part: { Healthy: healthy, Desired: desired }, deployment }) {
   };
   return html`
     ${desired > CELLS_MAX
-      ? html`<${Meter} value=${healthy} max=${desired} tone="ok" label="Healthy allocations" />`
+      ? html`<${Meter} value=${healthy} max=${desired} tone="ok" label="Updated allocations" />`
       : html`
         <div class="cells" aria-hidden="true">
           ${Array.from({ length: desired }, (_, index) => html`<span class=${kindOf(index)} />`)}
         </div>`}
-    <div class="small">
-      <strong>${count(healthy)}</strong> of ${count(desired)} healthy${unhealthy ? `, ${count(unhealthy)} failed` : ''}
+    <div class="muted small">
+      ${count(healthy)} of ${count(desired)} updated${unhealthy ? `, ${count(unhealthy)} failed` : ''}
     </div>`;
 }
 
 function Explanation({ part, sinceReadMs }) {
+  if (isOutside(part)) return html`<p>${part.WaitsFor ? `Waits for ${part.WaitsFor}.` : 'The job is stopped.'}</p>`;
   if (part.AgeMs < 0) return html`<p class="unreached">Not reached yet, so nothing is known of it.</p>`;
   if (part.isAway) {
     return html`<p class="unreached">Cannot be reached. Last read ${duration(part.AgeMs + sinceReadMs)} ago.</p>`;

@@ -4,7 +4,7 @@ import { count } from '../../frame/format.js';
 import { useRead } from '../../frame/live.js';
 import { html } from '../../frame/preact.js';
 import { href, jobHref, setQuery } from '../../frame/router.js';
-import { hasEnded, statusOf, summaryOf, useRollout } from './model.js';
+import { hasEnded, servingOf, statusOf, summaryOf, useRollout } from './model.js';
 
 const ROWS_MAX = 50;
 /** Each rollout that is shown in full is read from all of its regions. */
@@ -75,11 +75,11 @@ export function RolloutStrip({ deployment }) {
 
 const stop = (part) => html`
   <li key=${part.Region}>
-    <${Meter} value=${part.Healthy} max=${part.Desired} tone=${toneOf(part.Status)} label="Healthy in ${part.Region}" />
+    <${Meter} value=${part.Healthy} max=${part.Desired} tone=${toneOf(part.Status)} label="Updated in ${part.Region}" />
     <div class="row">
       <strong>${part.Region}</strong>
       <${Status} status=${part.isAway ? 'unreachable' : statusOf(part)} />
-      <span class="muted small">${count(part.Healthy)} of ${count(part.Desired)}</span>
+      <span class="muted small">${servingOf(part)}</span>
     </div>
   </li>`;
 

@@ -1,6 +1,6 @@
 // Reads a rollout, and sums it up. A part is the rollout in one region, as `/v1/rollout/JOB` describes it.
 import { path } from '../../frame/api.js';
-import { list } from '../../frame/format.js';
+import { count, list } from '../../frame/format.js';
 import { useRead } from '../../frame/live.js';
 import { useMemo, useRef } from '../../frame/preact.js';
 import { currentRegion } from '../../frame/router.js';
@@ -9,9 +9,20 @@ import { currentRegion } from '../../frame/router.js';
 const AGE_MAX_MS = 20_000;
 
 export const hasEnded = (part) => ['successful', 'failed', 'cancelled'].includes(part.Status);
-export const isOpen = (part) => part.Status !== '' && !hasEnded(part);
+/** The rollout has no deployment in a region that it defers or drops. */
+export const isOutside = (part) => ['deferred', 'dropped'].includes(part.Status);
+export const isOpen = (part) => part.Status !== '' && !hasEnded(part) && !isOutside(part);
 export const statusOf = (part) => part.Status || (part.AgeMs < 0 ? 'unknown' : 'no part');
 export const namesOf = (parts) => list(parts.map((part) => part.Region));
+
+/** What serves in the region now, such as "v3 serves: 2 of 2 healthy". */
+export function servingOf({ Serving: serving }) {
+  if (!serving) return 'It is not known what serves';
+  if (serving.Versions.length === 0 && serving.Stopped) return 'Stopped: nothing serves';
+  const versions = list(serving.Versions.map(({ JobVersion }) => `v${JobVersion}`)) || 'Nothing';
+  const verb = serving.Versions.length > 1 ? 'serve' : 'serves';
+  return `${versions} ${verb}: ${count(serving.Healthy)} of ${count(serving.Desired)} healthy`;
+}
 
 /** Other regions send no events here, so the rollout is polled as well. */
 export function useRollout(job, namespace, everyMs, endedEveryMs) {
@@ -24,7 +35,7 @@ export function useRollout(job, namespace, everyMs, endedEveryMs) {
     ageOf,
   });
   const data = useMemo(() => read.data && withAbsences(read.data), [read.data]);
-  isOver.current = data?.Regions.every((part) => hasEnded(part) && !part.isAway) ?? false;
+  isOver.current = data?.Regions.every((part) => !isOpen(part) && part.Status !== '' && !part.isAway) ?? false;
   return { ...read, data };
 }
 
@@ -44,6 +55,12 @@ function withAbsences(rollout) {
 
 /** `{ status, text }` for the rollout as a whole: what an operator needs to know first. */
 export function summaryOf({ Regions: parts }) {
+  const { status, text } = progressOf(parts.filter((part) => !isOutside(part)));
+  const outside = parts.filter(isOutside).map((part) => ` ${part.Region} is ${part.Status}.`);
+  return { status, text: text + outside.join('') };
+}
+
+function progressOf(parts) {
   const having = (...statuses) => parts.filter((part) => statuses.includes(part.Status));
   const open = parts.filter(isOpen);
   const away = parts.filter((part) => part.isAway && !hasEnded(part));

@@ -7,7 +7,7 @@ import { html, useState } from '../../frame/preact.js';
 import { href, jobHref } from '../../frame/router.js';
 import { changesOf } from './history.js';
 import { Lane } from './lane.js';
-import { isOpen, summaryOf, useRollout } from './model.js';
+import { isOpen, isOutside, summaryOf, useRollout } from './model.js';
 import { Axis, spanOf } from './timeline.js';
 import { Verbs } from './verbs.js';
 
@@ -34,7 +34,7 @@ export function RolloutPage({ params: { job }, namespace }) {
 
 function describe({ JobVersion: version, Regions: parts }, strategy) {
   const pace = strategy && `, ${strategy.MaxParallel > 0 ? `${strategy.MaxParallel} at a time` : 'all at once'}`;
-  return `Version ${version} to ${plural(parts.length, 'region')}${pace ?? ''}`;
+  return `Version ${version} to ${plural(parts.filter((part) => !isOutside(part)).length, 'region')}${pace ?? ''}`;
 }
 
 function Lanes({ read: { data: rollout, readAtMs, error }, onFailure }) {

@@ -4,7 +4,7 @@ import { Action } from '../../frame/confirm.js';
 import { list, plural } from '../../frame/format.js';
 import { html } from '../../frame/preact.js';
 import { can, isGlobal } from '../../frame/session.js';
-import { isOpen, namesOf } from './model.js';
+import { isOpen, isOutside, namesOf } from './model.js';
 
 const FAILURE_POLICIES = {
   fail_all: 'Its on_failure is fail_all, so every other region fails too.',
@@ -56,6 +56,17 @@ const VERBS = [
     ],
   },
   {
+    label: 'Defer',
+    needs: 'register-job',
+    isOfWhole: true,
+    send: (rollout, away) => retry(rollout, away, { DeferredRegions: away.map((part) => part.Region) }),
+    concerns: (part) => part.isAway && !isOutside(part) && part.Status !== 'successful',
+    explain: (parts, { version }) => [
+      `Version ${version} is submitted again under a new number, and rolled out without ${namesOf(parts)}.`,
+      'A deferred region keeps serving, and catches up once the rollout has succeeded and it can be reached.',
+    ],
+  },
+  {
     label: 'Abort',
     needs: 'fail-deployment',
     danger: true,
@@ -99,29 +110,32 @@ async function sendVerb({ JobID: job, Namespace: namespace, ID: id }, verb, body
   }
   const send = (fields) =>
     request('PUT', path`/v1/rollout/${job}/${verb}`, { query: { namespace, ...query }, body: fields });
-  const isUnknownField = (error) => error.status === 400 && error.message.includes('RolloutID');
+  const isUnknownField = (error) => error.status === 400
+    && (error.message.includes('RolloutID') || error.message.includes('Wait'));
   return send({ ...body, RolloutID: id })
-    .catch((error) => (isUnknownField(error) ? send(body) : Promise.reject(error)));
+    .catch((error) => (isUnknownField(error) ? send({ ...body, Wait: undefined }) : Promise.reject(error)));
 }
 
-async function steer(rollout, verb, region) {
-  const result = await sendVerb(rollout, verb, { Region: region });
+async function steer(rollout, verb, region, wait) {
+  const result = await sendVerb(rollout, verb, { Region: region, Wait: wait });
   if (result.Problem) throw new Error(`Not all regions have followed: ${result.Problem}`);
 }
 
-/** A request for the whole rollout would also release regions that have become ready since the dialog opened. */
+/** Each request names its region and its wait, since both may have moved on since the dialog opened. */
 async function release(rollout, parts) {
   const problems = [];
-  for (const { Region: region } of parts) {
-    await steer(rollout, 'release', region).catch((error) => problems.push(`${region}: ${error.message}`));
+  for (const { Region: region, Status: status } of parts) {
+    const wait = status === 'running' ? 'approval' : 'regions';
+    await steer(rollout, 'release', region, wait).catch((error) => problems.push(`${region}: ${error.message}`));
   }
   if (problems.length > 0) throw new Error(problems.join('; '));
 }
 
 /** A region retries the newest rollout in which it had a part, and the page's region may have none in this one. */
-function retry(rollout, failed) {
-  const { Region: region } = rollout.Regions.find((part) => part.Status !== '' && !part.isAway) ?? failed[0];
-  return sendVerb(rollout, 'retry', {}, { region });
+function retry(rollout, failed, body = {}) {
+  const { Region: region } = rollout.Regions.find((part) => part.Status !== '' && !isOutside(part) && !part.isAway)
+    ?? failed[0];
+  return sendVerb(rollout, 'retry', body, { region });
 }
 
 /** Canaries are promoted region by region. */

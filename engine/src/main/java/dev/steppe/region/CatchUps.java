@@ -1,0 +1,262 @@
+package dev.steppe.region;
+
+import dev.steppe.command.Command;
+import dev.steppe.deadline.DeadlineQueue;
+import dev.steppe.keyvalue.JobSource;
+import dev.steppe.keyvalue.RolloutGrant;
+import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.Interpolation;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.Multiregion;
+import dev.steppe.model.job.Multiregion.RegionSpec;
+import dev.steppe.model.job.OnFailure;
+import dev.steppe.model.job.Opaque;
+import dev.steppe.model.job.SpecSettings;
+import dev.steppe.model.keyvalue.KeyValue;
+import dev.steppe.model.rollout.Deployment;
+import dev.steppe.model.rollout.DeploymentStatus;
+import dev.steppe.model.rollout.RolloutMembership;
+import dev.steppe.region.PendingRequests.Pending;
+import dev.steppe.region.RegionMessage.CommandRequest;
+import dev.steppe.region.RegionMessage.Response;
+import dev.steppe.region.RegionMessage.ViewRequest;
+import dev.steppe.region.RegionMessage.ViewResponse;
+import dev.steppe.region.spi.RegionView;
+import dev.steppe.region.spi.RolloutIntent;
+import dev.steppe.state.StateView;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Brings a version to the regions that its rollout has deferred. Nothing is stored for that: a region lags if the job
+ * lists it, and the rollout of the version that serves here does not. The leader reads such a region until it responds,
+ * and stages the version there under the id of that rollout, so any number of regions may do so. The region joins as
+ * the last of the list, and its watcher starts it unless the rollout has failed elsewhere. Owned by
+ * {@link FederationState}.
+ */
+final class CatchUps {
+    /** In place of an intent of the watcher, marks the requests of this class. */
+    static final long INTENT_ID = Long.MIN_VALUE + 1;
+
+    /** Requests in flight to one region; further jobs wait, so that a region that is away costs little. */
+    private static final int REQUESTS_MAX_COUNT = 256;
+
+    private static final long RETRY_MS = 2_000;
+
+    /** A job in a region that may lag. */
+    private record Lag(JobKey job, String region) implements Comparable<Lag> {
+        private static final Comparator<Lag> ORDER =
+                Comparator.comparing(Lag::job).thenComparing(Lag::region);
+
+        @Override
+        public int compareTo(Lag other) {
+            return ORDER.compare(this, other);
+        }
+    }
+
+    /** The version that serves here, and the successful rollout that brought its specification. */
+    private record Served(JobVersion current, Deployment deployment, RolloutMembership rollout) {
+        /** Null if no rollout brought it, or the job is stopped or about to change. */
+        static @Nullable Served of(StateView view, JobKey job) {
+            JobVersion current = view.job(job);
+            if (current == null || current.stopped() || view.staged(job) != null) {
+                return null;
+            }
+            Deployment.Version first = new Deployment.Version(current.indexes().createIndex(), current.specVersion());
+            for (Deployment deployment : view.deploymentsOfJob(job)) {
+                RolloutMembership rollout = deployment.membership();
+                if (rollout != null
+                        && deployment.status() == DeploymentStatus.SUCCESSFUL
+                        && deployment.version().equals(first)) {
+                    return new Served(current, deployment, rollout);
+                }
+            }
+            return null;
+        }
+
+        List<RegionSpec> deferred() {
+            Multiregion multiregion = current.spec().multiregion();
+            return multiregion == null
+                    ? List.of()
+                    : multiregion.regions().stream()
+                            .filter(region -> !rollout.regions().contains(region.name()))
+                            .toList();
+        }
+
+        /** Null if the region was not deferred. */
+        @Nullable
+        RegionSpec deferred(String region) {
+            return deferred().stream()
+                    .filter(spec -> spec.name().equals(region))
+                    .findFirst()
+                    .orElse(null);
+        }
+
+        String tokenHash(StateView view) {
+            RolloutGrant grant = RolloutGrant.of(view, current.key(), rollout.rolloutId());
+            return grant == null ? "" : grant.tokenHash();
+        }
+    }
+
+    private final RegionDirectory directory;
+    private final PendingRequests requests;
+    private final DeadlineQueue<Lag> due = new DeadlineQueue<>();
+    /** The jobs whose requests are in flight, by region and sequence number. */
+    private final TreeMap<String, TreeMap<Long, JobKey>> inFlight = new TreeMap<>();
+
+    CatchUps(RegionDirectory directory, PendingRequests requests) {
+        this.directory = directory;
+        this.requests = requests;
+    }
+
+    /** Begins anew with all jobs of {@code view}; earlier requests have been forgotten. */
+    void start(StateView view) {
+        clear();
+        view.forEachJob(spec -> spec.multiregion() != null, job -> changed(job.key(), view));
+    }
+
+    void clear() {
+        due.clear();
+        inFlight.clear();
+    }
+
+    /** A rollout of the job has changed in this region. */
+    void changed(JobKey job, StateView view) {
+        Served served = Served.of(view, job);
+        if (served != null) {
+            served.deferred().forEach(region -> due.set(new Lag(job, region.name()), 0));
+        }
+    }
+
+    long nextDeadlineMs() {
+        return due.nextMs();
+    }
+
+    void onTime(StateView view, long nowMs, FederationOutput output) {
+        for (Lag lag : due.takeDue(nowMs)) {
+            Served served = Served.of(view, lag.job);
+            if (served == null || served.deferred(lag.region) == null) {
+                continue;
+            }
+            if (!directory.isKnown(lag.region) || inFlightTo(lag.region).size() >= REQUESTS_MAX_COUNT) {
+                due.set(lag, nowMs + RETRY_MS);
+            } else {
+                String token = served.tokenHash(view);
+                track(
+                        lag,
+                        requests.open(
+                                lag.region,
+                                INTENT_ID,
+                                false,
+                                id -> new ViewRequest(id, lag.job, "", token),
+                                nowMs,
+                                output));
+            }
+        }
+    }
+
+    /** The response to a request of this class; null if it timed out. {@code view} is the newest of this region. */
+    void answered(Pending request, @Nullable Response response, StateView view, long nowMs, FederationOutput output) {
+        JobKey job = inFlightTo(request.region).remove(request.request.id().sequence());
+        Served served = job == null ? null : Served.of(view, job);
+        if (job == null || served == null) {
+            return;
+        }
+        Lag lag = new Lag(job, request.region);
+        if (!(response instanceof ViewResponse seen)) {
+            due.set(lag, nowMs + RETRY_MS); // Also after a stage: only the next view shows that the region has it.
+        } else if (isBehind(seen.view(), served, view)) {
+            Command stage = stage(served, seen.view(), view);
+            String token = served.tokenHash(view);
+            if (stage == null) {
+                due.set(lag, nowMs + RETRY_MS);
+            } else {
+                track(
+                        lag,
+                        requests.open(
+                                lag.region,
+                                INTENT_ID,
+                                false,
+                                id -> new CommandRequest(id, stage, token),
+                                nowMs,
+                                output));
+            }
+        }
+    }
+
+    /**
+     * Whether the other region still has what this rollout would have replaced. An operator on its side of the
+     * partition may have stopped the job or submitted another version, and neither is undone.
+     */
+    private static boolean isBehind(RegionView other, Served served, StateView view) {
+        Deployment theirs = other.deployment();
+        RolloutMembership rollout = theirs == null ? null : theirs.membership();
+        if (other.stopped() || (other.version() >= 0 && other.regions().isEmpty())) {
+            return false;
+        } else if (theirs == null || rollout == null) {
+            return true;
+        }
+        Deployment ours = RegionViews.rolloutDeployment(view, other.job(), rollout.rolloutId());
+        if (ours != null) {
+            return ours.id() < served.deployment.id();
+        }
+        // Otherwise this region never had that rollout, or has collected it. If it shares no region with the one that
+        // serves here, nothing tells which of the two is newer.
+        long version = theirs.version().jobVersion();
+        return !Collections.disjoint(rollout.regions(), served.rollout.regions())
+                && (version < served.current.specVersion() || version > other.version());
+    }
+
+    /** The command that stages the version in the other region; null while that is too old for the job. */
+    private static @Nullable Command stage(Served served, RegionView other, StateView view) {
+        Job submission = Interpolation.submissionOf(served.current.spec());
+        RegionSpec region = served.deferred(other.region());
+        if (submission == null || region == null || !ApplyRule.ROLLOUTS_HAVE_STRATEGIES.holdsAt(other.level())) {
+            return null;
+        }
+        Job copy = Interpolation.restorableCopyFor(submission, region, List.of());
+        if (SpecSettings.firstUsedBy(copy, setting -> setting.field().level() > other.level()) != null) {
+            return null;
+        }
+        List<String> regions = new ArrayList<>(served.rollout.regions());
+        regions.add(other.region());
+        RolloutMembership rollout = served.rollout;
+        RolloutMembership joined = new RolloutMembership(
+                rollout.rolloutId(),
+                other.region(),
+                regions,
+                1,
+                OnFailure.DEFAULT,
+                rollout.sourceHash(),
+                rollout.stallAfterMs(),
+                0);
+        long version = Math.max(served.current.specVersion(), other.highestVersion() + 1);
+        KeyValue source = JobSource.storedFor(view, other.job(), served.current.version());
+        return StageCommands.of(
+                new RolloutIntent.Stage(
+                        INTENT_ID,
+                        other.region(),
+                        copy,
+                        version,
+                        other.checkIndex(),
+                        joined,
+                        served.current.submitTimeMs()),
+                true,
+                source == null ? Opaque.NONE : source.value(),
+                other.level());
+    }
+
+    private void track(Lag lag, Pending request) {
+        inFlightTo(lag.region).put(request.request.id().sequence(), lag.job);
+    }
+
+    private TreeMap<Long, JobKey> inFlightTo(String region) {
+        return inFlight.computeIfAbsent(region, unused -> new TreeMap<>());
+    }
+}
