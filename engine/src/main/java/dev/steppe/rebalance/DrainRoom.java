@@ -17,11 +17,10 @@ import dev.steppe.search.fleet.OwnTerms;
 import dev.steppe.search.fleet.Wanted;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
 /**
  * Searches the moves of other services that make room for allocations on draining nodes, if need be after the end of
@@ -31,6 +30,8 @@ import java.util.function.IntPredicate;
 final class DrainRoom {
     private static final int WANTED_MAX = 32;
     private static final int MOVES_MAX = 128;
+    /** Bounds the live allocations that the searches of one round read together: about a second of work. */
+    private static final int READS_MAX = 250_000;
     /** A million steps, where a plan that an operator requests has 30. */
     private static final FleetSearch.Defaults EFFORT = new FleetSearch.Defaults(0, 1);
     /** The pause after a search doubles up to the second time while searches find nothing. */
@@ -91,12 +92,19 @@ final class DrainRoom {
 
     private List<Change> tried(StateView view, List<Allocation> rows, IntPredicate isClaimed) {
         try {
-            List<Change> changes = search(view, rows, List.of(), isClaimed);
-            Iterator<List<Allocation>> horizons = changes.isEmpty()
-                    ? EndingWork.of(view, rows.get(0).slot().job()).byHorizon().iterator()
-                    : Collections.emptyIterator();
-            while (changes.isEmpty() && horizons.hasNext()) {
-                changes = search(view, rows, horizons.next(), isClaimed);
+            int liveCount =
+                    IntStream.range(0, view.nodeCount()).map(view::liveCountOn).sum();
+            int searchCount = READS_MAX / liveCount;
+            List<Change> changes = searchCount == 0 ? List.of() : search(view, rows, List.of(), isClaimed);
+            if (changes.isEmpty() && searchCount > 1) {
+                List<List<Allocation>> horizons =
+                        EndingWork.of(view, rows.get(0).slot().job()).byHorizon();
+                // If not all can be tried, the latest ones promise the most room.
+                for (int i = Math.max(0, horizons.size() - searchCount + 1);
+                        changes.isEmpty() && i < horizons.size();
+                        i++) {
+                    changes = search(view, rows, horizons.get(i), isClaimed);
+                }
             }
             return changes;
         } catch (InvariantBroken e) {

@@ -152,6 +152,20 @@ final class DrainMovesTest extends MoveScene {
     }
 
     @Test
+    void dropsAWaitingMoveWithItsCancellation() {
+        exclude("c", "d");
+        adopt(service("web", 1, sized(6_000)), "a");
+        manual.submit(batch("sum", 1, sized(4_000)));
+        drain("a");
+
+        manual.must(engine().cancelDrain("a", true));
+        manual.report(on("b"), AllocationReport::complete);
+        idle(MOMENT);
+
+        assertEquals(List.of("a"), nodesOf("web"));
+    }
+
+    @Test
     void triesAnotherNodeAfterASuccessorHasFailed() {
         exclude("d");
         adopt(service("web", 1, task()), "a");

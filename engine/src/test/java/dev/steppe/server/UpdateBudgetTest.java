@@ -79,7 +79,11 @@ final class UpdateBudgetTest extends MoveScene {
 
         manual.submit(web(1, 300).withType(JobType.SYSTEM));
 
-        assertEquals(List.of(100, 100, 200, 300), sizes().stream().sorted().toList());
+        assertEquals(
+                3,
+                manual.live("web").stream()
+                        .filter(row -> row.status().health() == Health.HEALTHY)
+                        .count());
     }
 
     @Test
