@@ -271,6 +271,9 @@ final class MoveChecker {
     }
 
     private void checkBegun(StateView view, Allocation row, StoredMove move) {
+        if (view.job(row.slot().job()) == null) {
+            return; // The purge has overtaken the leader's decision, and no plan will place the successor.
+        }
         JobBudget budget = JobBudget.of(view, row.slot().job());
         TaskGroup group = budget.groupOf(row);
         checkPace(view, row, group);
@@ -280,6 +283,7 @@ final class MoveChecker {
             return;
         }
         if (group != null
+                && row.status().client() == ClientStatus.RUNNING
                 && move.phase() == Phase.PLACING_INSTEAD
                 && JobBudget.allowsTwoAtOnce(budget.job().spec(), group)) {
             boolean hasRoom =
