@@ -26,12 +26,9 @@ final class OpenMoves {
 
     /** A move is given up after so long without progress: time for a few successors that are late. */
     private static final long STALL_MS = 1_800_000;
-    /** Waits that have a bound of their own: an earlier move, or a time limit. */
-    private static final Set<ReasonCode> BOUNDED_WAITS = Set.of(
-            ReasonCode.TARGET_NOT_LEFT,
-            ReasonCode.TARGET_NEEDED_EARLIER,
-            ReasonCode.SIBLING_MOVES_FIRST,
-            ReasonCode.TARGET_AWAITS_LIMITED_WORK);
+    /** The waits for an earlier move, which has a bound of its own. */
+    private static final Set<ReasonCode> FOR_EARLIER_MOVES =
+            Set.of(ReasonCode.TARGET_NOT_LEFT, ReasonCode.TARGET_NEEDED_EARLIER, ReasonCode.SIBLING_MOVES_FIRST);
 
     private final Map<AllocationId, Item> byId = new HashMap<>(); // look-up only
     private final Map<JobKey, OfJob> jobs = new HashMap<>(); // look-up only
@@ -89,8 +86,12 @@ final class OpenMoves {
 
         /** Notes that the move waits for this reason. Returns whether it has waited too long without a prospect. */
         boolean hasStalled(CodedReason reason, long nowMs) {
-            boolean hasProspect =
-                    !job.underWay.isEmpty() || !target.underWay.isEmpty() || BOUNDED_WAITS.contains(reason.code());
+            // Only room that a job or a drain needs is worth holding until a time limit, which may be days away.
+            boolean isNeeded = move.terms().roomFor() != null || move.terms().isOfDrain();
+            boolean hasProspect = !job.underWay.isEmpty()
+                    || !target.underWay.isEmpty()
+                    || FOR_EARLIER_MOVES.contains(reason.code())
+                    || (isNeeded && reason.code().equals(ReasonCode.TARGET_AWAITS_LIMITED_WORK));
             prospectMs = hasProspect || prospectMs < 0 ? nowMs : prospectMs;
             return nowMs - prospectMs >= STALL_MS;
         }

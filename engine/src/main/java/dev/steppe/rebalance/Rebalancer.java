@@ -15,6 +15,8 @@ import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.move.Disruption;
 import dev.steppe.move.MoveBudget;
 import dev.steppe.move.MoveRules;
+import dev.steppe.move.MovesUnderWay;
+import dev.steppe.move.StoredMove;
 import dev.steppe.rank.Scorer;
 import dev.steppe.search.fleet.FleetSearch;
 import dev.steppe.search.fleet.FleetSearch.Mode;
@@ -159,6 +161,9 @@ public record Rebalancer(
         }
         Claims claimed = claims.apply(view);
         Job waiting = goal.job().orElse(null);
+        List<Allocation> gone = room == null
+                ? awaited
+                : Stream.concat(leavingIn(view), awaited.stream()).toList();
         FleetSearch.Request request = new FleetSearch.Request(
                 view,
                 mode,
@@ -168,8 +173,16 @@ public record Rebalancer(
                 scorers,
                 own,
                 node -> isClaimed(claimed.on(node), waiting),
-                isOfEngine ? new FleetSearch.Execution(refusalsIn(view, false), awaited) : null);
+                isOfEngine ? new FleetSearch.Execution(refusalsIn(view, false), gone) : null);
         return new FleetSearch(request, movesMax, defaults);
+    }
+
+    /** The allocations that run beside their successors. A plan that counted both would make their room again. */
+    private static Stream<Allocation> leavingIn(StateView view) {
+        return StoredMove.TABLE.keys(view).stream()
+                .filter(id -> MovesUnderWay.isIn(StoredMove.Phase.PAIRED, view, id))
+                .map(id -> Objects.requireNonNull(view.allocation(id)))
+                .filter(row -> !row.isTerminal());
     }
 
     /** Why the budget of its job keeps an allocation of the current version from moving; null if it does not. */

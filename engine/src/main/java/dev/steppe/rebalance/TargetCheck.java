@@ -129,13 +129,9 @@ final class TargetCheck {
                 : new Objection(refusal, false);
     }
 
-    /** For a move that makes room for a job, the batch work after whose end the target takes it; null if none. */
+    /** The batch work after whose end the target takes the successor; null if there is none. */
     private @Nullable CodedReason awaitedBatchWork(Item item, Allocation row, StateView view) {
-        JobKey roomFor = ownerOf(item);
-        if (roomFor == null) {
-            return null;
-        }
-        EndingWork work = EndingWork.on(view, item.target.id, roomFor);
+        EndingWork work = EndingWork.on(view, item.target.id, Objects.requireNonNullElse(ownerOf(item), item.job.key));
         if (fitsWithout(work.limited(), item, row, view)) {
             return ReasonCode.TARGET_AWAITS_LIMITED_WORK.with(item.target.id);
         }

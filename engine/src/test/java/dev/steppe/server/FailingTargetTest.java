@@ -141,7 +141,8 @@ final class FailingTargetTest extends MoveScene {
     }
 
     @Test
-    void blamesTheNodeForNoFailureThatComesMuchLater() {
+    void blamesTheNodeForNoFailureThatComesMuchLater(@TempDir Path directory) {
+        open(EngineConfig.builder().directory(directory));
         adoptSingles();
         moveToD(0, 1, 2);
         startOn("d");
@@ -149,6 +150,8 @@ final class FailingTargetTest extends MoveScene {
 
         failOn("d");
 
+        assertFalse(plan().summary().contains("node d"), plan()::summary);
+        manual.restart();
         assertFalse(plan().summary().contains("node d"), plan()::summary);
     }
 

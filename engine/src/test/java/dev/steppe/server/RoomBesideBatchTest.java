@@ -115,6 +115,29 @@ final class RoomBesideBatchTest extends MoveScene {
     }
 
     @Test
+    void countsOnTheEndOfAnAllocationWhoseMoveIsUnderWay() {
+        manual.must(engine().rebalance(plan()));
+        assertEquals("moving", states());
+
+        assertEquals(List.of(), targets());
+        assertTrue(plan().isComplete(), plan()::summary);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void waitsForHalfAnHourIfTheMovesComeWithoutTheirPlan(boolean endsInTime) {
+        run("b", 8_000, TWO_HOURS);
+        manual.must(engine().setEligibility("c", Eligibility.INELIGIBLE));
+        manual.must(engine().rebalance(plan().moves()));
+        manual.submit(work("next", 4_500, TWO_HOURS));
+
+        idle(Duration.ofMinutes(endsInTime ? 29 : 31));
+        manual.complete("on-b");
+
+        assertEquals(endsInTime ? "moving" : "skipped", states());
+    }
+
+    @Test
     void countsOnNoEndIfMovesAreEnough() {
         run("b", 8_000, TWO_HOURS);
 

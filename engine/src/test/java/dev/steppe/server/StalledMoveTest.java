@@ -96,6 +96,16 @@ final class StalledMoveTest extends MoveScene {
     }
 
     @Test
+    void staysWhileItWaitsForThePaceOfItsTarget() {
+        IntStream.range(0, 5).forEach(i -> adopt(service("s" + i, 1, task()), "a"));
+        rebalance(IntStream.range(0, 4).mapToObj(i -> move("s" + i, 0, "d")).toArray(Move[]::new));
+
+        assertTrue(refusal(move("s4", 0, "b")).contains("still waiting"));
+
+        assertEquals("moving moving moving waiting", states());
+    }
+
+    @Test
     void staysIfTheNextPlanIsOutdated() {
         stallTwoMoves();
 
@@ -106,7 +116,8 @@ final class StalledMoveTest extends MoveScene {
 
     @Test
     void waitsForAnyTimeBehindMovesThatGoOn() {
-        String[] nodeIds = IntStream.range(0, 10).mapToObj(i -> "a").toArray(String[]::new);
+        String[] nodeIds =
+                IntStream.range(0, 10).mapToObj(i -> i < 9 ? "d" : "a").toArray(String[]::new);
         adopt(service("web", 10, sized(700)), nodeIds);
         adopt(service("last", 1, sized(7_500)), "b");
         rebalance(IntStream.rangeClosed(0, 10)

@@ -188,6 +188,27 @@ final class WorkCommandsTest {
                                 .replace('\'', '"'));
         agent.api().await(REBALANCE, ApiClient.allRowsHave("State", "done"));
         prints("operator rebalance --cancel", "1 done");
+        replacesAStalledPlan(from, to);
+    }
+
+    /** The job lacks a replica, since two nodes cannot hold three that must be apart. */
+    private static void replacesAStalledPlan(String oneNodeId, String otherNodeId) throws Exception {
+        submit("'ID': 'odd', 'Constraints': [{'Operand': 'distinct_hosts'}]", 3, "");
+        agent.api().await("/v1/job/odd/allocations", rows -> rows.size() == 2);
+        JsonNode row = agent.api().read("/v1/job/odd/allocations").get(0);
+        String from = row.path("NodeID").asText();
+        String index = row.path("Name").asText().substring("odd.g[".length(), "odd.g[0".length());
+        String plan =
+                "{'Moves': [{'JobID': 'odd', 'TaskGroup': 'g', 'Index': %s, 'FromNodeID': '%s', 'ToNodeID': '%s'}]}"
+                        .formatted(index, from, from.equals(oneNodeId) ? otherNodeId : oneNodeId)
+                        .replace('\'', '"');
+        agent.api().write(REBALANCE, plan);
+        agent.api().await(REBALANCE, ApiClient.allRowsHave("State", "waiting"));
+
+        agent.api().write(REBALANCE, plan);
+
+        prints("operator rebalance --cancel", "1 skipped");
+        steppe("job stop odd --detach").endedWith(0);
     }
 
     @ParameterizedTest

@@ -4,6 +4,7 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
+import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.GoalTerms;
 import dev.steppe.model.reason.CodedReason;
 import dev.steppe.move.Disruption;
@@ -38,8 +39,8 @@ final class Scope {
         if (!isWhole && inPool.isEmpty()) {
             throw new IllegalArgumentException("no node is in the pool \"" + goal.pool() + "\"; correct its name");
         } else if (!goal.namespace().isEmpty()
-                && request.awaited().isEmpty() // Otherwise a search with all allocations has checked the name.
-                && roster.entries.stream().noneMatch(this::isInNamespace)) {
+                && roster.entries.stream().noneMatch(entry -> isInNamespace(entry.slot))
+                && request.awaited().stream().noneMatch(row -> isInNamespace(row.slot()))) {
             throw new IllegalArgumentException(
                     "nothing runs in the namespace \"" + goal.namespace() + "\"; correct its name");
         }
@@ -54,13 +55,13 @@ final class Scope {
         return ready.get(node);
     }
 
-    private boolean isInNamespace(Entry entry) {
-        return goal.namespace().isEmpty() || entry.slot.job().namespace().equals(goal.namespace());
+    private boolean isInNamespace(Allocation.Slot slot) {
+        return goal.namespace().isEmpty() || slot.job().namespace().equals(goal.namespace());
     }
 
     /** Whether the goal concerns the live allocation. */
     boolean has(Entry entry) {
-        return has(entry.home) && isInNamespace(entry) && !entry.cohort.isOnEveryNode();
+        return has(entry.home) && isInNamespace(entry.slot) && !entry.cohort.isOnEveryNode();
     }
 
     /** No live allocation moves. */
