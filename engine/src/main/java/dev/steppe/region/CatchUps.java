@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -256,7 +257,7 @@ final class CatchUps {
         inFlightTo(lag.region).put(request.request.id().sequence(), lag.job);
     }
 
-    private TreeMap<Long, JobKey> inFlightTo(String region) {
+    private Map<Long, JobKey> inFlightTo(String region) {
         return inFlight.computeIfAbsent(region, unused -> new TreeMap<>());
     }
 }
