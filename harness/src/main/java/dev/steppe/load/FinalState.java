@@ -6,6 +6,8 @@ import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Held;
+import dev.steppe.move.MovesUnderWay;
+import dev.steppe.move.StoredMove;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -52,6 +54,9 @@ record FinalState(long placedCount, List<String> violations) {
             checkPorts(view.nodeAt(ordinal), live, violations);
             for (Allocation allocation : live) {
                 placedCount += allocation.slot().job().id().startsWith(jobPrefix) ? 1 : 0;
+                if (MovesUnderWay.isIn(StoredMove.Phase.PAIRED, view, allocation.previous())) {
+                    continue; // A drain has started it beside its predecessor, which holds the name.
+                }
                 Allocation.Slot slot = allocation.slot();
                 BitSet taken = ordinals.computeIfAbsent(Group.of(allocation, view), unused -> new BitSet());
                 if (taken.get(slot.ordinal())) {
