@@ -5,9 +5,8 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
-import dev.steppe.move.MovesUnderWay;
-import dev.steppe.move.StoredMove;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -43,6 +42,16 @@ record FinalState(long placedCount, List<String> violations) {
         }
     }
 
+    /** Whether it is the successor in a move whose predecessor still runs, and names it. */
+    private static boolean isBesidePredecessor(Allocation allocation, StateView view) {
+        AllocationId id = view.hasMoves() ? allocation.previous() : null;
+        Allocation previous = id == null ? null : view.allocation(id);
+        return previous != null
+                && !previous.isTerminal()
+                && previous.status().client() == Allocation.ClientStatus.RUNNING
+                && allocation.id().equals(previous.history().next());
+    }
+
     /** Checks every node of {@code view} and counts the allocations of jobs whose ids begin with {@code jobPrefix}. */
     static FinalState of(StateView view, String jobPrefix) {
         List<String> violations = new ArrayList<>();
@@ -54,7 +63,7 @@ record FinalState(long placedCount, List<String> violations) {
             checkPorts(view.nodeAt(ordinal), live, violations);
             for (Allocation allocation : live) {
                 placedCount += allocation.slot().job().id().startsWith(jobPrefix) ? 1 : 0;
-                if (MovesUnderWay.isIn(StoredMove.Phase.PAIRED, view, allocation.previous())) {
+                if (isBesidePredecessor(allocation, view)) {
                     continue; // A drain has started it beside its predecessor, which holds the name.
                 }
                 Allocation.Slot slot = allocation.slot();
