@@ -9,6 +9,7 @@ import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.agent.remote.ChangeEnding;
 import dev.steppe.agent.remote.ChangeEnding.Outcome;
+import dev.steppe.agent.remote.ChangeEnding.RegionDeployment;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.model.placement.Progress;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +31,7 @@ record ChangeVerdict(Outcome outcome, String remark) {
             throws OperatingFault, InterruptedException {
         if (!job.regionNames().isEmpty()) {
             return switch (ending.outcome()) {
-                case SUCCESSFUL -> ofRollout(agent, job);
+                case SUCCESSFUL -> ofRollout(agent, job, ending);
                 case HELD -> HELD;
                 case FAILED, UNPLACED, ACCEPTED -> new ChangeVerdict(ending.outcome(), "");
             };
@@ -105,9 +106,10 @@ record ChangeVerdict(Outcome outcome, String remark) {
     }
 
     /** Since the deployments of its version, a job may have gone down in a region, or its run may have failed. */
-    private static ChangeVerdict ofRollout(AgentClient agent, ApiJob.Outline job)
+    private static ChangeVerdict ofRollout(AgentClient agent, ApiJob.Outline job, ChangeEnding ending)
             throws OperatingFault, InterruptedException {
-        for (String region : job.regionNames()) {
+        for (RegionDeployment deployment : ending.deployments()) {
+            String region = deployment.region();
             ApiJobProgress run = runsToEnd(job) ? JobRuns.unsuccessful(agent.inRegion(region), job.id()) : null;
             ApiJobCondition condition = runsToEnd(job) ? null : conditionOf(agent.inRegion(region), job.id());
             if (run != null && !job.state().stop()) {
