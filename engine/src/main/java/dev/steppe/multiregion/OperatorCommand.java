@@ -122,7 +122,10 @@ final class OperatorCommand implements IntentOutbox.ResponseHandler {
         }
         List<RegionStatus> parts =
                 RolloutReports.statusOf(deployment, highest, regions).regions();
+        // A region that was left out may never learn of the later rollout, so its own can be steered by name.
+        boolean isLeftOut = !highest.regions().contains(underWay.region());
         return Collections.disjoint(highest.regions(), underWay.regions())
+                || (isLeftOut && command.rolloutId().equals(underWay.rolloutId()))
                 || (parts.stream().anyMatch(RegionStatus::isTerminal)
                         && parts.stream().noneMatch(RegionStatus::hasRun));
     }

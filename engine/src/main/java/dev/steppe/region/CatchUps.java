@@ -188,6 +188,8 @@ final class CatchUps {
                                 nowMs,
                                 output));
             }
+        } else if (seen.view().stagedVersion() >= 0) {
+            due.set(lag, nowMs + RETRY_MS); // The staged version may be withdrawn.
         }
     }
 
@@ -211,7 +213,8 @@ final class CatchUps {
         // serves here, nothing tells which of the two is newer.
         long version = theirs.version().jobVersion();
         return !Collections.disjoint(rollout.regions(), served.rollout.regions())
-                && (version < served.current.specVersion() || version > other.version());
+                && (version < served.current.specVersion()
+                        || (version > other.version() && theirs.status().isTerminal()));
     }
 
     /** The command that stages the version in the other region; null while that is too old for the job. */

@@ -128,6 +128,21 @@ final class SecondActionTest {
     }
 
     @Test
+    void aCatchUpDoesNotCoverANewerVersionThatAwaitsItsTurn() {
+        register();
+        world.cutOff.add("b");
+        submit(app("v1", Approval.NONE, OnFailure.DEFAULT), deferring("b"));
+        world.settle();
+        world.cutOff.add("c");
+        world.cutOff.remove("b");
+        String newer = submit(app("v2", Approval.FIRST, OnFailure.DEFAULT), deferring("c"));
+        world.cutOff.clear();
+        world.runFor(60_000);
+        assertEquals(newer, world.region("b").view().staged(WorldJobs.APP).rolloutId());
+        assertEquals(DeploymentStatus.PENDING, world.part("b", newer).status());
+    }
+
+    @Test
     void aWithdrawnVersionDoesNotHideTheRolloutThatAwaitsItsApproval() {
         register();
         String rollout = awaitingApproval("v1");
@@ -262,6 +277,7 @@ final class SecondActionTest {
         awaitApproval("a", rollout);
         world.region("c").worker.isOnHold = false;
         world.cutOff.clear();
+        assertEquals(rollout, command("c", "status", Map.of()).report().rolloutId());
         approve("a", rollout);
         world.runFor(60_000);
         assertSuccessful(rollout, "v3");

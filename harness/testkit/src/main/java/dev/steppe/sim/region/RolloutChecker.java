@@ -287,7 +287,8 @@ final class RolloutChecker {
             }
             case SUPERSEDED -> {
                 world.met(RegionMark.ROLLOUT_SUPERSEDED);
-                require(isOvertaken(history), "S6", region, now, "no region runs a newer version");
+                history.isSuperseded |= isOvertaken(history);
+                require(history.isSuperseded, "S6", region, now, "no region runs a newer version");
             }
             default -> {}
         }

@@ -32,6 +32,8 @@ final class RolloutHistory {
     /** Whether an operator unblocked or failed a region, or stopped the job there. */
     boolean isForced;
 
+    /** Whether a region has rightly taken it for superseded; the others then follow that region. */
+    boolean isSuperseded;
     /** Whether a region failed because nothing moved anywhere. */
     boolean isStalled;
 
