@@ -112,7 +112,7 @@ public final class ConditionRoutes {
             if (entry == null) {
                 throw new RequestRefused(NOT_FOUND, RefusalResponses.NO_JOB);
             }
-            return new Found.Body(row(call, table, entry), "");
+            return new Found.Body(row(call, table, entry, entry.condition().reason()), "");
         });
     }
 
@@ -155,7 +155,8 @@ public final class ConditionRoutes {
             }
         }
         String nextToken = page.size() > size ? place.apply(page.remove(size)) : "";
-        return new Found.Body(page(call, table, page, wanted), nextToken);
+        return new Found.Body(
+                page(call, table, page, wanted, entry -> entry.condition().reason()), nextToken);
     }
 
     /** A search finds a launch by itself if it does not find the parent. */
@@ -193,12 +194,23 @@ public final class ConditionRoutes {
                 .sorted(WORST_FIRST)
                 .limit(size(call.query(), "limit"))
                 .toList();
-        return new Found.Body(page(call, table, first, wanted), "");
+        return new Found.Body(
+                page(
+                        call,
+                        table,
+                        first,
+                        wanted,
+                        entry -> (entry.condition().reason() + " " + entry.awaitedDecision()).strip()),
+                "");
     }
 
-    private ApiJobCondition.Page page(Call call, JobConditions.Table table, List<Entry> shown, List<Entry> all) {
+    private ApiJobCondition.Page page(
+            Call call, JobConditions.Table table, List<Entry> shown, List<Entry> all, Function<Entry, String> reason) {
         return new ApiJobCondition.Page(
-                shown.stream().map(entry -> row(call, table, entry)).toList(), counts(all));
+                shown.stream()
+                        .map(entry -> row(call, table, entry, reason.apply(entry)))
+                        .toList(),
+                counts(all));
     }
 
     /** Without zeros, the worst condition first. */
@@ -210,7 +222,7 @@ public final class ConditionRoutes {
         return counts;
     }
 
-    private ApiJobCondition row(Call call, JobConditions.Table table, Entry entry) {
+    private ApiJobCondition row(Call call, JobConditions.Table table, Entry entry, String reason) {
         RegionRows rows = table.rows();
         JobKey key = entry.key();
         JobVersion job = Objects.requireNonNull(new JobWriter(rows).newest(key));
@@ -226,7 +238,7 @@ public final class ConditionRoutes {
                 lineage.parameterized() != null && !lineage.dispatched(),
                 job.submitTimeMs() * Times.NANOS_PER_MILLI,
                 condition.kind().text(),
-                isReadable ? (condition.reason() + " " + entry.awaitedDecision()).strip() : "",
+                isReadable ? reason : "",
                 isReadable ? rows.ids().text(condition.allocation()) : "",
                 isReadable ? rows.times().appliedNanos(condition.faultIndex()) : 0,
                 nextLaunch(rows.view().job(key)),
