@@ -264,6 +264,14 @@ final class GroupReconciler extends GroupStep {
             update.note(
                     allocations.origin(position), allocations.status(position).health());
         }
+        for (JobMoves.Pair pair : input.moves().pairs()) { // A drain's successor may belong to the deployment.
+            int position = allocations.positionOf(pair.successor());
+            if (position >= 0 && pair.group().equals(group.name())) {
+                update.note(
+                        allocations.origin(position),
+                        allocations.status(position).health());
+            }
+        }
         return update.limit();
     }
 

@@ -244,6 +244,22 @@ final class DrainMovesTest extends MoveScene {
     }
 
     @Test
+    void takesATurnOfTheDeploymentToWhichItsSuccessorBelongs() {
+        adopt(Job.of("web", TaskGroup.of("g", 2, sized(100)).withUpdate(Update.DEFAULT)), "a", "b");
+        manual.submit(Job.of("web", TaskGroup.of("g", 2, sized(200)).withUpdate(Update.DEFAULT)));
+        manual.must(engine().pause(JobKey.of("web")));
+        manual.start("web");
+        exclude("b");
+        manual.must(engine().move(live("web", 0).id(), "c"));
+        manual.start("web");
+        drain("c");
+
+        manual.must(engine().resume(JobKey.of("web")));
+
+        assertEquals(100, live("web", 1).resources().cpuMhz());
+    }
+
+    @Test
     void beginsNoFurtherMoveAfterItsCancellation() {
         adopt(service("web", 2, task()), "a", "a");
         drain("a");
