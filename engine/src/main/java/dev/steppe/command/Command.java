@@ -308,6 +308,24 @@ public sealed interface Command {
             return of(new NodeReport(nodeId, items));
         }
 
+        /**
+         * The report for readers at {@code level}. Below level 5 they get the statuses without which replicas are
+         * failing.
+         */
+        public Report readableAt(int level) {
+            if (level >= ReportItem.FAILING.level() || !has(ReportItem.FAILING)) {
+                return this;
+            }
+            List<NodeReport> plain = nodes.stream()
+                    .map(node -> new NodeReport(
+                            node.nodeId(),
+                            node.items().stream()
+                                    .map(item -> item.withFailing(false))
+                                    .toList()))
+                    .toList();
+            return new Report(plain, isBatch, fields);
+        }
+
         /** Whether any item has this field of {@link ReportItem}. */
         public boolean has(Field<?> field) {
             for (int i = 0; i < nodes.size(); i++) {

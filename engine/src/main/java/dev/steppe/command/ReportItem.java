@@ -45,6 +45,10 @@ public record ReportItem(AllocationId id, ClientStatus client, Health health, Hi
             4,
             "take task states with reports");
 
+    /** See {@link #isFailing()}. */
+    public static final Field<Boolean> FAILING =
+            FIELDS.declare(4, FieldType.FLAG, false, Field.TAGGED_LEVEL, "know which replicas are failing");
+
     /** Refuses null. */
     public ReportItem {
         Required.value("ReportItem.id", id);
@@ -93,6 +97,18 @@ public record ReportItem(AllocationId id, ClientStatus client, Health health, Hi
     /** Null keeps the stored states, and {@link PackedTaskStates#NONE} deletes them. */
     public @Nullable PackedTaskStates taskStates() {
         return fields.get(TASK_STATES).orElse(null);
+    }
+
+    /**
+     * Whether the running allocation does not serve just now, because a check fails or a task awaits its restart.
+     * Unlike the health, this is no verdict: each report of a status states it anew.
+     */
+    public boolean isFailing() {
+        return client == ClientStatus.RUNNING && fields.get(FAILING);
+    }
+
+    public ReportItem withFailing(boolean isFailing) {
+        return isFailing == fields.get(FAILING) ? this : with(fields.with(FAILING, isFailing));
     }
 
     /** This report of an end with {@code outcome}, if that is one of {@link #ENDINGS}. No task has succeeded then. */

@@ -29,6 +29,7 @@ import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.AllocationEdit;
+import dev.steppe.state.StateTx;
 import dev.steppe.state.table.AllocationDraft;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -188,6 +189,18 @@ final class ReportCommands {
         });
     }
 
+    /** Returns whether the field has changed. The row is then written too, so that watchers see the change. */
+    private boolean storeFailing(AllocationEdit row, ReportItem report) {
+        StateTx state = entry.state();
+        boolean isChange = state.follows(ApplyRule.ALLOCATIONS_HAVE_FIELDS)
+                && (report.isFailing() ? !row.isTerminal() : state.hasAllocationFields())
+                && report.isFailing() != state.allocationFields(row.id()).get(AllocationFields.FAILING);
+        if (isChange) {
+            state.putAllocationField(row.id(), AllocationFields.FAILING, report.isFailing());
+        }
+        return isChange;
+    }
+
     private void apply(AllocationEdit row, ReportItem report, NodeRow node) {
         long beforeIndex = row.modifyIndex();
         Allocation.Status before = row.status();
@@ -211,7 +224,7 @@ final class ReportCommands {
                 ? OldReportForms.spelledTasks(report)
                 : new History.Tasks(report.tasks().finishedAtMs(), false, 0);
         boolean hasTasks = !before.client().isTerminal() && (ending != null || !tasks.equals(History.Tasks.UNHEARD));
-        boolean isSame = client == before.client() && health == before.health();
+        boolean isSame = !storeFailing(row, report) && client == before.client() && health == before.health();
         if (isSame && (!hasTasks || tasks.equals(row.tasks()))) {
             return;
         }

@@ -49,12 +49,15 @@ final class OlderPeers {
 
     /**
      * A watch without specifications, if the peer sends none; the request without the task of a variable, if the peer
-     * decides for whole groups.
+     * decides for whole groups; a report with what the peer can store.
      */
     static Ask readable(Ask request, int peerLevel) {
-        if (peerLevel >= SPECS_LEVEL) {
+        if (peerLevel >= ApplyRule.NEWEST_LEVEL) {
             return request;
-        } else if (request instanceof GatewayMessage.WatchWithSpecs withSpecs) {
+        } else if (request instanceof GatewayMessage.Propose propose
+                && propose.command() instanceof Command.Report report) {
+            return new GatewayMessage.Propose(propose.requestId(), report.readableAt(peerLevel));
+        } else if (request instanceof GatewayMessage.WatchWithSpecs withSpecs && peerLevel < SPECS_LEVEL) {
             return withSpecs.watch();
         } else if (request instanceof Relayed relayed) {
             return new Relayed(

@@ -14,6 +14,7 @@ import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.Allocation.Outcome;
+import dev.steppe.model.placement.AllocationFields;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.rollout.Deployment;
@@ -136,10 +137,12 @@ final class ReportPolicy {
                         .isPresent();
     }
 
-    /** An update counts the health of all replicas, and the deployment watcher follows only that of its own. */
+    /** An update counts the health of all replicas, and the deployment watcher follows only the verdicts on its own. */
     private boolean changesBudget(AllocationCursor row, ReportItem item) {
         Health health = item.health() == Health.UNKNOWN ? row.status().health() : item.health();
-        boolean isChange = health != row.status().health()
+        boolean wasFailing =
+                view.hasAllocationFields() && view.allocationFields(row.id()).get(AllocationFields.FAILING);
+        boolean isChange = (health != row.status().health() || item.isFailing() != wasFailing)
                 && !row.isTerminal()
                 && !item.client().isTerminal();
         JobVersion job = isChange ? view.job(row.job()) : null;
@@ -148,7 +151,7 @@ final class ReportPolicy {
         }
         Deployment active = view.activeDeployment(job);
         return !row.origin().isOf(job)
-                || (active != null && active.id() != row.origin().deploymentId());
+                || (active != null && (wasFailing || active.id() != row.origin().deploymentId()));
     }
 
     /** The deployment of a system job awaits no allocation on a closed node, where this one ends. */

@@ -333,7 +333,7 @@ final class RequestHandler {
                                 .map(node -> SparingRegistration.of(sender.claim(node), view, level))
                                 .toList(),
                         register.options())
-                : propose.command();
+                : propose.command() instanceof Command.Report report ? report.readableAt(level) : propose.command();
         Refusal refusal = CommandRules.levelOf(command, view, level);
         if (refusal == null) {
             // A report that came over a link has been decoded, and can be again.

@@ -71,7 +71,8 @@ public final class Disruption {
         QuotaBudget quota = Quota.budgetOf(state, row.slot().job().namespace());
         return state.follows(ApplyRule.MOVES_SECURE_SUCCESSORS)
                 && allowsTwoAtOnce(state, row)
-                && !(DisruptionBudget.isDown(row.status()) && MoveRules.isDrained(state, row))
+                && !(DisruptionBudget.isDown(row.status(), state.allocationFields(row.id()))
+                        && MoveRules.isDrained(state, row))
                 && (quota == null || quota.fits(Usage.of(row)))
                 && RegionLimits.shortage(row.held().limits(), state) == null;
     }

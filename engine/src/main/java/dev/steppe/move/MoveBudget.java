@@ -64,7 +64,7 @@ public final class MoveBudget {
                 continue;
             }
             tally.isDrained |= node != null && node.eligibility() == NodeRow.Eligibility.DRAINING;
-            if (DisruptionBudget.serves(row, node, state::wasHealthy)
+            if (DisruptionBudget.serves(row, node, state.allocationFields(row.id()))
                     && !moving.contains(row.id())
                     && !MovesUnderWay.isOnTrial(state, row)) {
                 tally.budget.addServing(1);
@@ -103,7 +103,8 @@ public final class MoveBudget {
             return obstacle;
         }
         int movingCount = own.movingCount - (moving.contains(row.id()) ? 1 : 0);
-        boolean takesNothing = DisruptionBudget.isDown(row.status()) || Disruption.startsFirst(state, row);
+        boolean takesNothing = DisruptionBudget.isDown(row.status(), state.allocationFields(row.id()))
+                || Disruption.startsFirst(state, row);
         return refusalAt(own.group, takesNothing ? movingCount : Math.max(movingCount, lackingCountBeside(row, own)));
     }
 

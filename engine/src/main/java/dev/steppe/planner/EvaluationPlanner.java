@@ -8,6 +8,7 @@ import dev.steppe.keyvalue.Quota;
 import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.SchedulerConfig;
+import dev.steppe.model.field.Fields;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
@@ -463,8 +464,8 @@ final class EvaluationPlanner implements ReconcileInput.NodeState, PlanDraft.Ter
     }
 
     @Override
-    public boolean wasHealthy(AllocationId id) {
-        return view.wasHealthy(id);
+    public Fields allocationFields(AllocationId id) {
+        return view.allocationFields(id);
     }
 
     @Override

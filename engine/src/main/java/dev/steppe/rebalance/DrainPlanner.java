@@ -144,7 +144,8 @@ final class DrainPlanner {
             List<Allocation> rows = ids.stream()
                     .map(id -> Objects.requireNonNull(view.allocation(id)))
                     .filter(row -> MoveRules.obstacle(view, row, true) == null && budget.refusalOfDrain(row) == null)
-                    .sorted(Comparator.comparing(row -> !DisruptionBudget.isDown(row.status())))
+                    .sorted(Comparator.comparing(
+                            row -> !DisruptionBudget.isDown(row.status(), view.allocationFields(row.id()))))
                     .toList();
             for (Allocation row : rows) {
                 String group = row.slot().group();

@@ -1,5 +1,6 @@
 package dev.steppe.reconcile;
 
+import dev.steppe.model.field.Fields;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.MemberLoss;
@@ -9,9 +10,8 @@ import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
-import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.AllocationFields;
 import dev.steppe.state.AllocationCursor;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,26 +38,30 @@ public final class DisruptionBudget {
      * allocation is about to be, and one that was disconnected may still lose to its replacement. The caller leaves out
      * a successor that runs beside its predecessor.
      *
-     * @param wasHealthy accepts an allocation that was healthy when an update in place had its health judged anew
+     * @param fields its {@link AllocationFields}
      */
-    public static boolean serves(AllocationCursor row, @Nullable NodeRow node, Predicate<AllocationId> wasHealthy) {
+    public static boolean serves(AllocationCursor row, @Nullable NodeRow node, Fields fields) {
         Allocation.Status status = row.status();
         if (row.isTerminal()
                 || status.client() != ClientStatus.RUNNING
+                || fields.get(AllocationFields.FAILING)
                 || row.origin().canary()
                 || !isConnected(node)) {
             return false;
         }
-        boolean isHealthy =
-                status.health() == Health.UNKNOWN ? wasHealthy.test(row.id()) : status.health() == Health.HEALTHY;
+        boolean isHealthy = status.health() == Health.UNKNOWN
+                ? fields.get(AllocationFields.WAS_HEALTHY)
+                : status.health() == Health.HEALTHY;
         return isHealthy
                 && (row.hasPlainHistory()
                         || !(row.transition().migrate() || DisconnectTimeouts.hasToReconnect(row.record())));
     }
 
     /** Whether the allocation is known not to work. One whose health is still open neither serves nor is down. */
-    public static boolean isDown(Allocation.Status status) {
-        return status.client() != ClientStatus.RUNNING || status.health() == Health.UNHEALTHY;
+    public static boolean isDown(Allocation.Status status, Fields fields) {
+        return status.client() != ClientStatus.RUNNING
+                || status.health() == Health.UNHEALTHY
+                || fields.get(AllocationFields.FAILING);
     }
 
     /** Whether the node exists, and the servers hear from it. */

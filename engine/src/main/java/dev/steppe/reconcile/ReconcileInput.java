@@ -1,6 +1,7 @@
 package dev.steppe.reconcile;
 
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.field.Fields;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
@@ -99,9 +100,9 @@ public record ReconcileInput(
          */
         boolean canUpdateInPlace(Allocation allocation, JobVersion version, TaskGroup group);
 
-        /** Whether the allocation was healthy when an update in place had its health judged anew. */
-        default boolean wasHealthy(AllocationId id) {
-            return false;
+        /** The allocation's optional fields. */
+        default Fields allocationFields(AllocationId id) {
+            return Fields.NONE;
         }
 
         /** How many of {@code count} more allocations of the group the quota of the namespace has room for. */

@@ -1,5 +1,6 @@
 package dev.steppe.reconcile;
 
+import dev.steppe.model.field.Fields;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import java.util.ArrayList;
@@ -65,7 +66,9 @@ final class Replacements extends GroupStep {
 
     private int rankOf(int position) {
         NodeRow node = input.nodes().node(allocations.nodeId(position));
-        int ofHealth = serves(position) ? 2 : DisruptionBudget.isDown(allocations.status(position)) ? 0 : 1;
+        int ofHealth = serves(position)
+                ? 2
+                : DisruptionBudget.isDown(allocations.status(position), fieldsOf(position)) ? 0 : 1;
         return 2 * ofHealth + (node != null && node.isReady() ? 0 : 1);
     }
 
@@ -89,7 +92,11 @@ final class Replacements extends GroupStep {
 
     private boolean serves(int position) {
         return DisruptionBudget.serves(
-                allocations.row(position), input.nodes().node(allocations.nodeId(position)), input.nodes()::wasHealthy);
+                allocations.row(position), input.nodes().node(allocations.nodeId(position)), fieldsOf(position));
+    }
+
+    private Fields fieldsOf(int position) {
+        return input.nodes().allocationFields(allocations.id(position));
     }
 
     private DisruptionBudget budget() {

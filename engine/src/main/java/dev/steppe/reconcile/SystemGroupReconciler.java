@@ -36,8 +36,7 @@ final class SystemGroupReconciler extends GroupStep {
             .thenComparing(Allocation::id);
     /** Nodes without capacity come last, so that they never block the others; nodes with nothing to lose come first. */
     private static final Comparator<Target> IN_TURN = Comparator.comparing((Target target) -> !target.fits())
-            .thenComparing(target -> target.previous() != null
-                    && !DisruptionBudget.isDown(target.previous().status()))
+            .thenComparing(Target::isUp)
             .thenComparing(target ->
                     target.previous() != null && target.previous().status().health() == Health.HEALTHY)
             .thenComparingInt(target -> target.node().ordinal())
@@ -71,7 +70,7 @@ final class SystemGroupReconciler extends GroupStep {
 
     /** A name on a node where the current version should run; {@code previous} is its current or last holder. */
     private record Target(
-            NodeRow node, int ordinal, @Nullable Allocation previous, boolean fits) {}
+            NodeRow node, int ordinal, @Nullable Allocation previous, boolean fits, boolean isUp) {}
 
     /** {@code requestIndex}: the last entry that created a version, or in which an operator evaluated the job. */
     SystemGroupReconciler(
@@ -247,7 +246,10 @@ final class SystemGroupReconciler extends GroupStep {
             NodeRow node, int ordinal, @Nullable Allocation previous, NodeCheck check, List<Target> targets) {
         Verdict verdict = check.of(node, group, ordinal, isRunning(previous) ? previous : null);
         hasExcludedNodes |= verdict == Verdict.FILTERED;
-        return verdict != Verdict.FILTERED && targets.add(new Target(node, ordinal, previous, verdict == Verdict.FITS));
+        boolean isUp = previous != null
+                && !DisruptionBudget.isDown(previous.status(), input.nodes().allocationFields(previous.id()));
+        return verdict != Verdict.FILTERED
+                && targets.add(new Target(node, ordinal, previous, verdict == Verdict.FITS, isUp));
     }
 
     private int changeCount() {

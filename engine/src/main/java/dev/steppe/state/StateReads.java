@@ -235,16 +235,17 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
 
     /** The allocation's {@link AllocationFields}; none if it does not exist. Allocates nothing. */
     @Internal
+    @Override
     public final Fields allocationFields(AllocationId id) {
         int ordinal = allocationFieldCount() == 0 ? Rows.ABSENT : allocations().find(id.term(), id.sequence());
         Fields fields = ordinal == Rows.ABSENT ? null : allocationFieldColumn().at(ordinal);
         return fields == null ? Fields.NONE : fields;
     }
 
+    /** Whether any allocation has {@link #allocationFields}. O(1). */
     @Internal
-    @Override
-    public final boolean wasHealthy(AllocationId id) {
-        return allocationFields(id).get(AllocationFields.WAS_HEALTHY);
+    public final boolean hasAllocationFields() {
+        return allocationFieldCount() > 0;
     }
 
     /** The last message that was reported for the allocation, whichever level has stored it; empty if there is none. */

@@ -4,6 +4,7 @@ import dev.steppe.base.Internal;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.NodePool;
 import dev.steppe.model.config.SchedulerConfig;
+import dev.steppe.model.field.Fields;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.NamedAmounts;
@@ -225,9 +226,9 @@ public interface VerifyView {
         return false;
     }
 
-    /** See {@code AllocationFields.WAS_HEALTHY}. */
+    /** The allocation's optional fields; none if it does not exist. */
     @Internal
-    default boolean wasHealthy(AllocationId id) {
-        return false;
+    default Fields allocationFields(AllocationId id) {
+        return Fields.NONE;
     }
 }

@@ -93,7 +93,7 @@ final class BudgetCheck {
     }
 
     private static boolean serves(VerifyView view, AllocationCursor row) {
-        return DisruptionBudget.serves(row, view.node(row.nodeId()), view::wasHealthy)
+        return DisruptionBudget.serves(row, view.node(row.nodeId()), view.allocationFields(row.id()))
                 && !MovesUnderWay.isOnTrial(view, row);
     }
 }

@@ -24,5 +24,9 @@ public final class AllocationFields {
     public static final Field<Boolean> WAS_HEALTHY =
             SET.declare(2, FieldType.FLAG, false, Field.TAGGED_LEVEL, "remember the health of an allocation");
 
+    /** Whether, by its last report, a check of the running allocation fails or a task awaits its restart. */
+    public static final Field<Boolean> FAILING =
+            SET.declare(3, FieldType.FLAG, false, Field.TAGGED_LEVEL, "know which replicas are failing");
+
     private AllocationFields() {}
 }

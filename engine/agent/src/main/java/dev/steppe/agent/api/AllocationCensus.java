@@ -8,6 +8,7 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.Allocation.Outcome;
+import dev.steppe.model.placement.AllocationFields;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Progress;
 import dev.steppe.model.placement.StopCause;
@@ -63,6 +64,7 @@ final class AllocationCensus {
         TIMED_OUT("has exceeded its time limit", "have exceeded their time limit"),
         RESTARTING("waits for the restart of a task", "wait for the restart of a task"),
         UNHEALTHY("is unhealthy", "are unhealthy"),
+        CHECK_FAILING("has a failing check", "have failing checks"),
         EXITED("has exited", "have exited"),
         LOST("was lost with its node", "were lost with their nodes"),
         DISCONNECTED("is on a disconnected node", "are on disconnected nodes"),
@@ -290,6 +292,9 @@ final class AllocationCensus {
             return Fault.DISCONNECTED;
         } else if (tasks != null && ReportedTasks.awaitsRestart(tasks)) {
             return Fault.RESTARTING;
+        } else if (row.status().health() == Health.HEALTHY
+                && view.allocationFields(row.id()).get(AllocationFields.FAILING)) {
+            return Fault.CHECK_FAILING;
         }
         return row.status().health() == Health.UNHEALTHY ? Fault.UNHEALTHY : null;
     }

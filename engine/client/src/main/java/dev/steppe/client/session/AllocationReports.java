@@ -87,6 +87,15 @@ final class AllocationReports {
         Health health = hasHealth ? update.health() : Health.UNKNOWN;
         return new ReportItem(update.id(), update.status(), health, summary)
                 .withEnding(update.ending())
-                .withMessage(messageOf(update));
+                .withMessage(messageOf(update))
+                .withFailing(update.status() == ClientStatus.RUNNING && isFailing(update));
+    }
+
+    /** A check that has not run yet, as after a restart of the client, says nothing. */
+    private static boolean isFailing(AllocationUpdate update) {
+        return update.tasks().values().stream()
+                        .anyMatch(task -> task.phase() == TaskState.Phase.PENDING && task.restarts() > 0)
+                || update.checks().stream()
+                        .anyMatch(check -> check.timeMs() != 0 && !check.passes() && !check.isIgnored());
     }
 }

@@ -1,0 +1,94 @@
+package dev.steppe.leader;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import dev.steppe.command.Command;
+import dev.steppe.command.ReportItem;
+import dev.steppe.gateway.GatewayMessage;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Task;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.policy.Update;
+import dev.steppe.model.placement.Allocation;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** A replica that was found healthy does not serve while a check fails or a task awaits its restart. */
+final class FailingReplicaTest {
+    private static final JobKey WEB = JobKey.of("web");
+
+    private ManualLog log;
+    private ManualServer server;
+
+    private void run(int level, int count) {
+        log = ManualLog.withNode(level);
+        server = new ManualServer(log).lead();
+        submit(count, 100);
+        IntStream.range(0, count).forEach(ordinal -> report(ordinal, false));
+    }
+
+    private void submit(int count, int cpuMhz) {
+        TaskGroup group =
+                TaskGroup.of("g", count, Task.of("t", "exec", cpuMhz, 64)).withUpdate(Update.DEFAULT);
+        log.submit(Job.of("web", group));
+        server.pass(2_000);
+    }
+
+    private List<Allocation> live() {
+        return log.view().allocationsOfJob(WEB).stream()
+                .filter(row -> !row.isTerminal())
+                .sorted(Comparator.comparingInt(row -> row.slot().ordinal()))
+                .toList();
+    }
+
+    private List<Integer> sizes() {
+        return live().stream().map(row -> row.resources().cpuMhz()).toList();
+    }
+
+    private void report(int ordinal, boolean isFailing) {
+        ReportItem item =
+                new ReportItem(live().get(ordinal).id(), Allocation.ClientStatus.RUNNING, Allocation.Health.HEALTHY);
+        server.post(new GatewayMessage.Propose(1, Command.Report.of("n1", List.of(item.withFailing(isFailing)))));
+        server.pass(100);
+        server.pass(2_000);
+        assertInstanceOf(GatewayMessage.Accepted.class, server.response());
+    }
+
+    @Test
+    void anUpdateReplacesItFirst() {
+        run(5, 2);
+        report(1, true);
+
+        submit(2, 200);
+
+        assertEquals(List.of(100, 200), sizes());
+    }
+
+    @Test
+    void anUpdateStopsNoServingReplicaUntilItHasRecovered() {
+        run(5, 3);
+        submit(3, 200);
+        report(0, false);
+        report(0, true);
+        report(1, false);
+        assertEquals(List.of(200, 200, 100), sizes());
+
+        report(0, false);
+
+        assertEquals(List.of(200, 200, 200), sizes());
+    }
+
+    @Test
+    void aRegionBelowLevelFiveTakesTheStatusWithoutIt() {
+        run(4, 2);
+        report(1, true);
+
+        submit(2, 200);
+
+        assertEquals(List.of(200, 100), sizes());
+    }
+}
