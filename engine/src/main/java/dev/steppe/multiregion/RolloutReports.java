@@ -1,5 +1,6 @@
 package dev.steppe.multiregion;
 
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.Deployment.GroupState;
@@ -73,9 +74,13 @@ final class RolloutReports {
     static List<String> regionsOf(RolloutMembership rollout, Map<String, Seen> seen) {
         LinkedHashSet<String> regions = new LinkedHashSet<>(rollout.regions());
         for (Seen region : seen.values()) {
-            if (isPart(region.view().deployment(), rollout)
-                    && versionOf(region) == region.view().version()) {
-                regions.addAll(region.view().regions());
+            // Before its turn and after a rollback, a region lists the regions of an earlier version.
+            RegionView view = region.view();
+            boolean knowsDropped = ApplyRule.ROLLOUTS_HAVE_STRATEGIES.holdsAt(view.level());
+            if (isPart(view.deployment(), rollout) && (knowsDropped || versionOf(region) == view.version())) {
+                view.regions().stream()
+                        .filter(name -> !rollout.formerRegions().contains(name))
+                        .forEach(regions::add);
             }
         }
         return List.copyOf(regions);

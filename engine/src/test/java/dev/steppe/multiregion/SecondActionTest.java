@@ -294,6 +294,22 @@ final class SecondActionTest {
     }
 
     @Test
+    void theStatusStillNamesADeferredRegionAfterTheOthersHaveRolledBack() {
+        register();
+        world.cutOff.add("b");
+        world.region("c").worker.broken.add("v1");
+        submit(app("v1", Approval.NONE, OnFailure.FAIL_ALL), deferring("b"));
+        world.runFor(HOUR_MS);
+        assertEquals(List.of("v0", "v0", "v0"), releases());
+
+        assertEquals(
+                List.of("a failed", "c failed", "b deferred"),
+                command("status", Map.of()).report().regions().stream()
+                        .map(part -> part.region() + " " + part.status())
+                        .toList());
+    }
+
+    @Test
     void theStatusNamesADroppedRegion() {
         register();
         world.region("a").worker.isOnHold = true;

@@ -63,9 +63,15 @@ abstract class ChangeCommand extends RemoteCommand {
         return report(job, evaluationId, ending, ChangeVerdict.of(agent, job, ending));
     }
 
+    /** Whether the command itself has deferred the region. */
+    boolean defers(String region) {
+        return false;
+    }
+
     /** The regions that the rollout has not deferred. A response without warnings has deferred none. */
-    private static List<String> takingPart(AgentClient agent, String jobId, List<String> regions, ApiJob.Changed change)
+    private List<String> takingPart(AgentClient agent, String jobId, List<String> listed, ApiJob.Changed change)
             throws InterruptedException {
+        List<String> regions = listed.stream().filter(region -> !defers(region)).toList();
         if (change.warnings().isEmpty()) {
             return regions;
         }

@@ -201,4 +201,9 @@ final class JobRunCommand extends ChangeCommand {
                     + checkIndex + "'");
         }
     }
+
+    @Override
+    boolean defers(String region) {
+        return deferred.contains(region);
+    }
 }

@@ -42,4 +42,9 @@ final class RolloutRetryCommand extends ChangeCommand {
         warn(written);
         return follow(agent, job, ApiJson.read(written, ApiJob.Changed.class));
     }
+
+    @Override
+    boolean defers(String region) {
+        return deferred.contains(region);
+    }
 }
