@@ -128,13 +128,15 @@ public final class Setting<T> {
 
     /** The value that the valid entries of {@code meta} spell; the default if there are none. */
     public T spelledBy(SortedMap<String, String> meta) {
-        SortedMap<String, String> bySuffix = new TreeMap<>();
-        entriesIn(meta).forEach((metaKey, text) -> {
-            if (violation(metaKey, text).isEmpty()) {
-                bySuffix.put(metaKey.substring(key.length()), text);
+        SortedMap<String, String> bySuffix = null;
+        for (Map.Entry<String, String> entry : meta.entrySet()) {
+            if (hasKey(entry.getKey())
+                    && violation(entry.getKey(), entry.getValue()).isEmpty()) {
+                bySuffix = bySuffix == null ? new TreeMap<>() : bySuffix;
+                bySuffix.put(entry.getKey().substring(key.length()), entry.getValue());
             }
-        });
-        return bySuffix.isEmpty() ? field.defaultValue() : type.parse(bySuffix);
+        }
+        return bySuffix == null ? field.defaultValue() : type.parse(bySuffix);
     }
 
     /** {@code fields} with the value that {@code meta} spells. */

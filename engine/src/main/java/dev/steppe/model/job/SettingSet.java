@@ -112,7 +112,9 @@ public final class SettingSet {
                 SortedMap<String, String> spelling = setting.spellingOf(tagged);
                 if (!setting.spelledBy(spelling).equals(tagged.get(setting.field()))) {
                     throw new IllegalArgumentException(setting + " has an invalid value");
-                } else if (setting.isShown() && !setting.entriesIn(labels).isEmpty()) {
+                } else if (setting.isShown()
+                        && mayHaveSettings(labels)
+                        && !setting.entriesIn(labels).isEmpty()) {
                     throw new IllegalArgumentException(setting + " is both a field and a label");
                 }
                 entries.putAll(setting.isShown() ? spelling : Collections.emptySortedMap());
