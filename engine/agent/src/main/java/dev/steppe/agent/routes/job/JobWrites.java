@@ -89,7 +89,7 @@ public final class JobWrites {
             Field.object("CheckIndexes"),
             Field.number("EvalPriority"),
             Field.list("SubmittedWith"),
-            RolloutRoutes.DEFERRED,
+            RolloutRequests.DEFERRED,
             Field.object(
                     "Submission",
                     Field.text("Source"),
@@ -273,7 +273,7 @@ public final class JobWrites {
             verdict = verdict.withWarning("job " + job.key().id()
                     + " does not run again with the jobs that it awaits, unless it is changed: " + obstacle);
         }
-        RolloutOptions options = RolloutRoutes.options(call, region);
+        RolloutOptions options = RolloutRequests.options(call, region);
         if (job.multiregion() == null && !options.deferredRegions().isEmpty()) {
             throw new RequestRefused(BAD_REQUEST, "only a job with a multiregion block can defer regions");
         }
@@ -425,7 +425,7 @@ public final class JobWrites {
         Job job = submitted.job();
         long nowMs = wallClock.getAsLong();
         if (!submitted.checkIndexes().isEmpty() || !submitted.options().equals(RolloutOptions.NONE)) {
-            return RolloutRoutes.request(
+            return RolloutRequests.request(
                     new GatewayMessage.SubmitRollout(requestId, job, submitted.checkIndexes(), false, nowMs, source),
                     submitted.options());
         }

@@ -1,10 +1,8 @@
 package dev.steppe.agent.routes.job;
 
-import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
 import static dev.steppe.agent.http.HttpStatus.ERROR;
 import static dev.steppe.agent.http.HttpStatus.FORBIDDEN;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.api.ServingWriter;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.object.ApiJob;
@@ -22,7 +20,6 @@ import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.keyvalue.JobSource;
 import dev.steppe.model.acl.Capability;
 import dev.steppe.model.acl.Rights;
-import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Interpolation;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -53,11 +50,6 @@ public final class RolloutRoutes {
 
     /** The field that names the wait which a release ends. */
     private static final String WAIT = "Wait";
-
-    private static final String DEFERRED_REGIONS = "DeferredRegions";
-
-    /** The regions without which a submission or retry goes on. */
-    static final Field DEFERRED = Field.list(DEFERRED_REGIONS);
 
     private final LongSupplier wallClock;
 
@@ -106,7 +98,7 @@ public final class RolloutRoutes {
                         ApiJob.Changed.class,
                         this::retry)
                 .needs(Capability.REGISTER_JOB)
-                .reading(Field.text(ROLLOUT_ID), DEFERRED));
+                .reading(Field.text(ROLLOUT_ID), RolloutRequests.DEFERRED));
         return routes;
     }
 
@@ -116,43 +108,6 @@ public final class RolloutRoutes {
             throw new RequestRefused(
                     FORBIDDEN, Refusal.of(RefusalCode.GLOBAL_TOKEN_REQUIRED).message());
         }
-    }
-
-    /** The options of a submission or retry. Only a body that has any is parsed for them. */
-    static RolloutOptions options(Call call, Region region) {
-        List<String> deferred = new ArrayList<>();
-        for (JsonNode name :
-                call.options().has(DEFERRED_REGIONS) ? call.json().path(DEFERRED_REGIONS) : List.<JsonNode>of()) {
-            if (!name.isTextual()) {
-                throw new RequestRefused(BAD_REQUEST, DEFERRED_REGIONS + " must list the names of regions");
-            }
-            deferred.add(name.asText());
-        }
-        if (!deferred.isEmpty()) {
-            requireUpgraded(region, DEFERRED_REGIONS);
-        }
-        return RolloutOptions.deferring(deferred);
-    }
-
-    /** The leader of a region below this level may be of a release that knows neither options nor named waits. */
-    private static boolean isUpgraded(Region region) {
-        return region.access().view().follows(ApplyRule.WAITING_REGIONS_ROLL_BACK);
-    }
-
-    private static void requireUpgraded(Region region, String field) {
-        if (!isUpgraded(region)) {
-            throw new RequestRefused(
-                    BAD_REQUEST,
-                    field + " needs apply level 5 in region " + region.name()
-                            + ": upgrade all its servers and remove their max_level, or ask another region");
-        }
-    }
-
-    /** The request that submits with {@code options}. */
-    static GatewayMessage.Ask request(GatewayMessage.SubmitRollout submission, RolloutOptions options) {
-        return options.equals(RolloutOptions.NONE)
-                ? submission
-                : new GatewayMessage.SubmitRolloutWith(submission, options);
     }
 
     private static String rolloutId(Call call) {
@@ -170,7 +125,7 @@ public final class RolloutRoutes {
         }
         String wait = call.optionalJson().path(WAIT).asText("");
         if (!wait.isEmpty()) {
-            requireUpgraded(call.region(), WAIT);
+            RolloutRequests.requireUpgraded(call.region(), WAIT);
             arguments.put("wait", wait);
         }
         return call.region()
@@ -227,7 +182,7 @@ public final class RolloutRoutes {
                 && !region.name().equals(rollout.regions().get(0))) {
             region = call.regions().named(rollout.regions().get(0));
         }
-        return submit(call, region, version, checkIndexes, options(call, region));
+        return submit(call, region, version, checkIndexes, RolloutRequests.options(call, region));
     }
 
     private static @Nullable Job copy(Region region, JobKey key, long version) {
@@ -243,8 +198,9 @@ public final class RolloutRoutes {
 
     /** Submits an earlier version again, in all regions that it had. A stable one starts at once. */
     CompletionStage<Written> revert(Call call, long version) {
-        RolloutOptions options =
-                RolloutOptions.builder().revert(isUpgraded(call.region())).build();
+        RolloutOptions options = RolloutOptions.builder()
+                .revert(RolloutRequests.isUpgraded(call.region()))
+                .build();
         return submit(call, call.region(), version, Collections.emptySortedMap(), options);
     }
 
@@ -268,7 +224,7 @@ public final class RolloutRoutes {
                 options,
                 (requestId, source) -> GatewayMessage.WithToken.of(
                         rights,
-                        request(
+                        RolloutRequests.request(
                                 new GatewayMessage.SubmitRollout(
                                         requestId, submission, checkIndexes, true, wallClock.getAsLong(), source),
                                 options)),
