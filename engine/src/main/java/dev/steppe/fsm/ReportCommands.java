@@ -194,7 +194,7 @@ final class ReportCommands {
         StateTx state = entry.state();
         boolean isChange = state.follows(ApplyRule.ALLOCATIONS_HAVE_FIELDS)
                 && (report.isFailing() ? !row.isTerminal() : state.hasAllocationFields())
-                && report.isFailing() != state.allocationFields(row.id()).get(AllocationFields.FAILING);
+                && report.isFailing() != state.isFailing(row.id());
         if (isChange) {
             state.putAllocationField(row.id(), AllocationFields.FAILING, report.isFailing());
         }

@@ -14,7 +14,6 @@ import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.Allocation.Outcome;
-import dev.steppe.model.placement.AllocationFields;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.rollout.Deployment;
@@ -140,8 +139,7 @@ final class ReportPolicy {
     /** An update counts the health of all replicas, and the deployment watcher follows only the verdicts on its own. */
     private boolean changesBudget(AllocationCursor row, ReportItem item) {
         Health health = item.health() == Health.UNKNOWN ? row.status().health() : item.health();
-        boolean wasFailing =
-                view.hasAllocationFields() && view.allocationFields(row.id()).get(AllocationFields.FAILING);
+        boolean wasFailing = view.hasAllocationFields() && view.isFailing(row.id());
         boolean isChange = (health != row.status().health() || item.isFailing() != wasFailing)
                 && !row.isTerminal()
                 && !item.client().isTerminal();

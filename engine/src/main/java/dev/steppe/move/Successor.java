@@ -4,7 +4,6 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
-import dev.steppe.model.placement.AllocationFields;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.reason.CodedReason;
 import dev.steppe.model.reason.ReasonCode;
@@ -60,7 +59,7 @@ public final class Successor {
     public static boolean isHealthy(StateReads state, Allocation successor) {
         JobVersion job = state.job(successor.slot().job());
         boolean isRunning = !successor.isTerminal() && successor.status().client() == ClientStatus.RUNNING;
-        if (isRunning && state.allocationFields(successor.id()).get(AllocationFields.FAILING)) {
+        if (isRunning && state.isFailing(successor.id())) {
             return false;
         }
         return (job != null && job.spec().type().runsToCompletion())

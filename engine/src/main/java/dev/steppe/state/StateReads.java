@@ -242,7 +242,13 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
         return fields == null ? Fields.NONE : fields;
     }
 
-    /** Whether any allocation has {@link #allocationFields}. O(1). */
+    /** Whether, by its last report, a check of the allocation fails or a task awaits its restart. Allocates nothing. */
+    @Internal
+    public final boolean isFailing(AllocationId id) {
+        return allocationFields(id).get(AllocationFields.FAILING);
+    }
+
+    /** False only if no allocation {@link #isFailing}. It spares the reports of most regions the id of a row. */
     @Internal
     public final boolean hasAllocationFields() {
         return allocationFieldCount() > 0;

@@ -8,7 +8,6 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.Allocation.Outcome;
-import dev.steppe.model.placement.AllocationFields;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Progress;
 import dev.steppe.model.placement.StopCause;
@@ -292,8 +291,7 @@ final class AllocationCensus {
             return Fault.DISCONNECTED;
         } else if (tasks != null && ReportedTasks.awaitsRestart(tasks)) {
             return Fault.RESTARTING;
-        } else if (row.status().health() == Health.HEALTHY
-                && view.allocationFields(row.id()).get(AllocationFields.FAILING)) {
+        } else if (row.status().health() == Health.HEALTHY && view.isFailing(row.id())) {
             return Fault.CHECK_FAILING;
         }
         return row.status().health() == Health.UNHEALTHY ? Fault.UNHEALTHY : null;

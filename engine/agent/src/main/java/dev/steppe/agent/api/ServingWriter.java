@@ -7,7 +7,6 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
-import dev.steppe.model.placement.AllocationFields;
 import dev.steppe.model.placement.TaskStatesRow;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.state.AllocationCursor;
@@ -54,7 +53,7 @@ public final class ServingWriter {
         TaskStatesRow tasks = ReportedTasks.stored(view, row.id());
         return row.status().client() == ClientStatus.RUNNING
                 && (isOnTrial ? health == Health.HEALTHY : health != Health.UNHEALTHY)
-                && !view.allocationFields(row.id()).get(AllocationFields.FAILING)
+                && !view.isFailing(row.id())
                 && (tasks == null || !ReportedTasks.awaitsRestart(tasks));
     }
 
