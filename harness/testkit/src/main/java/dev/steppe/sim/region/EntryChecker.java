@@ -2,7 +2,9 @@ package dev.steppe.sim.region;
 
 import dev.steppe.check.InvariantViolated;
 import dev.steppe.command.Command;
+import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.MemberLoss;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
@@ -279,7 +281,16 @@ final class EntryChecker {
         if (!isStopped || current == null || current.stopped() || node == null || node.status() != NodeStatus.READY) {
             return;
         }
+        // A rehearsal brings a job of its own, whose groups may allow any number of replicas to stop.
+        TaskGroup group = current.spec().group(then.slot().group()).orElse(null);
+        if (group == null
+                || group.update().isNone()
+                || current.spec().type() != JobType.SERVICE
+                || MemberLoss.of(current.spec()) == MemberLoss.RESTART) {
+            return;
+        }
         long upCount = after.allocationsOfJob(SimJobs.APP).stream()
+                .filter(row -> row.slot().group().equals(group.name()))
                 .filter(EntryChecker::isUp)
                 .count();
         boolean hasServed = region.runningTasks().stream()
@@ -287,7 +298,7 @@ final class EntryChecker {
         require(
                 !hasServed
                         || then.origin().canary()
-                        || upCount >= current.spec().totalCount() - SimJobs.MAX_PARALLEL,
+                        || upCount >= group.count() - group.update().maxParallel(),
                 "S21",
                 region,
                 "stops " + then.slot().name() + ", which serves, and leaves " + upCount + " replicas");
