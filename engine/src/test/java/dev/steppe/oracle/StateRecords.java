@@ -65,7 +65,6 @@ final class StateRecords {
         put("node " + id, view.node(id));
         put("live allocations on " + id, view.liveAllocationsOn(ordinal));
         put("allocations shutting down on " + id, view.shuttingDownOn(ordinal));
-        put("allocations withdrawn from " + id, view.withdrawnOn(ordinal));
         put(
                 "free capacity and live count of " + id,
                 List.of(
