@@ -145,7 +145,7 @@ public final class NodeDrainer {
         }
     }
 
-    /** A worker with a session never starts or reports an allocation that was stopped before its claim. */
+    /** A worker with a session never starts an allocation that was stopped before its claim, so no drain awaits it. */
     private void follow(AllocationCursor row, StateView newView) {
         if (isEnding(row.status())
                 && draining.contains(row.nodeId())
