@@ -203,13 +203,11 @@ final class CommandCodecTest {
             }
             damaged.add(new UnsafeBuffer(item));
         }
-        // A setting may take three bytes, and is also shown as an entry of the meta, with its key and its text.
-        int settingCount = command.toString().split("steppe_", -1).length - 1;
         for (UnsafeBuffer buffer : damaged) {
             long allocatedBytes = allocatedBytes(buffer);
             // A refusal and the decoders allocate a little; a trusted false length would allocate 64 KiB and more.
             assertTrue(
-                    allocatedBytes <= 16_384 + 10L * bytes.length + 512L * settingCount,
+                    allocatedBytes <= 16_384 + 10L * bytes.length,
                     () -> allocatedBytes + " bytes allocated for " + bytes.length + ": " + command);
         }
     }
