@@ -47,8 +47,8 @@ public interface ValueCodec<T> {
                 },
                 in -> {
                     int count = in.count(1);
-                    if (count == 0) {
-                        return List.of();
+                    if (count <= 1) {
+                        return count == 0 ? List.of() : List.of(take(in));
                     }
                     List<T> rows = new ArrayList<>(count);
                     for (int i = 0; i < count; i++) {

@@ -42,11 +42,22 @@ public final class NamedAmounts {
     /** The amounts of the map. */
     @JsonCreator
     public static NamedAmounts of(SortedMap<String, Long> amounts) {
-        NamedAmounts sum = NONE;
+        String[] names = new String[amounts.size()];
+        int count = 0;
         for (Map.Entry<String, Long> entry : amounts.entrySet()) {
-            sum = sum.plus(of(entry.getKey(), entry.getValue()));
+            if (entry.getValue() != 0) {
+                names[count++] = Required.value("name", entry.getKey()).intern();
+            }
         }
-        return sum;
+        if (count == 0) {
+            return NONE;
+        }
+        Arrays.sort(names, 0, count); // The map may have an order of its own.
+        long[] values = new long[count];
+        for (int i = 0; i < count; i++) {
+            values[i] = amounts.getOrDefault(names[i], 0L);
+        }
+        return new NamedAmounts(count == names.length ? names : Arrays.copyOf(names, count), values);
     }
 
     /** The amount with this name; 0 if there is none. Allocates nothing. */

@@ -82,6 +82,16 @@ public final class Setting<T> {
         return type.kind() == SettingType.Kind.AMOUNTS ? metaKey.startsWith(key) : metaKey.equals(key);
     }
 
+    /** Whether a key of {@code meta} belongs to its spelling. */
+    boolean hasKeyIn(SortedMap<String, String> meta) {
+        for (String metaKey : meta.keySet()) {
+            if (hasKey(metaKey)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Whether {@code meta()} shows its spelling. */
     public boolean isShown() {
         return shown != Shown.NOWHERE;
@@ -100,7 +110,7 @@ public final class Setting<T> {
     SortedMap<String, String> spelling(T value) {
         SortedMap<String, String> entries = new TreeMap<>();
         if (!value.equals(field.defaultValue())) {
-            type.print(value, (suffix, text) -> entries.put(key + suffix, text));
+            type.spell(value, key, entries);
         }
         return entries;
     }
@@ -108,6 +118,11 @@ public final class Setting<T> {
     /** The entries that spell its value in {@code fields}. */
     SortedMap<String, String> spellingOf(Fields fields) {
         return spelling(fields.get(field));
+    }
+
+    /** Adds the spelling of its value in {@code fields}, which is not the default. Returns whether it is valid. */
+    boolean spellInto(Map<String, String> entries, Fields fields) {
+        return type.spell(fields.get(field), key, entries);
     }
 
     /** The entries of {@code meta} that have its keys, whether they are valid or not. */

@@ -107,17 +107,15 @@ public final class SettingSet {
             return of(labels, Fields.NONE);
         }
         SortedMap<String, String> entries = new TreeMap<>(labels);
-        for (Setting<?> setting : all) {
-            if (tagged.has(setting.field())) {
-                SortedMap<String, String> spelling = setting.spellingOf(tagged);
-                if (!setting.spelledBy(spelling).equals(tagged.get(setting.field()))) {
-                    throw new IllegalArgumentException(setting + " has an invalid value");
-                } else if (setting.isShown()
-                        && mayHaveSettings(labels)
-                        && !setting.entriesIn(labels).isEmpty()) {
-                    throw new IllegalArgumentException(setting + " is both a field and a label");
-                }
-                entries.putAll(setting.isShown() ? spelling : Collections.emptySortedMap());
+        for (int i = 0; i < all.size(); i++) {
+            Setting<?> setting = all.get(i);
+            if (!tagged.has(setting.field())) {
+                continue;
+            }
+            if (!setting.spellInto(setting.isShown() ? entries : new TreeMap<>(), tagged)) {
+                throw new IllegalArgumentException(setting + " has an invalid value");
+            } else if (setting.isShown() && mayHaveSettings(labels) && setting.hasKeyIn(labels)) {
+                throw new IllegalArgumentException(setting + " is both a field and a label");
             }
         }
         return new Meta(this, OrderedCopy.of(entries), withShown(tagged, labels, shown -> !tagged.has(shown.field())));

@@ -2,15 +2,15 @@ package dev.steppe.model.job;
 
 import dev.steppe.base.Internal;
 import dev.steppe.model.field.FieldType;
-import java.util.Arrays;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -29,16 +29,8 @@ public abstract class SettingType<T> {
     static final SettingType<String> TEXT = new Scalar<>(Kind.TEXT, FieldType.TEXT, text -> text, text -> text, "");
 
     /** Ids of jobs, each once. They are spelled with commas between them. */
-    static final SettingType<List<String>> IDS = new Scalar<>(
-            Kind.IDS,
-            FieldType.TEXTS,
-            text -> Arrays.stream(text.split(",", -1))
-                    .map(String::strip)
-                    .filter(id -> !id.isEmpty())
-                    .distinct()
-                    .toList(),
-            ids -> String.join(",", ids),
-            "");
+    static final SettingType<List<String>> IDS =
+            new Scalar<>(Kind.IDS, FieldType.TEXTS, SettingType::splitIds, ids -> String.join(",", ids), "");
 
     /** Named amounts, of which 0 means the same as none. */
     static final SettingType<NamedAmounts> AMOUNTS = new Amounts<>(NamedAmounts::of, NamedAmounts::toMap);
@@ -107,6 +99,16 @@ public abstract class SettingType<T> {
         };
     }
 
+    private static List<String> splitIds(String text) {
+        Set<String> ids = new LinkedHashSet<>();
+        for (String part : text.split(",", -1)) {
+            if (!part.isBlank()) {
+                ids.add(part.strip());
+            }
+        }
+        return List.copyOf(ids);
+    }
+
     public Kind kind() {
         return kind;
     }
@@ -133,8 +135,12 @@ public abstract class SettingType<T> {
         return codec;
     }
 
-    /** Passes each entry of the spelling to {@code entries}: what follows the setting's key, and the text. */
-    abstract void print(T value, BiConsumer<String, String> entries);
+    /**
+     * Adds the spelling of {@code value} to {@code entries}, under keys that begin with {@code key}.
+     *
+     * @return whether the value is valid, so that its spelling parses to the same value
+     */
+    abstract boolean spell(T value, String key, Map<String, String> entries);
 
     /** What to do about such an entry; empty if it is valid. */
     abstract String violation(String suffix, String text);
@@ -167,8 +173,10 @@ public abstract class SettingType<T> {
         }
 
         @Override
-        void print(T value, BiConsumer<String, String> entries) {
-            entries.accept("", printer.apply(value));
+        boolean spell(T value, String key, Map<String, String> entries) {
+            String text = printer.apply(value);
+            entries.put(key, text);
+            return value.equals(parser.apply(text));
         }
 
         @Override
@@ -215,10 +223,14 @@ public abstract class SettingType<T> {
         }
 
         @Override
-        void print(T value, BiConsumer<String, String> entries) {
+        boolean spell(T value, String key, Map<String, String> entries) {
+            boolean isValid = true;
             for (Map.Entry<String, Long> amount : toMap.apply(value).entrySet()) {
-                entries.accept(amount.getKey(), amount.getValue().toString());
+                entries.put(key + amount.getKey(), amount.getValue().toString());
+                isValid &= AmountRules.violation(amount.getKey(), amount.getValue())
+                        .isEmpty();
             }
+            return isValid;
         }
 
         @Override

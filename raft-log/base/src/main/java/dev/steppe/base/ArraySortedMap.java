@@ -81,6 +81,20 @@ public class ArraySortedMap<V> extends AbstractMap<String, V> implements SortedM
         return new Entries();
     }
 
+    /** Allocates nothing if {@code other} is of this class too. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof ArraySortedMap<?> that
+                ? Arrays.equals(keys, that.keys) && Arrays.equals(values, that.values)
+                : super.equals(other);
+    }
+
+    @Override
+    @SuppressWarnings("RedundantOverride") // Stated because equals is overridden; equal maps need equal codes.
+    public int hashCode() {
+        return super.hashCode();
+    }
+
     @Override
     public @Nullable Comparator<? super String> comparator() {
         return null;
