@@ -21,6 +21,11 @@ public interface WorkControl {
      * {@link Engine#heartbeatTtlMs()} and at most a minute, by the platform's clock. The future never completes
      * exceptionally.
      */
+    default CompletableFuture<SessionResponse> exchange(SessionRequest request) {
+        throw notSupported();
+    }
+
+    /** The same call as {@link #exchange}, with the records of release 1.1, in which each start has its whole job. */
     default CompletableFuture<WorkerResponse> sync(WorkerRequest request) {
         throw notSupported();
     }

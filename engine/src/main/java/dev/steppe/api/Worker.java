@@ -74,6 +74,13 @@ public final class Worker implements AutoCloseable {
         CompletableFuture<WorkerResponse> sync(WorkerRequest request) throws Exception;
     }
 
+    /** Carries a request to {@link Engine#exchange}. In the engine's own process it is {@code engine::exchange}. */
+    @FunctionalInterface
+    public interface Transport {
+        /** Must not block. A call that fails or hangs is repeated, so each call should try another member. */
+        CompletableFuture<SessionResponse> exchange(SessionRequest request) throws Exception;
+    }
+
     private record Call(WorkerRequest request, long sentMs) {}
 
     private Worker(Node node, Runner runner, Connection connection) {

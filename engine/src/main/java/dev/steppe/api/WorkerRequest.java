@@ -29,7 +29,6 @@ public record WorkerRequest(
         List<AllocationId> stopping,
         int startsMax,
         long waitMs) {
-    private static final int SESSION_MAX_CHARS = 128;
     private static final List<ClientStatus> REPORTED =
             List.of(ClientStatus.RUNNING, ClientStatus.COMPLETE, ClientStatus.FAILED);
 
@@ -39,14 +38,10 @@ public record WorkerRequest(
         Required.value("WorkerRequest.session", session);
         reports = Required.list("WorkerRequest.reports", reports);
         stopping = Required.list("WorkerRequest.stopping", stopping);
-        if (session.isEmpty() || session.length() > SESSION_MAX_CHARS) {
-            throw new IllegalArgumentException("the session of node " + nodeId + " has " + session.length()
-                    + " characters; give it 1 to " + SESSION_MAX_CHARS);
-        } else if (index < 0 || startsMax < 0 || waitMs < 0) {
+        SessionRequest.requireValid(nodeId, session, node);
+        if (index < 0 || startsMax < 0 || waitMs < 0) {
             throw new IllegalArgumentException("index, startsMax and waitMs of node " + nodeId + " are " + index + ", "
                     + startsMax + " and " + waitMs + "; none may be negative");
-        } else if (node != null && !node.id().equals(nodeId)) {
-            throw new IllegalArgumentException("the worker of node " + nodeId + " cannot register node " + node.id());
         }
         for (AllocationReport report : reports) {
             if (!REPORTED.contains(report.client())) {
