@@ -5,7 +5,9 @@ import dev.steppe.model.job.Opaque;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +30,7 @@ public final class Work {
     private final long stopAfterMs;
     private final String handler;
     private final Opaque input;
-    private final SortedMap<String, Opaque> awaited;
+    private final Map<String, Opaque> awaited;
 
     private Work(Builder builder) {
         id = builder.id;
@@ -138,8 +140,10 @@ public final class Work {
         return input;
     }
 
-    /** The results of the tasks that it has awaited, by their keys. */
-    public SortedMap<String, Opaque> awaited() {
+    /**
+     * The results of the tasks that it has awaited, by their names, in the order in which its submitter listed them.
+     */
+    public Map<String, Opaque> awaited() {
         return awaited;
     }
 
@@ -193,7 +197,7 @@ public final class Work {
         private long stopAfterMs;
         private String handler = "";
         private Opaque input = Opaque.NONE;
-        private SortedMap<String, Opaque> awaited = Collections.emptySortedMap();
+        private Map<String, Opaque> awaited = Collections.emptyMap();
 
         private Builder(AllocationId id, String name) {
             this.id = Required.value("Work.id", id);
@@ -270,8 +274,12 @@ public final class Work {
             return this;
         }
 
-        public Builder awaited(SortedMap<String, Opaque> value) {
-            awaited = Required.map("Work.awaited", value);
+        public Builder awaited(Map<String, Opaque> value) {
+            Map<String, Opaque> copy = new LinkedHashMap<>();
+            Required.value("Work.awaited", value)
+                    .forEach((task, result) ->
+                            copy.put(Required.value("Work.awaited", task), Required.value("Work.awaited", result)));
+            awaited = Collections.unmodifiableMap(copy);
             return this;
         }
 
