@@ -126,6 +126,7 @@ public final class AgentWiring implements RoleListener {
         private final LeaderAgent leader;
         private final List<PlannerAgent> planners;
         private final ApplierAgent applier;
+        private final SearchAgent searches;
         private final @Nullable WatcherAgent watcher;
         private final PendingRegistrations pendingRegistrations;
         private final List<Agent> all = new ArrayList<>();
@@ -134,16 +135,19 @@ public final class AgentWiring implements RoleListener {
                 LeaderAgent leader,
                 List<PlannerAgent> planners,
                 ApplierAgent applier,
+                SearchAgent searches,
                 @Nullable WatcherAgent watcher,
                 PendingRegistrations pendingRegistrations) {
             this.leader = leader;
             this.planners = planners;
             this.applier = applier;
+            this.searches = searches;
             this.watcher = watcher;
             this.pendingRegistrations = pendingRegistrations;
             all.add(leader);
             all.addAll(planners);
             all.add(applier);
+            all.add(searches);
             if (watcher != null) {
                 all.add(watcher);
             }
@@ -172,6 +176,11 @@ public final class AgentWiring implements RoleListener {
         /** In the order of one duty cycle. */
         public List<Agent> all() {
             return List.copyOf(all);
+        }
+
+        /** Sets the size of the heap, which bounds the searches for room. Call it before the agents run. */
+        public void limitHeap(long heapBytes) {
+            searches.limitHeap(heapBytes);
         }
 
         /** Sets how messages reach other regions; null if there are none. Call it before the agents run. */
@@ -256,6 +265,7 @@ public final class AgentWiring implements RoleListener {
                     environment));
         }
         HeartbeatConfig heartbeats = scheduling.heartbeats();
+        SearchAgent searches = new SearchAgent(inbox, environment.watch());
         LeaderTasks tasks = new LeaderTasks(
                 proposals,
                 new DeploymentWatcher(plugin == null),
@@ -263,7 +273,8 @@ public final class AgentWiring implements RoleListener {
                 new PeriodicJobs(environment.wallClock()),
                 scheduling.retention(),
                 new StateBudget(raft),
-                new EvaluationDispatcher(proposals, appendedViews, planners, environment));
+                new EvaluationDispatcher(proposals, appendedViews, planners, environment),
+                searches);
         federation.admitBy(tasks);
         RequestValidator validator = new RequestValidator(proposals.codec(), scheduling.entryMaxBytes());
         PendingRegistrations pending = new PendingRegistrations();
@@ -273,13 +284,7 @@ public final class AgentWiring implements RoleListener {
                 new LeaderAgent.Parts(raft, signal, inbox, views, published, proposals, federation, tasks, handler));
         proposals.admitBy(new JobAdmission(published::get, leader::isCurrentLeader));
         leader.enforce(new FederationState.Acls(leader.replication()::hasAclsIn, environment.wallClock()::time));
-        BudgetAdmission admission = tasks.admission();
-        environment
-                .meter()
-                .addBudget(
-                        () -> admission.budget().usage(published.get()),
-                        admission::refusedCount,
-                        admission.trimmer()::trimCount);
+        addBudget(environment.meter(), tasks.admission());
         environment.meter().addBacklog("requests", leader::requestCount);
         environment.meter().addBacklog("proposals", proposals::backlogCount);
         environment.meter().addBacklog("plans", applier::waitingCount);
@@ -287,8 +292,15 @@ public final class AgentWiring implements RoleListener {
                 ? null
                 : new WatcherAgent(
                         plugin, state.regions(), raft, intent -> leader.post(new LeaderMessage.Intent(intent)));
-        agents = new Agents(leader, planners, applier, watcher, pending);
+        agents = new Agents(leader, planners, applier, searches, watcher, pending);
         return agents;
+    }
+
+    private void addBudget(ServerMeter meter, BudgetAdmission admission) {
+        meter.addBudget(
+                () -> admission.budget().usage(published.get()),
+                admission::refusedCount,
+                admission.trimmer()::trimCount);
     }
 
     /**

@@ -51,6 +51,15 @@ public record GuardedWatch(ServerWatch watch) implements ServerWatch {
     }
 
     @Override
+    public void searchFailed(Throwable fault) {
+        try {
+            watch.searchFailed(fault);
+        } catch (Throwable e) {
+            CallbackFault.threw(watch, e);
+        }
+    }
+
+    @Override
     public void applied(int memberId, long index) {
         try {
             watch.applied(memberId, index);

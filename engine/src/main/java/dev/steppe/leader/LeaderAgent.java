@@ -280,6 +280,10 @@ public final class LeaderAgent implements WakeableAgent {
         return leaderTasks.dispatcher();
     }
 
+    LeaderTasks tasks() {
+        return leaderTasks;
+    }
+
     void lead(long newTerm) {
         if (ended) {
             return;

@@ -10,6 +10,7 @@ import dev.steppe.gateway.LinkEvent;
 import dev.steppe.leader.broker.Lease;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.planner.Shortfall;
+import dev.steppe.rebalance.DrainSearch;
 import dev.steppe.region.RegionMessage;
 import dev.steppe.region.spi.RolloutIntent;
 import dev.steppe.state.StateView;
@@ -35,6 +36,7 @@ public sealed interface LeaderMessage {
                     LeaseFailed,
                     LeaseContinued,
                     SweepReported,
+                    RoomSearched,
                     ProposalOutcome,
                     GroupResponse,
                     FromServer {}
@@ -144,6 +146,16 @@ public sealed interface LeaderMessage {
         @Override
         public void deliver(LeaderAgent leader) {
             leader.dispatcher().onContinued(this);
+        }
+    }
+
+    // From the search agent.
+
+    /** A search for room has ended. The leadership that began it may have ended too. */
+    record RoomSearched(DrainSearch search, DrainSearch.Result result) implements Internal {
+        @Override
+        public void deliver(LeaderAgent leader) {
+            leader.tasks().onRoomSearched(this);
         }
     }
 

@@ -16,6 +16,7 @@ import dev.steppe.leader.retention.StateBudget;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.retention.Retention;
+import dev.steppe.rebalance.DrainSearch;
 import dev.steppe.rebalance.MoveRunner;
 import dev.steppe.rebalance.SuccessorWatcher;
 import dev.steppe.state.StateView;
@@ -58,7 +59,8 @@ final class LeaderTasks {
             PeriodicJobs periodic,
             Retention retention,
             StateBudget budget,
-            EvaluationDispatcher dispatcher) {
+            EvaluationDispatcher dispatcher,
+            DrainSearch.Runner searches) {
         this.proposals = proposals;
         this.deployments = deployments;
         pipelines = new PipelineRequests(proposals);
@@ -68,7 +70,7 @@ final class LeaderTasks {
         admission = new BudgetAdmission(budget, dispatcher::unplannedCount);
         this.dispatcher = dispatcher;
         dispatcher.limitBy(budget);
-        moves = new MoveRunner(dispatcher.checks(), dispatcher.scorers(), dispatcher::reservationsOn);
+        moves = new MoveRunner(dispatcher.checks(), dispatcher.scorers(), dispatcher::reservationsOn, searches);
         drainer = new NodeDrainer(moves::drain);
     }
 
@@ -130,6 +132,12 @@ final class LeaderTasks {
         garbageCollector.published(newView);
         if (heartbeats != null) {
             heartbeats.published(newView, nowMs);
+        }
+    }
+
+    void onRoomSearched(LeaderMessage.RoomSearched message) {
+        if (moves.onSearched(message.search(), message.result(), nowMs)) {
+            drainer.wake();
         }
     }
 

@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -55,6 +56,8 @@ final class DrainPlanner {
     private static final long RETRY_MAX_MS = 300_000;
     /** Bounds the searches for a node in one round, and the moves of one entry. */
     private static final int TRIALS_MAX = 256;
+    /** Bounds the nodes that one round reads to explain why groups have no place. Later rounds explain the others. */
+    private static final int EXPLAINED_NODES_MAX = 250_000;
 
     private final PluginChecks checks;
     private final List<Scorer> scorers;
@@ -74,17 +77,23 @@ final class DrainPlanner {
             PluginChecks checks,
             List<Scorer> scorers,
             OpenMoves moves,
-            Function<String, List<NodeClaim.Reservation>> reservations) {
+            Function<String, List<NodeClaim.Reservation>> reservations,
+            DrainSearch.Runner searches) {
         this.checks = checks;
         this.scorers = scorers;
         this.moves = moves;
         this.reservations = reservations;
-        room = new DrainRoom(checks, scorers);
+        room = new DrainRoom(checks, scorers, searches);
     }
 
     void clear() {
         attempts.clear();
         room.clear();
+    }
+
+    /** See {@link MoveRunner#onSearched}. */
+    boolean onSearched(DrainSearch search, DrainSearch.Result result, long nowMs) {
+        return room.onSearched(search, result, nowMs);
     }
 
     /** See {@link MoveRunner#drain}. */
@@ -118,11 +127,17 @@ final class DrainPlanner {
         private final long nowMs;
         private final List<ChangeMoves.Change> queued = new ArrayList<>();
         private final List<ChangeMoves.Change> blocked = new ArrayList<>();
+        /** The allocations for which this round has found no node. */
         private final List<Allocation> placeless = new ArrayList<>();
+        /** The allocations whose turn has come, and which have no target, also if they are not tried in this round. */
+        private final Set<AllocationId> unserved = new LinkedHashSet<>();
         /** The targets of the successors that are still to be placed. */
         private final Set<String> promisedNodeIds = new HashSet<>(); // look-up only
 
         private final Set<AllocationId> stopped = new HashSet<>(); // look-up only
+        /** Why no node takes the replicas of a group, by its job, version and name. */
+        private final Map<List<Object>, CodedReason> explained = new HashMap<>(); // look-up only
+
         private @Nullable PlacementTrial trial;
         private int trialCount;
         private long nextMs;
@@ -131,6 +146,17 @@ final class DrainPlanner {
             this.view = view;
             this.nowMs = nowMs;
             nextMs = nowMs + POLL_MS;
+            moves.open.stream().filter(this::isComing).forEach(item -> promisedNodeIds.add(item.target.id));
+        }
+
+        /** Whether the move is still to get its successor, and counts on the room for it. */
+        private boolean isComing(Item item) {
+            Allocation row = view.allocation(item.id);
+            return item.isToArrive()
+                    && (item.move().holdsRoom() || item.move().terms().isOfDrain())
+                    && row != null
+                    && view.node(item.target.id) != null
+                    && MoveRules.obstacleOfBegun(view, row, item.move()) == null;
         }
 
         /** The replicas that are down go first, and then the oldest. */
@@ -149,8 +175,12 @@ final class DrainPlanner {
                     .toList();
             for (Allocation row : rows) {
                 String group = row.slot().group();
-                if (takenCounts.getOrDefault(group, 0) < budget.turnCount(group) && securesPlace(row)) {
+                if (takenCounts.getOrDefault(group, 0) >= budget.turnCount(group)) {
+                    continue;
+                } else if (securesPlace(row)) {
                     takenCounts.merge(group, 1, Integer::sum);
+                } else {
+                    unserved.add(row.id());
                 }
             }
         }
@@ -236,10 +266,15 @@ final class DrainPlanner {
         private void block(Allocation row, Work work, PlacementTrial own) {
             placeless.add(row);
             StoredMove move = StoredMove.of(view, row.id());
-            if (move != null && isBlocked(move) && nowMs < room.nextSearchMs()) {
+            if (move != null && isBlocked(move) && !room.isSearchDue(nowMs)) {
                 return;
             }
-            CodedReason reason = whyNoPlace(row, work, own);
+            List<Object> group = List.of(
+                    row.slot().job(), work.version().version(), row.slot().group());
+            if (!explained.containsKey(group) && (long) explained.size() * view.nodeCount() >= EXPLAINED_NODES_MAX) {
+                return;
+            }
+            CodedReason reason = explained.computeIfAbsent(group, unused -> whyNoPlace(row, work, own));
             if (move == null || !isBlocked(move) || !move.hasReason(reason, view.level())) {
                 blocked.add(new ChangeMoves.Change(row.id(), reason));
             }
@@ -265,14 +300,34 @@ final class DrainPlanner {
             return closest == null ? ReasonCode.NO_OTHER_NODE.reason() : ReasonCode.NO_PLACE.with(closest);
         }
 
-        /** Plans the moves of other services for the allocations that have found no node. */
+        /** Stores the moves that a search has found, or begins a search for the allocations without a node. */
         void makeRoom() {
-            IntPredicate isClaimed = node -> promisedNodeIds.contains(idOf(node))
-                    || !reservations.apply(idOf(node)).isEmpty();
-            for (ChangeMoves.Change move : room.plan(view, placeless, isClaimed, nowMs)) {
-                queued.add(move);
-                blocked.removeIf(change -> change.id().equals(move.id()));
+            if (room.hasFound()) {
+                for (ChangeMoves.Change move : foundMoves()) {
+                    queued.add(move);
+                    blocked.removeIf(change -> change.id().equals(move.id()));
+                }
+            } else if (!placeless.isEmpty() && room.isSearchDue(nowMs)) {
+                room.search(view, placeless, this::isClaimed, nowMs);
             }
+        }
+
+        private List<ChangeMoves.Change> foundMoves() {
+            try {
+                return room.takeMoves(view, unserved, this::isClaimed);
+            } catch (InvariantBroken e) {
+                throw e;
+            } catch (RuntimeException | LinkageError | AssertionError | StackOverflowError e) {
+                unserved.stream()
+                        .limit(TRIALS_MAX)
+                        .forEach(id -> blocked.add(new ChangeMoves.Change(id, ReasonCode.MOVE_PLANNING_THREW.with(e))));
+                return List.of();
+            }
+        }
+
+        private boolean isClaimed(int node) {
+            return promisedNodeIds.contains(idOf(node))
+                    || !reservations.apply(idOf(node)).isEmpty();
         }
 
         /** The view with the successors that stored moves are still to get. */
@@ -283,15 +338,9 @@ final class DrainPlanner {
             PlacementTrial own = new PlacementTrial(view, scorers, checks);
             stopped.clear();
             for (Item item : moves.open) {
-                Allocation row = view.allocation(item.id);
-                NodeRow target = view.node(item.target.id);
-                boolean isComing = item.isToArrive()
-                        && (item.move().holdsRoom() || item.move().terms().isOfDrain());
-                if (isComing
-                        && row != null
-                        && target != null
-                        && MoveRules.obstacleOfBegun(view, row, item.move()) == null) {
-                    promisedNodeIds.add(item.target.id);
+                if (isComing(item)) {
+                    Allocation row = Objects.requireNonNull(view.allocation(item.id));
+                    NodeRow target = Objects.requireNonNull(view.node(item.target.id));
                     if (MoveRules.isDraining(view, row) && stopped.add(row.id())) {
                         own.stop(row);
                     }

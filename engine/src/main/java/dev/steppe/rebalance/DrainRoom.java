@@ -1,39 +1,35 @@
 package dev.steppe.rebalance;
 
-import dev.steppe.base.InvariantBroken;
 import dev.steppe.command.Command.ChangeMoves.Change;
 import dev.steppe.feasible.PluginChecks;
-import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
-import dev.steppe.model.placement.Move;
-import dev.steppe.model.placement.RebalanceGoal;
+import dev.steppe.model.reason.CodedReason;
+import dev.steppe.move.FailedSuccessors;
+import dev.steppe.move.MoveRules;
 import dev.steppe.planner.PlacementTrial;
 import dev.steppe.planner.PlacementTrial.Work;
 import dev.steppe.rank.Scorer;
-import dev.steppe.search.fleet.FleetSearch;
-import dev.steppe.search.fleet.OwnTerms;
-import dev.steppe.search.fleet.Wanted;
 import dev.steppe.state.StateView;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Searches the moves of other services that make room for allocations on draining nodes, if need be after the end of
- * batch work. A search reads the whole fleet on the leader's thread, so it has little effort, and is rare. Time is log
- * time. Owned by {@link DrainPlanner}.
+ * Decides when a {@link DrainSearch} runs, and checks its result against the newest view. At most one search is under
+ * way. Time is log time. Owned by {@link DrainPlanner}.
  */
 final class DrainRoom {
     private static final int WANTED_MAX = 32;
-    private static final int MOVES_MAX = 128;
-    /** Bounds the live allocations that the searches of one round read together: about a second of work. */
-    private static final int READS_MAX = 250_000;
-    /** A million steps, where a plan that an operator requests has 30. */
-    private static final FleetSearch.Defaults EFFORT = new FleetSearch.Defaults(0, 1);
     /** The pause after a search doubles up to the second time while searches find nothing. */
     private static final long PAUSE_MIN_MS = 10_000;
 
@@ -41,113 +37,165 @@ final class DrainRoom {
 
     private final PluginChecks checks;
     private final List<Scorer> scorers;
+    private final DrainSearch.Runner runner;
+    private @Nullable DrainSearch running;
+    private DrainSearch.Result found = DrainSearch.Result.NO_ROOM;
     private long pauseMs = PAUSE_MIN_MS;
     private long nextSearchMs;
     /** Where the next search begins among the allocations, so that hopeless ones keep no other from its turn. */
     private int offset;
 
-    DrainRoom(PluginChecks checks, List<Scorer> scorers) {
+    DrainRoom(PluginChecks checks, List<Scorer> scorers, DrainSearch.Runner runner) {
         this.checks = checks;
         this.scorers = scorers;
+        this.runner = runner;
     }
 
     void clear() {
+        if (running != null) {
+            runner.cancel();
+        }
+        running = null;
+        found = DrainSearch.Result.NO_ROOM;
         pauseMs = PAUSE_MIN_MS;
         nextSearchMs = 0;
         offset = 0;
     }
 
-    long nextSearchMs() {
-        return nextSearchMs;
+    boolean isSearchDue(long nowMs) {
+        return running == null && !hasFound() && nowMs >= nextSearchMs;
     }
 
     /**
-     * The moves of others in their order, and then those of the allocations that get room by them. Empty if there are
-     * none, or no search is due.
+     * Begins a search.
      *
      * @param placeless movable allocations that no node takes, those of one job together
      * @param isClaimed accepts the ordinals of the nodes that take nothing
      */
-    List<Change> plan(StateView view, List<Allocation> placeless, IntPredicate isClaimed, long nowMs) {
-        if (placeless.isEmpty() || nowMs < nextSearchMs) {
-            return List.of();
-        }
+    void search(StateView view, List<Allocation> placeless, IntPredicate isClaimed, long nowMs) {
         offset = offset < placeless.size() ? offset : 0;
         List<Allocation> rows = placeless.stream()
                 .skip(offset)
                 .limit(WANTED_MAX)
-                .filter(row -> row.origin().isOf(jobOf(row, view))) // The search knows one version of a group.
+                // The search knows one version of a group.
+                .filter(row -> row.origin()
+                        .isOf(Objects.requireNonNull(view.job(row.slot().job()))))
                 .toList();
         offset += WANTED_MAX;
-        List<Change> changes = rows.isEmpty() ? List.of() : tried(view, rows, isClaimed);
-        pauseMs = changes.isEmpty() ? pauseMs : PAUSE_MIN_MS;
+        if (rows.isEmpty()) {
+            pause(nowMs);
+            return;
+        }
+        BitSet claimedNodes = new BitSet();
+        IntStream.range(0, view.nodeCount()).filter(isClaimed).forEach(claimedNodes::set);
+        running = new DrainSearch(view, rows, claimedNodes, checks, scorers);
+        runner.run(running);
+    }
+
+    /** See {@link MoveRunner#onSearched}. */
+    boolean onSearched(DrainSearch search, DrainSearch.Result result, long nowMs) {
+        if (!search.equals(running)) {
+            return false;
+        }
+        runner.cancel();
+        running = null;
+        found = result;
+        pauseMs = hasFound() ? PAUSE_MIN_MS : pauseMs;
+        pause(nowMs);
+        return hasFound();
+    }
+
+    private void pause(long nowMs) {
         nextSearchMs = nowMs + pauseMs;
         pauseMs = Math.min(2 * pauseMs, PAUSE_MAX_MS);
-        return changes;
     }
 
-    private static JobVersion jobOf(Allocation row, StateView view) {
-        return Objects.requireNonNull(view.job(row.slot().job()));
+    boolean hasFound() {
+        return !found.ofDrained().isEmpty();
     }
 
-    private List<Change> tried(StateView view, List<Allocation> rows, IntPredicate isClaimed) {
-        try {
-            int liveCount =
-                    IntStream.range(0, view.nodeCount()).map(view::liveCountOn).sum();
-            int searchCount = READS_MAX / liveCount;
-            List<Change> changes = searchCount == 0 ? List.of() : search(view, rows, List.of(), isClaimed);
-            if (changes.isEmpty() && searchCount > 1) {
-                List<List<Allocation>> horizons =
-                        EndingWork.of(view, rows.get(0).slot().job()).byHorizon();
-                // If not all can be tried, the latest ones promise the most room.
-                for (int i = Math.max(0, horizons.size() - searchCount + 1);
-                        changes.isEmpty() && i < horizons.size();
-                        i++) {
-                    changes = search(view, rows, horizons.get(i), isClaimed);
+    /**
+     * Removes the result of the last search, and returns the part that is still valid and of use: the moves of others
+     * in their order, and then those of the allocations that get room by them. Reads only the nodes and jobs of these
+     * moves, and throws what a plugin throws.
+     *
+     * @param waiting the allocations whose turn has come, and which have no target
+     */
+    List<Change> takeMoves(StateView view, Set<AllocationId> waiting, IntPredicate isClaimed) {
+        DrainSearch.Result result = found;
+        found = DrainSearch.Result.NO_ROOM;
+        Replay replay = new Replay(view, isClaimed, result.awaitsBatchWork());
+        List<Change> ofOthers = replay.valid(result.ofOthers());
+        ArrayDeque<Change> moves = new ArrayDeque<>(replay.valid(result.ofDrained().stream()
+                .filter(move -> waiting.contains(move.id()))
+                .toList()));
+        Set<String> targetIds = new HashSet<>(); // look-up only
+        moves.forEach(move -> targetIds.add(move.toNodeId()));
+        for (int i = ofOthers.size() - 1; i >= 0; i--) {
+            Change move = ofOthers.get(i);
+            if (targetIds.contains(
+                    Objects.requireNonNull(view.allocation(move.id())).nodeId())) {
+                moves.addFirst(move);
+                targetIds.add(move.toNodeId());
+            }
+        }
+        return List.copyOf(moves);
+    }
+
+    /** Makes moves one after the other on a view, by the planner's rules. */
+    private final class Replay {
+        private final StateView view;
+        private final IntPredicate isClaimed;
+        private final boolean awaitsBatchWork;
+        private final PlacementTrial trial;
+        private final Function<Allocation, @Nullable CodedReason> refusals;
+        private final Set<AllocationId> awaited = new HashSet<>(); // look-up only
+
+        Replay(StateView view, IntPredicate isClaimed, boolean awaitsBatchWork) {
+            this.view = view;
+            this.isClaimed = isClaimed;
+            this.awaitsBatchWork = awaitsBatchWork;
+            trial = new PlacementTrial(view, List.of(), checks);
+            refusals = Rebalancer.refusalsIn(view, true);
+        }
+
+        List<Change> valid(List<Change> moves) {
+            List<Change> made = new ArrayList<>();
+            for (Change move : moves) {
+                Allocation row = view.allocation(move.id());
+                NodeRow target = view.node(move.toNodeId());
+                if (row != null && target != null && mayMove(row, target) && moves(row, target)) {
+                    made.add(move);
                 }
             }
-            return changes;
-        } catch (InvariantBroken e) {
-            throw e;
-        } catch (RuntimeException | LinkageError | AssertionError | StackOverflowError e) {
-            return List.of(); // A plugin of the embedder threw. The drain still says that the allocations lack a place.
+            return made;
         }
-    }
 
-    private List<Change> search(
-            StateView view, List<Allocation> rows, List<Allocation> awaited, IntPredicate isClaimed) {
-        FleetSearch.Request request = new FleetSearch.Request(
-                view,
-                FleetSearch.Mode.MOVES,
-                RebalanceGoal.roomFor(jobOf(rows.get(0), view).spec()).terms(),
-                rows.stream()
-                        .map(row -> new Wanted(Work.of(row, view), PlacementTrial.NO_NODE, row))
-                        .toList(),
-                checks,
-                scorers,
-                OwnTerms.NONE,
-                isClaimed,
-                new FleetSearch.Execution(Rebalancer.refusalsIn(view, true), awaited));
-        FleetSearch search = new FleetSearch(request, MOVES_MAX, EFFORT);
-        List<Change> changes = new ArrayList<>();
-        if (!search.placements().isEmpty()) {
-            search.moves().forEach(move -> changes.add(new Change(idOf(move, view), move.toNodeId())));
+        private boolean mayMove(Allocation row, NodeRow target) {
+            return MoveRules.obstacle(view, row, true) == null
+                    && (MoveRules.isDraining(view, row) || refusals.apply(row) == null)
+                    && !isClaimed.test(target.ordinal())
+                    && !FailedSuccessors.on(view, target.node().id())
+                            .refuses(row.slot().job());
         }
-        for (Allocation successor : search.placements()) {
-            rows.stream()
-                    .filter(row -> row.slot().equals(successor.slot()))
-                    .limit(1)
-                    .forEach(row -> changes.add(new Change(row.id(), successor.nodeId())));
-        }
-        return changes;
-    }
 
-    private static AllocationId idOf(Move move, StateView view) {
-        NodeRow node = Objects.requireNonNull(view.node(move.fromNodeId()));
-        return view.liveAllocationsOn(node.ordinal()).stream()
-                .filter(row -> row.slot().equals(move.slot()))
-                .findFirst()
-                .orElseThrow()
-                .id();
+        private boolean moves(Allocation row, NodeRow target) {
+            if (awaitsBatchWork) {
+                // Other work may have followed that of the search, and the move would wait for it as well.
+                for (Allocation ending : EndingWork.on(
+                                view, target.node().id(), row.slot().job())
+                        .all()) {
+                    if (awaited.add(ending.id())) {
+                        trial.stop(ending);
+                    }
+                }
+            }
+            trial.stop(row);
+            boolean isPlaced = trial.place(Work.of(row, view), target.ordinal()) != null;
+            if (!isPlaced) {
+                trial.keep(row);
+            }
+            return isPlaced;
+        }
     }
 }

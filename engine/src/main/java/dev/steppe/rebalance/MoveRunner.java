@@ -100,8 +100,11 @@ public final class MoveRunner {
 
     /** Checks and scorers are those of the planners; {@code reservations} are those of waiting jobs, by node id. */
     public MoveRunner(
-            PluginChecks checks, List<Scorer> scorers, Function<String, List<NodeClaim.Reservation>> reservations) {
-        this(checks, scorers, reservations, READS_MAX);
+            PluginChecks checks,
+            List<Scorer> scorers,
+            Function<String, List<NodeClaim.Reservation>> reservations,
+            DrainSearch.Runner searches) {
+        this(checks, scorers, reservations, searches, READS_MAX);
     }
 
     /** The same with another bound than {@link #READS_MAX}. */
@@ -109,11 +112,12 @@ public final class MoveRunner {
             PluginChecks checks,
             List<Scorer> scorers,
             Function<String, List<NodeClaim.Reservation>> reservations,
+            DrainSearch.Runner searches,
             int readsMax) {
         this.readsMax = readsMax;
         untracked = new UntrackedMoveRunner(checks);
         targets = new TargetCheck(checks, reservations);
-        drains = new DrainPlanner(checks, scorers, moves, reservations);
+        drains = new DrainPlanner(checks, scorers, moves, reservations, searches);
     }
 
     /** This server leads, or has missed views. */
@@ -276,6 +280,14 @@ public final class MoveRunner {
             long nowMs,
             Consumer<Command> proposals) {
         return drains.plan(view, leaving, nowMs, proposals);
+    }
+
+    /**
+     * Keeps the result of a search for the next call of {@link #drain}, and returns whether that has moves to propose.
+     * Ignores a search from before the last {@link #start} or {@link #stop}.
+     */
+    public boolean onSearched(DrainSearch search, DrainSearch.Result result, long nowMs) {
+        return drains.onSearched(search, result, nowMs);
     }
 
     /** How often a move was looked at; a measure of the work. */

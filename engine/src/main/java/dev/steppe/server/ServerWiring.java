@@ -228,6 +228,7 @@ final class ServerWiring {
                         ticketBase,
                         world.entropy().get(),
                         meter));
+        wired.limitHeap(Runtime.getRuntime().maxMemory());
         LeaderAgent leader = wired.leader();
         connectToWorld(leader);
         ExternalLinks forward = forward(raft, leader);

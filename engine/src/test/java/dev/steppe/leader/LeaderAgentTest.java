@@ -412,10 +412,10 @@ final class LeaderAgentTest {
         List<Agent> all = larger.agents.all();
 
         assertEquals(
-                List.of("leader", "planner-0", "planner-1", "applier", "watcher"),
+                List.of("leader", "planner-0", "planner-1", "applier", "search", "watcher"),
                 all.stream().map(Agent::roleName).toList());
         assertEquals(
-                5,
+                6,
                 all.stream()
                         .map(agent -> Objects.requireNonNull(((WakeableAgent) agent).wakeupSignal()))
                         .distinct()

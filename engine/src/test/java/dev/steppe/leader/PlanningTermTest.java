@@ -123,7 +123,8 @@ final class PlanningTermTest {
                 new PeriodicJobs(() -> 0),
                 Retention.forever(),
                 new StateBudget(raft),
-                new EvaluationDispatcher(proposals, appendedViews, planners, environment));
+                new EvaluationDispatcher(proposals, appendedViews, planners, environment),
+                new SearchAgent(inbox, ServerWatch.NONE));
         leader = leader();
         planner = addPlanner();
         write(new Command.RegisterNodes(List.of(ServerFixture.node("n1"), ServerFixture.node("n2"))));

@@ -46,8 +46,19 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The runner, the planner and apply, entry by entry, so that a test decides which of them is late. */
 final class MoveRunnerTest {
+    private static final DrainSearch.Runner NO_SEARCHES = new DrainSearch.Runner() {
+        @Override
+        public void run(DrainSearch search) {
+            throw new AssertionError("no node drains");
+        }
+
+        @Override
+        public void cancel() {}
+    };
+
     private EngineWorld world = EngineWorld.withPast();
-    private final MoveRunner runner = new MoveRunner(new PluginChecks(List.of()), List.of(), nodeId -> List.of());
+    private final MoveRunner runner =
+            new MoveRunner(new PluginChecks(List.of()), List.of(), nodeId -> List.of(), NO_SEARCHES);
 
     /** Runs the job on node a for hours, and adds node b. */
     private List<Allocation> run(Job job) {
@@ -411,7 +422,8 @@ final class MoveRunnerTest {
         }
         world.nodes(EngineWorld.node("b", 1 << 24));
         change(ChangeMoves.Step.QUEUE, moving);
-        MoveRunner bounded = new MoveRunner(new PluginChecks(List.of()), List.of(), nodeId -> List.of(), 10);
+        MoveRunner bounded =
+                new MoveRunner(new PluginChecks(List.of()), List.of(), nodeId -> List.of(), NO_SEARCHES, 10);
         bounded.start(world.view());
 
         bounded.doWork(world.view(), world.nowMs(), world::apply);

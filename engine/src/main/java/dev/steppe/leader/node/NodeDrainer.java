@@ -105,9 +105,14 @@ public final class NodeDrainer {
             findAll(newView);
         }
         if (isWhole || isConcerned(newView)) {
-            nextMs = Math.min(nextMs, notBeforeMs);
+            wake();
             onTime(nowMs, proposals);
         }
+    }
+
+    /** Looks at the drains again as soon as the pause after the last round allows. */
+    public void wake() {
+        nextMs = Math.min(nextMs, notBeforeMs);
     }
 
     /** Called when the time of {@link #nextDeadlineMs()} has come. */

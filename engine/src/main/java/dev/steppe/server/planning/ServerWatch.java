@@ -47,6 +47,9 @@ public interface ServerWatch extends EntryWatch {
     /** The sweep creates an evaluation that {@code job} lacked, to make {@code change}, which is written for people. */
     default void repaired(JobKey job, String change) {}
 
+    /** The search for room for a drain has thrown {@code fault}. */
+    default void searchFailed(Throwable fault) {}
+
     /** Member {@code memberId} has applied every entry up to {@code index}; called before the view is published. */
     default void applied(int memberId, long index) {}
 }

@@ -93,7 +93,7 @@ final class EngineServer implements ServerProgram.ServerProcess {
             leader.connect(new ForwardLinks(world, this, host.clock()));
         }
         agents = Stream.concat(node.agents().stream(), wired.all().stream()).toList();
-        activeAgentCount = agents.indexOf(leader) + 1; // Planners and applier follow.
+        activeAgentCount = agents.indexOf(leader) + 1; // Planners, applier and search follow.
     }
 
     private static AgentWiring.Scheduling scheduling(Setup.Scheduling setup, int entryMaxBytes) {
@@ -311,6 +311,11 @@ final class EngineServer implements ServerProgram.ServerProcess {
         @Override
         public void repaired(JobKey job, String change) {
             world.findings().violate("PL23", "only the sweep has found that " + job + " has to " + change);
+        }
+
+        @Override
+        public void searchFailed(Throwable fault) {
+            world.findings().violate("P7", "the search for room has thrown " + fault);
         }
 
         @Override

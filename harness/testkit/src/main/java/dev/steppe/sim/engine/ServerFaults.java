@@ -61,7 +61,7 @@ final class ServerFaults {
 
     /** The roles of the agents that schedule, with one of the planners. */
     List<String> roles(int planner) {
-        return List.of("leader", "applier", "apply", "planner-" + planner);
+        return List.of("leader", "applier", "apply", "search", "planner-" + planner);
     }
 
     void hangPlanner(int member) {
