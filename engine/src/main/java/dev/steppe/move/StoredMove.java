@@ -8,6 +8,7 @@ import dev.steppe.keyvalue.UnreadableRow;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.MemberLoss;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.keyvalue.KeyValue;
@@ -73,10 +74,13 @@ public record StoredMove(
         /** Of a move for a drain. The leader lets only the allocations on draining nodes be outages. */
         static final Terms OF_DRAIN = new Terms(true, false, null, true);
 
-        /** How many replicas the group may lack once the move has stopped its allocation first. */
+        /**
+         * How many replicas the group may lack once the move has stopped its allocation first. A gang that restarts
+         * whole has said that all its members go with one.
+         */
         public int lackingMax(Job job, TaskGroup group) {
             int limit = group.policies().migrate().maxParallel();
-            if (isForced || !DisruptionBudget.protects(job)) {
+            if (isForced || !DisruptionBudget.protects(job) || MemberLoss.of(job) == MemberLoss.RESTART) {
                 return DisruptionBudget.UNLIMITED;
             }
             return allowsOutage ? limit : Math.min(limit, group.count() - 1);

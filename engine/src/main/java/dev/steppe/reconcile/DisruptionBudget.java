@@ -3,7 +3,6 @@ package dev.steppe.reconcile;
 import dev.steppe.model.field.Fields;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;
-import dev.steppe.model.job.MemberLoss;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
@@ -69,9 +68,9 @@ public final class DisruptionBudget {
         return node != null && node.status() != NodeStatus.DOWN && node.status() != NodeStatus.DISCONNECTED;
     }
 
-    /** Whether the job's replicas serve one by one. Other work does not serve, and some gangs restart whole. */
+    /** Whether the job has a budget. Other work does not serve. */
     public static boolean protects(Job job) {
-        return job.type() == JobType.SERVICE && MemberLoss.of(job) != MemberLoss.RESTART;
+        return job.type() == JobType.SERVICE;
     }
 
     /** How many replicas the group may lack by a new version, which includes a lower count. */

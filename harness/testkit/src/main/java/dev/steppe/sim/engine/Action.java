@@ -81,6 +81,16 @@ sealed interface Action {
         }
     }
 
+    /** For a while, a running allocation with this name has a failing check, or awaits the restart of a task. */
+    record Falter(JobKey job, String group, int ordinal, long durationMs) implements Action {
+        @Override
+        public void applyTo(EngineRun run) {
+            for (Allocation row : run.jobs().liveIn(new Allocation.Slot(job, group, ordinal))) {
+                run.fleet().client(row.nodeId()).falter(row.id(), durationMs);
+            }
+        }
+    }
+
     /** Collects the garbage. */
     record Collect() implements Action {
         @Override

@@ -1,6 +1,8 @@
 package dev.steppe.sim.engine;
 
 import dev.steppe.command.Command;
+import dev.steppe.command.CommandOutcome;
+import dev.steppe.command.ReportItem;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
@@ -36,6 +38,9 @@ final class BudgetChecker {
     /** The allocations whose last verdict was that they are healthy. Look-up only. */
     private final Set<AllocationId> healthy = new HashSet<>();
 
+    /** The allocations whose last report said that they are failing. Look-up only. */
+    private final Set<AllocationId> failing = new HashSet<>();
+
     private record Group(JobKey job, String name) {}
 
     BudgetChecker(Findings findings) {
@@ -44,6 +49,7 @@ final class BudgetChecker {
 
     void check(AppliedEntry entry) {
         List<Allocation> rows = entry.after().journal().allocationRows();
+        noteReports(entry);
         boolean isPromised = entry.before().follows(ApplyRule.REPLICAS_SHARE_ONE_BUDGET);
         Map<Group, List<Allocation>> taken = new LinkedHashMap<>();
         for (Allocation row : rows) {
@@ -64,12 +70,27 @@ final class BudgetChecker {
         }
     }
 
-    /** A replica serves while it runs on a connected node, and was last found healthy. */
+    private void noteReports(AppliedEntry entry) {
+        if (entry.command() instanceof Command.Report report && !(entry.outcome() instanceof CommandOutcome.Refused)) {
+            for (ReportItem item : report.nodes().stream()
+                    .flatMap(node -> node.items().stream())
+                    .toList()) {
+                if (item.isFailing()) {
+                    failing.add(item.id());
+                } else {
+                    failing.remove(item.id());
+                }
+            }
+        }
+    }
+
+    /** A replica serves while it runs on a connected node, was last found healthy, and is not failing. */
     private boolean serves(StateView view, Allocation row) {
         Health health = row.status().health();
         return !row.isTerminal()
                 && row.status().client() == ClientStatus.RUNNING
                 && (health == Health.HEALTHY || (health == Health.UNKNOWN && healthy.contains(row.id())))
+                && !failing.contains(row.id())
                 && JobBudget.isConnected(view, row)
                 && isReplica(view, row);
     }
@@ -83,7 +104,10 @@ final class BudgetChecker {
                 && (states.isEmpty() || states.get(states.size() - 1).client() != ClientStatus.UNKNOWN);
     }
 
-    /** Whether Steppe has stopped the replica, or has told it to leave before the deadline of its drain. */
+    /**
+     * Whether Steppe has stopped the replica, or has told it to leave before the deadline of its drain. An eviction is
+     * demanded by the priorities that users have set, and {@link EvictionChecker} checks that it was, and was needed.
+     */
     private static boolean isTaken(AppliedEntry entry, Allocation row) {
         if (entry.command() instanceof Command.MarkAllocations mark) {
             NodeRow node = entry.after().node(row.nodeId());
@@ -113,6 +137,7 @@ final class BudgetChecker {
         for (Allocation row : NodeUsage.ofGroup(entry.after().allocationsOfJob(key.job()), key.job(), key.name())) {
             Allocation old = entry.before().allocation(row.id());
             boolean hasServed = old != null && serves(entry.before(), old);
+            findings.metIf(!row.isTerminal() && failing.contains(row.id()), EngineMark.TAKEN_BESIDE_FAILING);
             countBefore += hasServed ? 1 : 0;
             countAfter += (hasServed ? !taken.contains(row) : serves(entry.after(), row)) ? 1 : 0;
         }
@@ -128,10 +153,10 @@ final class BudgetChecker {
     /** How many replicas the job itself allows to be down for the cause of this stop. */
     private static int limitOf(JobVersion job, TaskGroup group, Allocation row) {
         StopCause cause = row.status().cause();
-        if (MemberLoss.of(job.spec()) == MemberLoss.RESTART) {
-            return group.count();
-        } else if (cause == StopCause.NONE || cause.movesWork()) {
-            return group.policies().migrate().maxParallel();
+        if (cause == StopCause.NONE || cause == StopCause.MEMBER_LOST || cause.movesWork()) {
+            return MemberLoss.of(job.spec()) == MemberLoss.RESTART
+                    ? group.count()
+                    : group.policies().migrate().maxParallel();
         }
         return group.update().isNone() ? group.count() : group.update().maxParallel();
     }

@@ -116,7 +116,11 @@ enum EngineMark {
     TARGET_DRAINED,
     /** A drain took a serving allocation while another of its job moved. */
     DRAINED_BESIDE_MOVE,
-    DRAIN_FOUND_NO_PLACE;
+    DRAIN_FOUND_NO_PLACE,
+    /** An allocation was to move so that another could leave a draining node. */
+    MOVED_FOR_DRAIN,
+    /** A serving replica was stopped while a sibling was failing. */
+    TAKEN_BESIDE_FAILING;
 
     static final List<EngineMark> ONLY_BASIC = List.of(LEVEL_RAISED);
     static final List<EngineMark> ONLY_MIXED = List.of(
@@ -162,5 +166,7 @@ enum EngineMark {
             SOURCE_DRAINED,
             TARGET_DRAINED,
             DRAINED_BESIDE_MOVE,
-            DRAIN_FOUND_NO_PLACE);
+            DRAIN_FOUND_NO_PLACE,
+            MOVED_FOR_DRAIN,
+            TAKEN_BESIDE_FAILING);
 }

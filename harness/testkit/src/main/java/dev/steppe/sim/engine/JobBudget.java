@@ -68,10 +68,11 @@ record JobBudget(StateView view, JobVersion job, List<Allocation> live) {
         return node != null && node.eligibility() == NodeRow.Eligibility.DRAINING;
     }
 
-    static boolean isHealthy(Allocation row) {
+    static boolean isHealthy(StateView view, Allocation row) {
         return !row.isTerminal()
                 && row.status().client() == ClientStatus.RUNNING
-                && row.status().health() == Health.HEALTHY;
+                && row.status().health() == Health.HEALTHY
+                && !view.isFailing(row.id());
     }
 
     static boolean isUnderWay(StateView view, AllocationId id) {
@@ -94,7 +95,7 @@ record JobBudget(StateView view, JobVersion job, List<Allocation> live) {
     }
 
     boolean serves(Allocation row) {
-        return isHealthy(row) && stays(row);
+        return isHealthy(view, row) && stays(row);
     }
 
     /** Whether it is on a connected node, and neither marked to migrate nor part of a move that is under way. */

@@ -120,6 +120,7 @@ final class MoveChecker {
             requests.put(move.id(), new Request(move.toNodeId(), isDrained, false, true));
             failed.remove(move.id());
             findings.metIf(move.toNodeId().isEmpty(), EngineMark.DRAIN_FOUND_NO_PLACE);
+            findings.metIf(!isDrained, EngineMark.MOVED_FOR_DRAIN);
         }
     }
 
@@ -176,12 +177,13 @@ final class MoveChecker {
         } else {
             boolean mustLeave = row.history().transition().migrate();
             boolean hasEnded = row.status().client().isTerminal();
+            boolean works = JobBudget.isHealthy(entry.after(), successor);
             findings.check(
-                    JobBudget.isHealthy(successor) || ((mustLeave || hasEnded) && !successor.isTerminal()),
+                    works || ((mustLeave || hasEnded) && !successor.isTerminal()),
                     "PL30",
                     "stopped before its successor is healthy",
                     List.of(row, successor));
-            findings.met(JobBudget.isHealthy(successor) ? EngineMark.MOVE_STARTED_FIRST : EngineMark.MOVE_CUT_SHORT);
+            findings.met(works ? EngineMark.MOVE_STARTED_FIRST : EngineMark.MOVE_CUT_SHORT);
         }
     }
 
@@ -309,7 +311,7 @@ final class MoveChecker {
                 .map(view::allocation)
                 .filter(other ->
                         other != null && other.slot().job().equals(row.slot().job()))
-                .filter(other -> !other.isTerminal() || !isHealthyOrGone(successorOf(view, other)))
+                .filter(other -> !other.isTerminal() || !isHealthyOrGone(view, successorOf(view, other)))
                 .toList();
         boolean isOfDrain = requestOf(row.id()).isOfDrain() || JobBudget.isDrained(view, row);
         if (isOfDrain) {
@@ -332,8 +334,8 @@ final class MoveChecker {
                 moving);
     }
 
-    private static boolean isHealthyOrGone(@Nullable Allocation row) {
-        return row == null || row.isTerminal() || JobBudget.isHealthy(row);
+    private static boolean isHealthyOrGone(StateView view, @Nullable Allocation row) {
+        return row == null || row.isTerminal() || JobBudget.isHealthy(view, row);
     }
 
     private long countOn(String nodeId, Set<AllocationId> ids) {
@@ -380,7 +382,7 @@ final class MoveChecker {
                 && successor.nodeId().equals(request.toNodeId())
                 && (isBatch
                         ? successor.status().client() == ClientStatus.RUNNING || successor.hasSucceeded()
-                        : JobBudget.isHealthy(successor) || hasMovedOnHealthy(entry, successor));
+                        : JobBudget.isHealthy(view, successor) || hasMovedOnHealthy(entry, successor));
         findings.check(works && row.isServerTerminal(), "PL33", "is done without a healthy successor", row);
     }
 

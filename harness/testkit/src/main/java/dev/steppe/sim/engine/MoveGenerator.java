@@ -8,6 +8,7 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.MemberLoss;
 import dev.steppe.model.job.SpecSettings;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
@@ -22,6 +23,7 @@ import dev.steppe.sim.Script;
 import dev.steppe.state.StateView;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -44,6 +46,9 @@ final class MoveGenerator {
     private static final long RACE_MAX_MS = 900;
     /** Longer than the time in which a successor must be healthy. */
     private static final long BROKEN_MS = 7_000;
+
+    /** Longer than the pause between two searches for the room of a drain. */
+    private static final long CORNERED_MS = 15_000;
 
     private static final long CANCEL_MS = 50;
     private static final int GATHERED_MAX = 10;
@@ -82,10 +87,11 @@ final class MoveGenerator {
         if (random.hits(300)) {
             groups.add(group("api"));
         }
-        return Job.of(key.id(), groups.toArray(TaskGroup[]::new))
+        Job job = Job.of(key.id(), groups.toArray(TaskGroup[]::new))
                 .withKey(key)
                 .withNodePool(Job.ALL_POOL)
                 .withPriority(random.hits(700) ? 50 : 70);
+        return random.hits(100) ? job.withAllAtOnce(true).withMemberLoss(MemberLoss.RESTART) : job;
     }
 
     private TaskGroup group(String name) {
@@ -110,6 +116,9 @@ final class MoveGenerator {
         if (job == null || job.stopped()) {
             script.act(new Action.Submit(service(key)));
         }
+        if (job != null && random.hits(400)) {
+            falter(job);
+        }
         if (random.hits(700)) {
             script.act(new Action.CancelMoves()); // A request is refused while moves wait.
         }
@@ -121,14 +130,35 @@ final class MoveGenerator {
         });
     }
 
+    /** A replica stops serving, mostly just before an update or a drain wants its siblings. */
+    private void falter(JobVersion job) {
+        List<Allocation> live = new JobDemand(view(), job.key()).live();
+        if (live.isEmpty()) {
+            return;
+        }
+        falter(random.of(live).slot());
+        String node = random.of(live).nodeId();
+        long delayMs = 1 + random.skewed(RACE_MAX_MS);
+        switch (random.below(3)) {
+            case 0 -> script.after(delayMs, () -> update(job.spec()));
+            case 1 -> script.after(delayMs, () -> drain(node));
+            default -> {}
+        }
+    }
+
+    private void falter(Allocation.Slot slot) {
+        script.act(new Action.Falter(slot.job(), slot.group(), slot.ordinal(), random.between(100, BROKEN_MS)));
+    }
+
     private void request() {
         boolean allowsOutages = random.hits(500);
-        switch (random.below(12)) {
+        switch (random.below(14)) {
             case 0, 1 -> script.act(new Action.Even(random.of(List.of("", "cpu", "memory")), allowsOutages));
             case 2 -> script.act(new Action.Compact(allowsOutages));
             case 3 -> script.act(new Action.Repair(allowsOutages));
             case 4, 5 -> makeRoom(allowsOutages);
             case 6 -> force();
+            case 12, 13 -> corner();
             default -> gather(allowsOutages);
         }
     }
@@ -151,6 +181,42 @@ final class MoveGenerator {
             }
         });
         return waiting.isEmpty() ? null : random.of(waiting);
+    }
+
+    /**
+     * Submits a service that only the node with the most free memory takes, and drains that node. The service then has
+     * a place only if others move.
+     */
+    private void corner() {
+        List<Integer> freeMb = IntStream.range(0, view().nodeCount())
+                .filter(ordinal -> NodeUsage.acceptsWork(view().nodeAt(ordinal)))
+                .mapToObj(this::freeMemoryMb)
+                .sorted(Comparator.reverseOrder())
+                .toList();
+        JobKey key = JobKey.of("cornered");
+        if (freeMb.size() < 2 || freeMb.get(1) < 0 || freeMb.get(0) <= freeMb.get(1) || view().job(key) != null) {
+            return;
+        }
+        TaskGroup group = TaskGroup.of("web", 1, Task.of("main", "exec", 10, Math.max(10, freeMb.get(1) + 1)))
+                .withDiskMb(10)
+                .withPolicies(new RandomJobs(random).policies(JobType.SERVICE));
+        script.act(new Action.Submit(Job.of(key.id(), group).withNodePool(Job.ALL_POOL)));
+        script.after(2 * RACE_MAX_MS, () -> {
+            List<String> nodes = new JobDemand(view(), key)
+                    .live().stream().map(Allocation::nodeId).toList();
+            script.act(new Action.Drain(nodes, DrainSpec.within(Duration.ofMillis(CORNERED_MS))));
+            script.after(CORNERED_MS, () -> {
+                script.act(new Action.Open(nodes));
+                script.act(new Command.PurgeJob(key, 0));
+            });
+        });
+    }
+
+    private int freeMemoryMb(int ordinal) {
+        return view().nodeAt(ordinal).node().capacity().memoryMb()
+                - view().liveAllocationsOn(ordinal).stream()
+                        .mapToInt(row -> row.resources().memoryMb())
+                        .sum();
     }
 
     private void force() {
@@ -210,7 +276,7 @@ final class MoveGenerator {
         List<Allocation> live = new JobDemand(view(), job.key()).live();
         Allocation sibling = live.isEmpty() ? row : random.of(live);
         String node = random.of(List.of(row.nodeId(), target, sibling.nodeId()));
-        switch (random.below(13)) {
+        switch (random.below(15)) {
             case 0, 1 -> update(job.spec());
             case 2, 3, 4 -> drain(node);
             case 5, 10 ->
@@ -221,6 +287,7 @@ final class MoveGenerator {
                 script.act(new Action.Crash(
                         job.key(), sibling.slot().group(), sibling.slot().ordinal(), random.below(2)));
             case 8 -> script.act(new Action.Silence(List.of(node), BROKEN_MS, random.hits(400), true));
+            case 13, 14 -> falter(sibling.slot());
             case 9 -> script.act(new Action.CancelMoves());
             default -> elect();
         }

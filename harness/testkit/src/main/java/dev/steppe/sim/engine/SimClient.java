@@ -11,6 +11,7 @@ import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.gateway.GatewayMessage.Assignment;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Opaque;
@@ -69,6 +70,7 @@ final class SimClient {
         private Health health = Health.UNKNOWN;
         private History.Tasks tasks = History.Tasks.UNHEARD;
         private boolean isAssigned = true;
+        private boolean isFailing;
         /** The states of its tasks; empty in the basic workload, whose clients send none. */
         private Map<String, TaskState> states = Map.of();
 
@@ -81,7 +83,7 @@ final class SimClient {
         }
 
         private ReportItem report() {
-            return new ReportItem(id, status, health, tasks);
+            return new ReportItem(id, status, health, tasks).withFailing(isFailing && !status.isTerminal());
         }
 
         private String statesText() {
@@ -174,6 +176,22 @@ final class SimClient {
         if (run != null) {
             end(run, ClientStatus.FAILED, false);
         }
+    }
+
+    /** The allocation does not serve for a while, if it runs and the region can be told of that. */
+    void falter(AllocationId id, long durationMs) {
+        Run run = runs.get(id);
+        if (run != null
+                && run.status == ClientStatus.RUNNING
+                && world.view().follows(ApplyRule.ALLOCATIONS_HAVE_FIELDS)) {
+            setFailing(run, true);
+            later(run, durationMs, () -> setFailing(run, false));
+        }
+    }
+
+    private void setFailing(Run run, boolean isFailing) {
+        run.isFailing = isFailing;
+        changed(run);
     }
 
     /** The allocations that it runs or has not finished with, ordered by id. */

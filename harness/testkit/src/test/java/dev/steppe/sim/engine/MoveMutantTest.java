@@ -3,6 +3,7 @@ package dev.steppe.sim.engine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.MemberLoss;
 import dev.steppe.model.job.SpecSettings;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
@@ -12,6 +13,7 @@ import dev.steppe.model.job.policy.Migrate;
 import dev.steppe.model.job.policy.Update;
 import dev.steppe.model.node.DrainSpec;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Move;
 import dev.steppe.sim.Mutants;
 import dev.steppe.sim.SeedOutcome.Failure;
@@ -24,6 +26,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Each rule of moves finds a mistake, in a scene that is clean without it. Jobs begin on one node, and move to "to".
@@ -44,12 +47,20 @@ class MoveMutantTest {
         "EM80, PL33, broken-target",
         "EM81, PL33, broken-target",
         "EM82, PL34, starts-first",
-        "EM83, PL13, waiting-job"
+        "EM83, PL13, waiting-job",
+        "EM84, PL31, failing",
+        "EM85, PL31, failing-member"
     })
     @Tag("extended")
     void findsMistakesOfMoves(String mutant, String rule, String scene) throws Exception {
         assertEquals("", violatedRule(scene));
         assertEquals(rule, Mutants.violatedRule(mutant, MoveMutantTest.class, scene));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"failing", "failing-member"})
+    void updateWaitsWhileAnUpdatedReplicaIsFailing(String scene) {
+        assertEquals("", violatedRule(scene));
     }
 
     /** Runs in the program of a mutant too. */
@@ -83,6 +94,10 @@ class MoveMutantTest {
                     moveSlowly(start(Job.of("web", stoppingFirst(3))).subList(1, 2));
                     run.jobs().submit(Job.of("web", MixedWork.withEnv(stoppingFirst(3), "RELEASE", "2")));
                 }
+                case "failing" -> updateBesideFailing(Job.of("web", group("web", 3)));
+                case "failing-member" ->
+                    updateBesideFailing(
+                            Job.of("web", group("web", 3)).withAllAtOnce(true).withMemberLoss(MemberLoss.RESTART));
                 case "waiting-job" -> {
                     moveSlowly(start(Job.of("web", group("web", 3))));
                     run.jobs().submit(Job.of("wide", TaskGroup.of("web", 2, Task.of("main", "exec", 3_000, 100))));
@@ -111,6 +126,21 @@ class MoveMutantTest {
             run.execute(new Action.Join(CalmRuns.node("to")));
             run.world().run(500);
             return run.world().view().liveAllocationsOn(0);
+        }
+
+        /** The first replica of the new version passes as healthy, but has a failing check. */
+        private void updateBesideFailing(Job job) {
+            start(job);
+            run.jobs()
+                    .submit(job.withGroups(
+                            List.of(MixedWork.withEnv(job.groups().get(0), "RELEASE", "2"))));
+            run.world()
+                    .await(
+                            () -> run.world().view().allocationsOfJob(job.key()).stream()
+                                    .anyMatch(row -> row.origin().jobVersion() == 1
+                                            && row.status().client() == ClientStatus.RUNNING),
+                            "the update does not begin");
+            run.execute(new Action.Falter(job.key(), "web", 0, HANG_MS));
         }
 
         private void move(List<Allocation> rows) {
