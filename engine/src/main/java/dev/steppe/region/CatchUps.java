@@ -99,9 +99,10 @@ final class CatchUps {
                     .orElse(null);
         }
 
+        /** A region that was cut off may have missed the deletion of the token, and so gets no deleted one. */
         String tokenHash(StateView view) {
             RolloutGrant grant = RolloutGrant.of(view, current.key(), rollout.rolloutId());
-            return grant == null ? "" : grant.tokenHash();
+            return grant == null ? "" : RegionRights.vouched(grant.tokenHash(), view);
         }
     }
 

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 record RegionRights(String from, String tokenHash, StateView view, long wallTimeMs) {
     private static final String NOTHING_GRANTED = "the region has no part in a rollout that was staged here";
 
-    /** What the region of {@code view} sends with a stop for a token that it checked earlier. */
+    /** What the region of {@code view} sends with a stop or a catch-up for a token that it checked earlier. */
     static String vouched(String tokenHash, StateView view) {
         boolean isDeleted = !tokenHash.isEmpty()
                 && AclTables.marker(view) != null

@@ -18,6 +18,7 @@ import dev.steppe.model.acl.Capability.Scope;
 import dev.steppe.model.acl.Secrets;
 import dev.steppe.model.job.OnFailure;
 import dev.steppe.model.rollout.DeploymentStatus;
+import dev.steppe.model.rollout.RolloutOptions;
 import dev.steppe.model.rollout.RolloutVerb;
 import dev.steppe.model.rollout.StatusReason;
 import dev.steppe.region.FederationOutput;
@@ -251,6 +252,39 @@ final class RolloutAccessTest {
         world.cutOff.clear();
         world.runUntil("confirmed", () -> refusalsIn("a").isEmpty());
         assertTrue(isStopped("b"));
+    }
+
+    @Test
+    void aDeferredRegionCatchesUpOnceItHasTheToken() {
+        String rollout = succeededWithoutB();
+        deleteToken(List.of("b"));
+        world.cutOff.clear();
+        world.runFor(60_000);
+        assertEquals("v0", world.region("b").release());
+
+        putToken(List.of("b"), GLOBAL, 0);
+        world.runFor(60_000);
+        assertEquals(DeploymentStatus.SUCCESSFUL, world.part("b", rollout).status());
+    }
+
+    @Test
+    void aDeferredRegionDoesNotCatchUpByATokenWhoseDeletionItHasMissed() {
+        succeededWithoutB();
+        deleteToken(List.of("a"));
+        world.cutOff.clear();
+        world.runFor(60_000);
+        assertEquals("v0", world.region("b").release());
+    }
+
+    private String succeededWithoutB() {
+        putToken(GUARDED, GLOBAL, 0);
+        awaitSuccess(started(submit("a", "v0", TWO)), TWO);
+        world.cutOff.add("b");
+        RolloutOptions options =
+                RolloutOptions.builder().deferredRegions(List.of("b")).build();
+        String rollout = started(world.submit("a", WorldJobs.app("v1", TWO, 1, OnFailure.DEFAULT, true), options));
+        awaitSuccess(rollout, List.of("a"));
+        return rollout;
     }
 
     @Test
