@@ -47,6 +47,13 @@ final class AgentFixture implements AutoCloseable {
                         .words());
     }
 
+    /** Runs the jar of a release. */
+    static AgentFixture ofJar(Path directory, Path jar) throws OperatingFault {
+        JavaCommand java = JavaCommand.of(SteppeMain.class).options(HEAP);
+        return new AgentFixture(
+                directory, java.classPath(jar.toAbsolutePath().toString()).words());
+    }
+
     /** Runs the program {@code steppe} of a {@link ProgramDirectory}. */
     static AgentFixture ofProgram(Path directory, Path program) throws OperatingFault {
         return new AgentFixture(directory, List.of(program.toString()));

@@ -7,17 +7,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.dev.ApiClient;
 import dev.steppe.cli.CommandRun;
 import dev.steppe.processes.StartsProcesses;
-import dev.steppe.waiting.Eventually;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -45,18 +39,14 @@ final class TraefikMovesTest {
     private static final String MOVES = "/v1/operator/rebalance";
     private static final String SHOP = "/";
     private static final String SOLO = "/solo";
-    private static final long REQUEST_EVERY_MS = 10;
-
-    /** How often each path had each response, which is the name of a node or a failure. */
-    private final Map<String, Integer> responses = new ConcurrentSkipListMap<>();
 
     @TempDir
     private Path directory;
 
     @Test
     void noRequestFailsWhileServicesMoveToABrokenNodeAndThenToAGoodOne() throws Exception {
-        ScheduledExecutorService load = Executors.newScheduledThreadPool(2);
-        try (TraefikSetup setup = new TraefikSetup(directory)) {
+        try (TraefikSetup setup = new TraefikSetup(directory);
+                RequestLoad load = new RequestLoad()) {
             ApiClient api = setup.api();
             setup.join("old", NODE.formatted(2_000, "0"));
             submit(api, "shop", 3, SHOP);
@@ -68,12 +58,7 @@ final class TraefikMovesTest {
                         row -> row.path("Status").asText().equals("successful"));
             }
             for (String path : List.of(SHOP, SOLO)) {
-                Eventually.equal("old", () -> responseOf(balancer, path));
-                var unused = load.scheduleWithFixedDelay(
-                        () -> responses.merge(path + " " + responseOf(balancer, path), 1, Integer::sum),
-                        0,
-                        REQUEST_EVERY_MS,
-                        TimeUnit.MILLISECONDS);
+                load.add(path, balancer, path, "old");
             }
 
             setup.join("broken", NODE.formatted(200_000, "never"));
@@ -91,30 +76,17 @@ final class TraefikMovesTest {
                     "/v1/node/" + done.at("/0/FromNodeID").asText() + "/allocations",
                     ApiClient.allRowsHave("ClientStatus", "complete"));
 
-            load.shutdown();
-            assertTrue(load.awaitTermination(1, TimeUnit.MINUTES));
-            System.out.println(responses);
+            Map<String, Integer> responses = load.finish();
             assertEquals(
                     Set.of(SHOP + " old", SHOP + " new", SOLO + " old", SOLO + " new"),
                     responses.keySet(),
                     responses + "\n" + setup.traefikLog() + api.read("/v1/allocations"));
-        } finally {
-            load.shutdownNow();
         }
     }
 
     private static void submit(ApiClient api, String id, int count, String path) throws Exception {
         String config = TraefikSetup.backend("${node.unique.name}", "${meta.start_ms}");
         api.write("/v1/jobs", JOB.formatted(id, count, path, config).replace('\'', '"'));
-    }
-
-    private static String responseOf(ApiClient balancer, String path) {
-        try {
-            ApiClient.Reply reply = balancer.get(path);
-            return reply.status() == 200 ? reply.text() : "status " + reply.status();
-        } catch (IOException | InterruptedException e) {
-            return e.toString();
-        }
     }
 
     /** Moves all four allocations to the newest of so many nodes, and returns the moves once they are over. */

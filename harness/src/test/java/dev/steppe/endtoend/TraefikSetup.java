@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Assumptions;
 /** A server, clients that run real processes, and the real Traefik, which follows their catalog. */
 final class TraefikSetup implements AutoCloseable {
     private static final String CLIENT = """
+            region = "%s"
             client {
               enabled           = true
               servers           = ["127.0.0.1:%d"]
@@ -26,13 +27,6 @@ final class TraefikSetup implements AutoCloseable {
               %s
             }
             plugin "raw_exec" { config { enabled = true } }
-            """;
-    private static final String SERVER = """
-            server {
-              enabled                    = true
-              members                    = { "1" = "127.0.0.1:%d" }
-              list_only_passing_services = true
-            }
             """;
     /** The arguments after the port are those of {@link WebBackend}. */
     private static final String BACKEND = """
@@ -46,15 +40,23 @@ final class TraefikSetup implements AutoCloseable {
     private final List<Process> programs = new ArrayList<>();
     private final Path directory;
     private final LocalAgents agents;
+    private final String region;
     private final int port;
     private final AgentProcess server;
 
     /** Starts the server. Skips the test if Traefik is not installed. */
     TraefikSetup(Path directory) throws Exception {
+        this(directory, new FederationFixture("global"), "global");
+    }
+
+    /** The same as one region of a federation. */
+    TraefikSetup(Path directory, FederationFixture federation, String region) throws Exception {
         this.directory = directory;
+        this.region = region;
         agents = new LocalAgents(directory);
-        port = LocalAgents.firstOf(2);
-        server = agents.start("server", SERVER.formatted(port));
+        port = federation.serverPort(region);
+        String settings = federation.server(region, "list_only_passing_services = true");
+        server = agents.start("server", federation.httpPort(region), settings);
     }
 
     /** The path of a program; skips the test if there is none. */
@@ -93,7 +95,8 @@ final class TraefikSetup implements AutoCloseable {
     /** Starts a client with further settings. */
     void join(String name, String settings) throws Exception {
         int first = LocalAgents.firstOf(PORTS_OF_CLIENT);
-        LocalAgents.ready(agents.start(name, CLIENT.formatted(port, first, first + PORTS_OF_CLIENT - 1, settings)));
+        LocalAgents.ready(
+                agents.start(name, CLIENT.formatted(region, port, first, first + PORTS_OF_CLIENT - 1, settings)));
     }
 
     /** Starts Traefik, and returns its URL once it routes {@code /}. */

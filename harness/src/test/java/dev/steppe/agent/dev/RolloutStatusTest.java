@@ -3,7 +3,6 @@ package dev.steppe.agent.dev;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
@@ -101,22 +100,7 @@ final class RolloutStatusTest {
     }
 
     private static void awaitRows(String job, String... rows) throws Exception {
-        client.await(
-                "/v1/rollout/" + job,
-                rollout -> rollout.path("Regions")
-                        .valueStream()
-                        .map(RolloutStatusTest::row)
-                        .toList()
-                        .equals(List.of(rows)));
-    }
-
-    private static String row(JsonNode part) {
-        JsonNode serving = part.path("Serving");
-        List<String> versions = serving.findValuesAsText("JobVersion");
-        String idle = serving.path("Stopped").asBoolean() ? "stopped" : "nothing";
-        return part.path("Region").asText() + " " + part.path("Status").asText() + " "
-                + (versions.isEmpty() ? idle : "v" + String.join("+", versions)) + " " + serving.path("Healthy") + "/"
-                + serving.path("Desired");
+        client.await("/v1/rollout/" + job, rollout -> RolloutRows.of(rollout).equals(List.of(rows)));
     }
 
     /** An empty {@code reason} awaits that the job needs no attention. */

@@ -5,12 +5,18 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.process.AgentProcess;
+import dev.steppe.endtoend.FederationFixture;
+import dev.steppe.endtoend.LocalAgents;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 
 @ExtendWith(PageRig.class)
 @Tag("system")
@@ -63,6 +69,37 @@ final class RolloutPageTest {
         steer(page, "Retry", "Version 0 is submitted again", "Retry");
         page.awaitText("Version 1 to 3 regions");
         assertEquals(1, site.api().read(rollout).path("JobVersion").asInt());
+    }
+
+    @Test
+    void defersARegionThatCannotBeReached(Page page, @TempDir Path directory) throws Exception {
+        FederationFixture federation = new FederationFixture("east", "west");
+        try (LocalAgents agents = new LocalAgents(directory)) {
+            federation.start(agents, "east", "");
+            AgentProcess west = federation.start(agents, "west", "");
+            federation.awaitLinks();
+            Path file = Files.writeString(directory.resolve("shop.hcl"), PageJobs.approved("shop", "", "east", "west"));
+            federation.steppe("east", "job run -detach " + file).endedWith(0);
+            page.allowFailedRequests(); // It also reads from west.
+            page.open(federation.address("east") + "/ui/rollouts/shop@default");
+            page.awaitText(lane("west"), "Waits for east to complete");
+            assertEquals(0, page.count("[aria-label=Defer]"));
+
+            agents.end(west);
+            page.awaitText("west cannot be reached");
+            steer(
+                    page,
+                    "Defer",
+                    "Version 0 is submitted again under a new number, and rolled out without west",
+                    "Defer");
+            page.awaitText(lane("west") + " .status", "deferred");
+            page.awaitText("Version 1 to");
+            assertEquals(0, page.count("[aria-label=Defer]"));
+            JsonNode rollout = federation.api("east").read("/v1/rollout/shop");
+            assertEquals(1, rollout.path("JobVersion").asInt());
+            assertEquals("deferred", rollout.at("/Regions/1/Status").asText());
+            page.leave();
+        }
     }
 
     /** A page that has witnessed nothing draws the pause too, and each phase with its stored share of the time. */
