@@ -15,6 +15,16 @@ import java.util.concurrent.CompletableFuture;
  * allocations, limits of the region, adoption and rebalancing. Like {@code Engine}, it is not for implementing.
  */
 public interface WorkControl {
+    /** The tasks of the namespace {@code default} ({@code engine/docs/embed/tasks.md}). */
+    default TaskQueue tasks() {
+        return tasks("default");
+    }
+
+    /** The tasks of a namespace, which has its own share of the workers, its own quota and its own keys. */
+    default TaskQueue tasks(String namespace) {
+        throw notSupported();
+    }
+
     /**
      * The one call of a worker: its heartbeat, its report, and its claim of new work ({@link Worker} makes it for you).
      * Every member answers it. It writes an entry only if it changes something. It waits for at most a quarter of

@@ -379,7 +379,7 @@ public sealed interface Command {
         public static final FieldSet FIELDS = new FieldSet("a staged job");
 
         /** As {@link Submission#SOURCE}. */
-        public static final Field<Opaque> SOURCE = FIELDS.declare(1, FieldTypes.OPAQUE, Opaque.NONE, 2, "do that");
+        public static final Field<Opaque> SOURCE = FIELDS.declare(1, Opaque.FIELD_TYPE, Opaque.NONE, 2, "do that");
 
         /** The rollout follows the strategy of {@code membership}, and not that of {@code spec}. */
         public static final Field<Boolean> OWN_STRATEGY =
@@ -500,7 +500,7 @@ public sealed interface Command {
         public static final FieldSet FIELDS = new FieldSet("a scaling");
 
         /** An encoded event, which is added to the job's scaling history if the scaling is accepted. */
-        public static final Field<Opaque> EVENT = FIELDS.declare(1, FieldTypes.OPAQUE, Opaque.NONE, 2, "do that");
+        public static final Field<Opaque> EVENT = FIELDS.declare(1, Opaque.FIELD_TYPE, Opaque.NONE, 2, "do that");
 
         /** Refuses null. */
         public ScaleGroup {
@@ -999,7 +999,38 @@ public sealed interface Command {
      * are met, and cancels the jobs of which one has failed.
      */
     @Internal
-    record SettleDependencies(List<JobKey> jobs) implements Command {}
+    record SettleDependencies(List<JobKey> jobs, @JsonIgnore Fields options) implements Command {
+        /** The declarations of the options. */
+        public static final FieldSet FIELDS = new FieldSet("a settlement");
+
+        /** The leader's wall clock. Those of the jobs whose start time is no later need not await it any more. */
+        public static final Field<Long> REACHED_MS =
+                FIELDS.declare(1, FieldType.LONG, 0L, Field.TAGGED_LEVEL, "start tasks at a time");
+
+        /** Without options. */
+        @JsonCreator
+        public SettleDependencies(@JsonProperty("jobs") List<JobKey> jobs) {
+            this(jobs, Fields.NONE);
+        }
+
+        public long reachedMs() {
+            return options.get(REACHED_MS);
+        }
+
+        public SettleDependencies reaching(long wallMs) {
+            return withOptions(options.with(REACHED_MS, wallMs));
+        }
+
+        @Override
+        public FieldSet optionSet() {
+            return FIELDS;
+        }
+
+        @Override
+        public SettleDependencies withOptions(Fields changed) {
+            return new SettleDependencies(jobs, changed);
+        }
+    }
 
     /** Creates jobs together with allocations that run already: all of them, or none. */
     @Internal

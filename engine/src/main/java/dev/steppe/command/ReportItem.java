@@ -5,6 +5,7 @@ import dev.steppe.model.field.Field;
 import dev.steppe.model.field.FieldSet;
 import dev.steppe.model.field.FieldType;
 import dev.steppe.model.field.Fields;
+import dev.steppe.model.job.Opaque;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.Allocation.Outcome;
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 public record ReportItem(AllocationId id, ClientStatus client, Health health, History.Tasks tasks, Fields fields) {
     /** The longest message. */
     public static final int MESSAGE_MAX_CHARS = 4_096;
+
+    /** The longest progress. */
+    public static final int PROGRESS_MAX_CHARS = 256;
 
     /** The outcomes that a client status cannot express. Their positions are stored, so the list only grows. */
     public static final List<Outcome> ENDINGS = List.of(Outcome.TIMED_OUT, Outcome.STOPPED, Outcome.LOST);
@@ -48,6 +52,18 @@ public record ReportItem(AllocationId id, ClientStatus client, Health health, Hi
     /** See {@link #isFailing()}. */
     public static final Field<Boolean> FAILING =
             FIELDS.declare(4, FieldType.FLAG, false, Field.TAGGED_LEVEL, "know which replicas are failing");
+
+    /** What a running allocation says about its progress; empty keeps what it said before. */
+    public static final Field<String> PROGRESS =
+            FIELDS.declare(5, FieldType.TEXT, "", Field.TAGGED_LEVEL, "keep the progress of an allocation");
+
+    /** The result of a handler that has succeeded. */
+    public static final Field<Opaque> RESULT =
+            FIELDS.declare(6, Opaque.FIELD_TYPE, Opaque.NONE, Field.TAGGED_LEVEL, "keep the result of a task");
+
+    /** A failure that no further attempt is to follow. */
+    public static final Field<Boolean> PERMANENT =
+            FIELDS.declare(7, FieldType.FLAG, false, Field.TAGGED_LEVEL, "let work fail for good");
 
     /** Refuses null. */
     public ReportItem {
@@ -126,6 +142,11 @@ public record ReportItem(AllocationId id, ClientStatus client, Health health, Hi
 
     public ReportItem withTaskStates(PackedTaskStates states) {
         return with(fields.with(TASK_STATES, Optional.of(states)));
+    }
+
+    /** The same with another value of a field. */
+    public <T> ReportItem with(Field<T> field, T value) {
+        return with(fields.with(field, value));
     }
 
     private ReportItem with(Fields changed) {

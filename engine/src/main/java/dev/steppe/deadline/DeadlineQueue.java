@@ -56,11 +56,16 @@ public final class DeadlineQueue<K extends Comparable<K>> {
 
     /** Removes the deadlines up to and including {@code nowMs}, and returns their keys in ascending order. */
     public List<K> takeDue(long nowMs) {
+        return takeDue(nowMs, Integer.MAX_VALUE);
+    }
+
+    /** The same for the earliest {@code limit} of them. */
+    public List<K> takeDue(long nowMs, int limit) {
         if (nowMs < nextMs) {
             return List.of();
         }
         List<K> due = new ArrayList<>();
-        while (!byTime.isEmpty() && nextMs <= nowMs) {
+        while (!byTime.isEmpty() && nextMs <= nowMs && due.size() < limit) {
             K key = byTime.first().key();
             due.add(key);
             remove(key);

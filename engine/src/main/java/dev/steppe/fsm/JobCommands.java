@@ -11,6 +11,8 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Opaque;
+import dev.steppe.model.job.SpecSettings;
+import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Evaluation.Trigger;
@@ -95,6 +97,7 @@ final class JobCommands {
         Refusal refusal = kindChange(entry.state().job(job.key()), job);
         refusal = refusal != null ? refusal : Admission.check(entry.state(), job, Admission.Request.SUBMIT);
         refusal = refusal != null ? refusal : conflict(entry.state(), job.key(), command.checkIndex());
+        refusal = refusal != null ? refusal : repetition(entry.state(), job, command.checkIndex());
         if (refusal != null) {
             return entry.refused(refusal);
         }
@@ -107,6 +110,12 @@ final class JobCommands {
             return registered(entry, current, entry.createEvaluation(current, Trigger.JOB_REGISTER, 0, 0));
         }
         return register(entry, job, -1, command.submitTimeMs(), Trigger.JOB_REGISTER);
+    }
+
+    /** A task that must be new is refused for as long as an outcome has its name, so that it does not run twice. */
+    private static @Nullable Refusal repetition(StateReads state, Job job, long checkIndex) {
+        KeyValue end = checkIndex == 0 && job.hasHandler() ? RunOutcomes.row(state, job.key(), null) : null;
+        return end == null ? null : Refusal.of(RefusalCode.JOB_INDEX_CONFLICT, job.key(), 0, end.modifyIndex());
     }
 
     /** Begins a run of all groups. Stops what still runs, which a planner would update in place if it is unchanged. */
@@ -147,6 +156,7 @@ final class JobCommands {
                 && !job.groups().isEmpty()
                 && !job.lineage().isParent()
                 && Dependency.allOf(job).isEmpty()
+                && !job.settings().fields().has(SpecSettings.START_MS.field())
                 && newJobs.isUnknown(job.key())) {
             long evalId = entry.nextEvaluationId();
             newJobs.create(job, hash, submitTimeMs, evalId, trigger);

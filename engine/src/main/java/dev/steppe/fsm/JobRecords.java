@@ -147,6 +147,7 @@ final class JobRecords {
             GateCommands.put(state, row.key(), JobGate.after(state, row), entry.index());
         }
         state.putJob(row);
+        GateCommands.bindStartTime(entry, before, row);
     }
 
     private static boolean isScalable(JobVersion version) {

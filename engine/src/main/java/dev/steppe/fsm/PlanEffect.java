@@ -376,10 +376,16 @@ final class PlanEffect {
         AllocationEdit edit = AllocationRows.named(entry, previousId);
         boolean countsLosses = group.maxLosses() > 0 && entry.state().follows(ApplyRule.LOSSES_ARE_BOUNDED);
         int lossCount = countsLosses ? Losses.inheritedFrom(current(), edit.record()) : 0;
+        // The failures of a handler still count after a loss or a move.
+        boolean keepsAttempts = !edit.hasPlainHistory() && current().spec().hasHandler();
+        List<History.Attempt> attempts =
+                keepsAttempts ? edit.history().tracker().attempts() : List.of();
         AllocationDraft draft = edit.draft(entry.index()).next(id);
         if (!places.rescheduled(row)) {
             edit.write();
-            return History.Tracker.NONE.withLossCount(lossCount);
+            return attempts.isEmpty()
+                    ? History.Tracker.NONE.withLossCount(lossCount)
+                    : new History.Tracker(attempts, History.Last.PLACED, lossCount);
         }
         Allocation previous = edit.record();
         draft.tracker(withLast(previous.history(), History.Last.PLACED));

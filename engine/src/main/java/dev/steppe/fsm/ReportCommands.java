@@ -25,6 +25,7 @@ import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.PackedTaskStates;
 import dev.steppe.model.placement.StopCause;
+import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.state.AllocationCursor;
@@ -79,6 +80,7 @@ final class ReportCommands {
                 if (report.hasFields()) {
                     storeStates(entry, report);
                     storeMessages(entry, report);
+                    storeProgressAndResults(entry, report);
                 }
                 reports.apply(report, node);
             } else if (report.hasOnlyStates()) {
@@ -140,6 +142,49 @@ final class ReportCommands {
         }
     }
 
+    /** Stores the progress and the results of live allocations. Only a job with a handler has a result. */
+    private static void storeProgressAndResults(EntryTx entry, NodeReport report) {
+        StateTx state = entry.state();
+        for (int i = 0; i < report.items().size(); i++) {
+            ReportItem item = report.items().get(i);
+            Fields fields = item.fields();
+            boolean isProgress = item.client() == ClientStatus.RUNNING && fields.has(ReportItem.PROGRESS);
+            boolean isResult = item.client() == ClientStatus.COMPLETE && fields.has(ReportItem.RESULT);
+            AllocationCursor row = isProgress || isResult ? state.cursorAt(item.id()) : null;
+            if (row == null
+                    || row.isTerminal()
+                    || !row.nodeId().equals(report.nodeId())
+                    || !state.follows(ApplyRule.ALLOCATIONS_HAVE_FIELDS)) {
+                continue;
+            }
+            JobVersion job = state.job(row.job());
+            if (isProgress) {
+                state.putAllocationField(item.id(), AllocationFields.PROGRESS, fields.get(ReportItem.PROGRESS));
+            } else if (job != null && job.spec().hasHandler()) {
+                state.putAllocationField(item.id(), AllocationFields.RESULT, fields.get(ReportItem.RESULT));
+            }
+        }
+    }
+
+    private void dropProgress(AllocationId id) {
+        StateTx state = entry.state();
+        if (state.hasAllocationFields() && state.allocationFields(id).has(AllocationFields.PROGRESS)) {
+            state.putAllocationField(id, AllocationFields.PROGRESS, "");
+        }
+    }
+
+    /** The description of an allocation that the report ends, or leaves as it is. */
+    private String descriptionAfter(AllocationEdit row, ReportItem report, @Nullable StopCause cause) {
+        boolean isPermanent = report.client() == ClientStatus.FAILED
+                && report.fields().get(ReportItem.PERMANENT)
+                && !row.isTerminal()
+                && entry.state().follows(ApplyRule.ALLOCATIONS_HAVE_FIELDS);
+        if (cause != null) {
+            return cause.spelling();
+        }
+        return isPermanent ? ReasonCode.FAILED_FOR_GOOD.code() : row.status().description();
+    }
+
     private void apply(NodeReport report, NodeRow node) {
         for (int i = 0; i < report.items().size(); i++) {
             ReportItem item = report.items().get(i);
@@ -147,6 +192,9 @@ final class ReportCommands {
             AllocationEdit row = isForClients ? entry.state().editAllocation(item.id()) : null;
             if (row != null && row.nodeId().equals(report.nodeId()) && !isTooLate(row, item, node)) {
                 apply(row, item, node);
+                if (item.client().isTerminal()) {
+                    dropProgress(item.id());
+                }
             }
         }
     }
@@ -231,9 +279,9 @@ final class ReportCommands {
         if (before.desired() == DesiredStatus.RUN) {
             deltas.health(row, health);
         }
-        AllocationDraft draft = row.draft(entry.index())
-                .status(Allocation.Status.of(
-                        before.desired(), client, health, cause == null ? before.description() : cause.spelling()));
+        String description = descriptionAfter(row, report, cause);
+        AllocationDraft draft =
+                row.draft(entry.index()).status(Allocation.Status.of(before.desired(), client, health, description));
         if (hasTasks) {
             draft.tasks(tasks);
         }

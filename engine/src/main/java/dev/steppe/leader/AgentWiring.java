@@ -7,7 +7,6 @@ import dev.steppe.command.CommandOutcome;
 import dev.steppe.fsm.HistorySink;
 import dev.steppe.fsm.ReplayAudit;
 import dev.steppe.leader.job.DeploymentWatcher;
-import dev.steppe.leader.job.PeriodicJobs;
 import dev.steppe.leader.node.HeartbeatConfig;
 import dev.steppe.leader.node.HeartbeatMonitor;
 import dev.steppe.leader.node.PendingRegistrations;
@@ -270,7 +269,7 @@ public final class AgentWiring implements RoleListener {
                 proposals,
                 new DeploymentWatcher(plugin == null),
                 heartbeats == null ? null : new HeartbeatMonitor(heartbeats),
-                new PeriodicJobs(environment.wallClock()),
+                environment.wallClock(),
                 scheduling.retention(),
                 new StateBudget(raft),
                 new EvaluationDispatcher(proposals, appendedViews, planners, environment),

@@ -7,6 +7,7 @@ import dev.steppe.fsm.CommandRules;
 import dev.steppe.leader.job.DependencyWatcher;
 import dev.steppe.leader.job.DeploymentWatcher;
 import dev.steppe.leader.job.PeriodicJobs;
+import dev.steppe.leader.job.StartTimeWatcher;
 import dev.steppe.leader.job.TimeLimitWatcher;
 import dev.steppe.leader.node.HeartbeatMonitor;
 import dev.steppe.leader.node.NodeDrainer;
@@ -23,6 +24,7 @@ import dev.steppe.state.StateView;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Consumer;
+import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +44,7 @@ final class LeaderTasks {
     private final SuccessorWatcher successors = new SuccessorWatcher();
     private final @Nullable HeartbeatMonitor heartbeats;
     private final PeriodicJobs periodic;
+    private final StartTimeWatcher startTimes;
     private final GarbageCollector garbageCollector;
     private final BudgetAdmission admission;
     private final Consumer<Command> proposer = this::propose;
@@ -56,7 +59,7 @@ final class LeaderTasks {
             Proposals proposals,
             DeploymentWatcher deployments,
             @Nullable HeartbeatMonitor heartbeats,
-            PeriodicJobs periodic,
+            EpochClock wallClock,
             Retention retention,
             StateBudget budget,
             EvaluationDispatcher dispatcher,
@@ -65,7 +68,8 @@ final class LeaderTasks {
         this.deployments = deployments;
         pipelines = new PipelineRequests(proposals);
         this.heartbeats = heartbeats;
-        this.periodic = periodic;
+        periodic = new PeriodicJobs(wallClock);
+        startTimes = new StartTimeWatcher(wallClock);
         garbageCollector = new GarbageCollector(retention, budget::bytes);
         admission = new BudgetAdmission(budget, dispatcher::unplannedCount);
         this.dispatcher = dispatcher;
@@ -99,6 +103,7 @@ final class LeaderTasks {
         drainer.start(newView, nowMs, proposer);
         timeLimits.start(newView);
         periodic.start(newView);
+        startTimes.start(newView);
         garbageCollector.published(newView);
     }
 
@@ -113,6 +118,7 @@ final class LeaderTasks {
         successors.stop();
         timeLimits.stop();
         periodic.stop();
+        startTimes.stop();
         garbageCollector.stop();
         if (heartbeats != null) {
             heartbeats.stop();
@@ -129,6 +135,7 @@ final class LeaderTasks {
         drainer.published(newView, nowMs, proposer);
         timeLimits.published(newView);
         periodic.published(newView);
+        startTimes.published(newView);
         garbageCollector.published(newView);
         if (heartbeats != null) {
             heartbeats.published(newView, nowMs);
@@ -253,6 +260,7 @@ final class LeaderTasks {
             successors.doWork(view, nowMs, proposer);
         }
         periodic.doWork(launcher);
+        startTimes.doWork(proposer);
         garbageCollector.onCycle(nowMs);
         if (nowMs >= garbageCollector.nextDeadlineMs()) {
             garbageCollector.onTime(nowMs, proposer);

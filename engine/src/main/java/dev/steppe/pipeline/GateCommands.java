@@ -7,6 +7,7 @@ import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.SpecSettings;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Progress;
@@ -16,6 +17,7 @@ import dev.steppe.state.StateTx;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Commands that hold and release jobs, and settle their dependencies ({@code engine/docs/jobs/dependencies.md}). */
 public final class GateCommands {
@@ -48,6 +50,15 @@ public final class GateCommands {
         return KeyValue.refusal(JobGate.TABLE.storedKey(job.key()));
     }
 
+    /** Closes the gate until the start time of {@code stored}, if the version {@code before} had another. */
+    public static void bindStartTime(ApplyTx entry, @Nullable JobVersion before, JobVersion stored) {
+        long startMs = stored.spec().settings().valueOf(SpecSettings.START_MS);
+        if (startMs != (before == null ? 0 : before.spec().settings().valueOf(SpecSettings.START_MS))) {
+            JobGate gate = JobGate.of(entry.state(), stored.key());
+            put(entry.state(), stored.key(), gate.startingAt(startMs), entry.index());
+        }
+    }
+
     /** Creates an evaluation of a job that was released or canceled; marks it as due if the entry has no id left. */
     static void evaluate(ApplyTx entry, JobVersion job, Evaluation.Trigger trigger) {
         if (entry.evaluationsLeft() > 0) {
@@ -69,8 +80,9 @@ public final class GateCommands {
         for (JobKey key : command.jobs()) {
             JobVersion job = entry.state().job(key);
             JobGate gate = JobGate.of(entry.state(), key);
-            if (job != null && gate.isDue()) {
-                put(entry.state(), key, gate.due(false), entry.index());
+            boolean isTime = gate.awaitsTime() && gate.startMs() <= command.reachedMs();
+            if (job != null && (gate.isDue() || isTime)) {
+                put(entry.state(), key, gate.due(false).startingAt(isTime ? 0 : gate.startMs()), entry.index());
                 evaluate(
                         entry,
                         job,

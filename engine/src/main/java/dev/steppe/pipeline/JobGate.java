@@ -41,6 +41,7 @@ import java.util.stream.Stream;
  * @param failed the id of the job because of which this one was canceled; empty if it was not
  * @param openCount how many dependencies are not met; 0 below level 4
  * @param isDue whether the job was released or canceled by an entry that could not create its evaluation
+ * @param startMs the start time that the leader's wall clock has yet to reach; 0 = none, as always below level 5
  */
 public record JobGate(
         boolean isHeld,
@@ -49,7 +50,8 @@ public record JobGate(
         long sinceIndex,
         String failed,
         int openCount,
-        boolean isDue) {
+        boolean isDue,
+        long startMs) {
     /** Of a job without a row. */
     public static final JobGate OPEN = new JobGate(false, List.of(), List.of(), 0, "");
 
@@ -71,7 +73,7 @@ public record JobGate(
 
     /** A gate that lists all its dependencies. */
     public JobGate(boolean isHeld, List<String> successes, List<String> ends, long sinceIndex, String failed) {
-        this(isHeld, successes, ends, sinceIndex, failed, 0, false);
+        this(isHeld, successes, ends, sinceIndex, failed, 0, false, 0);
     }
 
     private JsonFields toFields() {
@@ -81,6 +83,7 @@ public record JobGate(
                 .putUnlessEmpty("Ends", ends)
                 .put("SinceIndex", sinceIndex)
                 .put("Failed", failed);
+        fields = awaitsTime() ? fields.put("StartMs", startMs) : fields;
         return openCount == 0 && !isDue
                 ? fields
                 : fields.put("OpenCount", openCount).put("Due", isDue);
@@ -94,7 +97,8 @@ public record JobGate(
                 fields.number("SinceIndex"),
                 fields.text("Failed"),
                 fields.intNumber("OpenCount"),
-                fields.flag("Due"));
+                fields.flag("Due"),
+                fields.number("StartMs"));
     }
 
     /** The gate of the job. A row that cannot be read holds it, until a release replaces the row. */
@@ -160,7 +164,14 @@ public record JobGate(
         }
         List<Link> open = DependencyRows.of(state, job, DependencyRows.Role.AWAITS, limit);
         return new JobGate(
-                isHeld, idsOf(open, Dependency.SUCCESS), idsOf(open, Dependency.END), 0, failed, openCount, isDue);
+                isHeld,
+                idsOf(open, Dependency.SUCCESS),
+                idsOf(open, Dependency.END),
+                0,
+                failed,
+                openCount,
+                isDue,
+                startMs);
     }
 
     private static List<String> idsOf(List<Link> links, Dependency kind) {
@@ -208,20 +219,29 @@ public record JobGate(
 
     /** Whether the job must start no allocation. */
     public boolean isClosed() {
-        return isHeld || awaitsJobs();
+        return isHeld || awaitsJobs() || awaitsTime();
+    }
+
+    public boolean awaitsTime() {
+        return startMs > 0;
     }
 
     public JobGate held(boolean isHeldNow) {
-        return new JobGate(isHeldNow, successes, ends, sinceIndex, failed, openCount, isDue);
+        return new JobGate(isHeldNow, successes, ends, sinceIndex, failed, openCount, isDue, startMs);
     }
 
     /** The gate of level 4 with this count, and with this reason of a cancellation. */
     public JobGate counting(int newOpenCount, String newFailed) {
-        return new JobGate(isHeld, List.of(), List.of(), 0, newFailed, newOpenCount, isDue);
+        return new JobGate(isHeld, List.of(), List.of(), 0, newFailed, newOpenCount, isDue, startMs);
     }
 
     public JobGate due(boolean isDueNow) {
-        return new JobGate(isHeld, successes, ends, sinceIndex, failed, openCount, isDueNow);
+        return new JobGate(isHeld, successes, ends, sinceIndex, failed, openCount, isDueNow, startMs);
+    }
+
+    /** The gate that is closed until this time; 0 = until no time. */
+    public JobGate startingAt(long newStartMs) {
+        return new JobGate(isHeld, successes, ends, sinceIndex, failed, openCount, isDue, newStartMs);
     }
 
     /** Whether a job with this outcome decides the dependencies on it. */
@@ -257,6 +277,9 @@ public record JobGate(
     /** What this gate of {@code job} awaits; the text of each reason completes "the job waits for". */
     public List<CodedReason> reasons(StateReads state, JobKey job) {
         List<CodedReason> reasons = new ArrayList<>(isHeld ? List.of(ReasonCode.GATE_RELEASE.reason()) : List.of());
+        if (awaitsTime()) {
+            reasons.add(ReasonCode.GATE_TIME.reason());
+        }
         for (Awaited each : first(state, job, NAMED_MAX)) {
             reasons.add((each.kind() == Dependency.SUCCESS ? ReasonCode.GATE_SUCCESS : ReasonCode.GATE_END)
                     .with(each.jobId()));

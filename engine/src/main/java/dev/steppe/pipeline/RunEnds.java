@@ -13,6 +13,7 @@ import dev.steppe.model.placement.Progress;
 import dev.steppe.model.placement.Progress.Outcome;
 import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.pipeline.DependencyRows.Role;
+import dev.steppe.state.StateReads;
 import dev.steppe.state.StateTx;
 import java.util.List;
 
@@ -69,11 +70,11 @@ public final class RunEnds {
         Progress end = ProgressReader.endOf(state, job);
         if (end == null) {
             if (row != null) {
-                state.dropKeyValue(row.key(), entry.index());
+                drop(entry, job, row);
             }
             return false;
         }
-        Opaque value = RunOutcomes.encodeAt(end, state.level());
+        Opaque value = valueOf(state, job, end);
         // A row that was written below level 5 is no news only because its reason is a sentence.
         boolean isNew =
                 row == null || !(row.value().equals(value) || row.value().equals(RunOutcomes.encode(end, false)));
@@ -81,6 +82,18 @@ public final class RunEnds {
             state.putKeyValue(RunOutcomes.TABLE.storedKey(job.key()), value, entry.index());
         }
         return isNew;
+    }
+
+    private static Opaque valueOf(StateTx state, JobVersion job, Progress end) {
+        Opaque value = RunOutcomes.encodeAt(end, state.level());
+        return job.spec().hasHandler()
+                ? TaskEnd.takeFromAllocations(state, job.key()).before(value)
+                : value;
+    }
+
+    private static void drop(ApplyTx entry, JobVersion job, KeyValue row) {
+        TaskEnd.returnToAllocation(entry.state(), job.key(), row);
+        entry.state().dropKeyValue(row.key(), entry.index());
     }
 
     /** The allocations of a stopped job may be collected, and then no longer tell how it has ended. */
@@ -99,7 +112,7 @@ public final class RunEnds {
     public static void reopen(ApplyTx entry, JobVersion before, boolean isRunStopped) {
         KeyValue row = RunOutcomes.isFor(before) ? RunOutcomes.row(entry.state(), before.key(), before) : null;
         if (row != null && !(isRunStopped && RunOutcomes.isSuccess(row))) {
-            entry.state().dropKeyValue(row.key(), entry.index());
+            drop(entry, before, row);
         }
     }
 
@@ -117,8 +130,7 @@ public final class RunEnds {
             Progress end = last.outcome() == Outcome.UNFINISHED
                     ? last.with(Outcome.STOPPED, ReasonCode.RUN_REMOVED.reason())
                     : last;
-            state.putKeyValue(
-                    RunOutcomes.TABLE.storedKey(job.key()), RunOutcomes.encodeAt(end, state.level()), entry.index());
+            state.putKeyValue(RunOutcomes.TABLE.storedKey(job.key()), valueOf(state, job, end), entry.index());
         }
         if (state.hasGates() && JobGate.TABLE.stored(state, job.key()) != null) {
             Dependencies.dropAll(entry, job.key(), Role.AWAITS);
@@ -126,17 +138,22 @@ public final class RunEnds {
         }
     }
 
-    /** Skips a job that exists again, or has ended again, since the leader named it. */
+    /** Skips a job that exists again, has ended again, or whose result has got a reader since the leader named it. */
     public static CommandOutcome forget(ApplyTx entry, Command.ForgetOutcomes command) {
         StateTx state = entry.state();
         for (JobKey key : command.jobs()) {
             KeyValue row = state.job(key) == null ? RunOutcomes.row(state, key, null) : null;
-            if (row != null && row.modifyIndex() <= command.cutoffIndex()) {
+            if (row != null && row.modifyIndex() <= command.cutoffIndex() && !isNeeded(state, key, row)) {
                 forget(entry, key);
             }
         }
         state.mark(entry.index(), entry.nowMs());
         return entry.done();
+    }
+
+    /** Whether the row is the outcome of a handler, whose result a job that exists may still be given. */
+    public static boolean isNeeded(StateReads state, JobKey key, KeyValue row) {
+        return TaskEnd.isIn(row) && DependencyRows.hasDependent(state, key);
     }
 
     private static void forget(ApplyTx entry, JobKey key) {

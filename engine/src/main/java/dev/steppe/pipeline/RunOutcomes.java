@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A value has the number of its format, the code of the outcome, the counts of waiting and succeeded names, the
  * failed and the drained allocations, the failed dependency and the reason. Format 1 has the reason as a text in its
  * released spelling. From level 5 on, a value with a reason has format 2, with the number of its words and then the
- * words. A success takes eight bytes. The codecs of the log are not used, since their buffers need a JVM flag and
- * {@code Planning} does not.
+ * words. A success takes eight bytes. Format 3 puts a {@link TaskEnd} before one of these. The codecs of the log are
+ * not used, since their buffers need a JVM flag and {@code Planning} does not.
  */
 public final class RunOutcomes {
     /** By the job. Only {@code ForgetOutcomes} removes the row of a job that is gone. */
@@ -89,7 +89,7 @@ public final class RunOutcomes {
 
     /** Whether the row has a success; the lists of any other outcome are not read. */
     public static boolean isSuccess(KeyValue row) {
-        Progress end = row.value().lengthBytes() <= USUAL_BYTES ? valueOf(row) : null;
+        Progress end = row.value().lengthBytes() <= USUAL_BYTES || TaskEnd.isIn(row) ? valueOf(row) : null;
         return end != null && end.outcome() == Outcome.SUCCEEDED;
     }
 
@@ -152,7 +152,7 @@ public final class RunOutcomes {
     }
 
     /** As in the log: the sign in the lowest bit, and then seven bits in each byte, the lowest first. */
-    private static void putNumber(long value, ByteBuffer out) {
+    static void putNumber(long value, ByteBuffer out) {
         long left = value << 1 ^ value >> 63;
         for (; (left & ~0x7fL) != 0; left >>>= 7) {
             out.put((byte) (left | 0x80));
@@ -166,6 +166,9 @@ public final class RunOutcomes {
         }
         ByteBuffer in = ByteBuffer.wrap(value.bytes());
         try {
+            if (TaskEnd.isIn(value)) {
+                TaskEnd unused = TaskEnd.take(in);
+            }
             int format = Byte.toUnsignedInt(in.get());
             int code = Byte.toUnsignedInt(in.get());
             if ((format != SPELLED_FORMAT && format != CODED_FORMAT) || code >= CODES.size()) {
@@ -205,16 +208,20 @@ public final class RunOutcomes {
     }
 
     private static String takeText(ByteBuffer in) {
+        return new String(takeBytes(in), StandardCharsets.UTF_8);
+    }
+
+    static byte[] takeBytes(ByteBuffer in) {
         long length = takeNumber(in);
         if (length < 0 || length > in.remaining()) {
             throw new BufferUnderflowException();
         }
         byte[] bytes = new byte[(int) length];
         in.get(bytes);
-        return new String(bytes, StandardCharsets.UTF_8);
+        return bytes;
     }
 
-    private static long takeNumber(ByteBuffer in) {
+    static long takeNumber(ByteBuffer in) {
         long value = 0;
         for (int shift = 0; ; shift += 7) {
             byte next = in.get();

@@ -75,6 +75,10 @@ final class JobWaits {
         if (gate.isHeld()) {
             add(ReasonCode.AWAITS_RELEASE, "", 0, 0);
         }
+        if (gate.awaitsTime()) {
+            Wait start = Wait.ofCoded(ReasonCode.AWAITS_START_TIME.reason()).withUntilMs(gate.startMs());
+            waits.put(start, start);
+        }
         if (gate.awaitsJobs()) {
             add(ReasonCode.AWAITS_DEPENDENCIES, "", 0, 0);
         }

@@ -17,7 +17,7 @@ import java.util.Map;
  * <p>During a deployment, a replacement also waits until the deployment has recorded the allocation as unhealthy.
  */
 final class RescheduleSplit extends GroupStep {
-    /** A time that is at most this far ahead counts as reached. */
+    /** A time that is at most this far ahead counts as reached, except for a handler, whose delay may be shorter. */
     private static final long NEAR_MS = 1_000;
 
     final Map<AllocationId, Allocation> rescheduledNow = new LinkedHashMap<>();
@@ -47,7 +47,8 @@ final class RescheduleSplit extends GroupStep {
         // A follow-up may come early. If it finds no node, no other one follows.
         boolean hasHadItsTurn = classifier.isFollowUpOf(allocation)
                 || allocation.history().tracker().last() == History.Last.FOUND_NO_NODE;
-        if (dueMs != Rescheduling.NEVER && (hasHadItsTurn || dueMs - input.nowMs() <= NEAR_MS)) {
+        long nearMs = job.spec().hasHandler() ? 0 : NEAR_MS;
+        if (dueMs != Rescheduling.NEVER && (hasHadItsTurn || dueMs - input.nowMs() <= nearMs)) {
             rescheduledNow.put(allocation.id(), allocation);
             return false;
         }

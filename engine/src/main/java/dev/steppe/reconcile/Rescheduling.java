@@ -7,6 +7,7 @@ import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.History.Attempt;
 import dev.steppe.model.placement.History.Tracker;
 import dev.steppe.model.placement.StopCause;
+import dev.steppe.model.reason.ReasonCode;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -86,7 +87,7 @@ public final class Rescheduling {
         boolean hasEnded = status.client() == ClientStatus.FAILED || status.client() == ClientStatus.LOST;
         boolean isRequested =
                 runsToCompletion && allocation.history().transition().reschedule();
-        if ((allocation.isServerTerminal() && !isRetried) || !(hasEnded || isRequested) || isHung(allocation)) {
+        if ((allocation.isServerTerminal() && !isRetried) || !(hasEnded || isRequested) || isFinal(allocation)) {
             return NEVER;
         }
         return dueMs(policy, tracker.attempts(), failedAtMs(allocation));
@@ -94,13 +95,17 @@ public final class Rescheduling {
 
     /** Whether the policy does not allow a replacement of this allocation, should it fail or have failed. */
     public static boolean isLastAttempt(Reschedule policy, Allocation allocation) {
-        return isHung(allocation)
+        return isFinal(allocation)
                 || !hasAttemptLeft(policy, allocation.history().tracker().attempts(), failedAtMs(allocation));
     }
 
-    /** Its job may have ended as failed while it still ran, which its late end must not undo. */
-    private static boolean isHung(Allocation allocation) {
-        return allocation.status().cause() == StopCause.HUNG;
+    /**
+     * Whether its worker has said that another attempt is of no use, or it hangs. The job of a hung allocation may have
+     * ended as failed while that still ran, which its late end must not undo.
+     */
+    private static boolean isFinal(Allocation allocation) {
+        Allocation.Status status = allocation.status();
+        return status.cause() == StopCause.HUNG || status.description().equals(ReasonCode.FAILED_FOR_GOOD.code());
     }
 
     /** The same for an allocation that counts as failed at {@code failedAtMs}, whatever its row says. */

@@ -18,6 +18,7 @@ import dev.steppe.api.RegionMember;
 import dev.steppe.api.Resumption;
 import dev.steppe.api.StateChange;
 import dev.steppe.api.Subscription;
+import dev.steppe.api.TaskQueue;
 import dev.steppe.api.WorkerRequest;
 import dev.steppe.api.WorkerResponse;
 import dev.steppe.base.Required;
@@ -80,6 +81,7 @@ import dev.steppe.state.StateView;
 import dev.steppe.transport.tcp.NettyTraces;
 import java.util.Arrays;
 import java.util.List;
+import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -114,6 +116,7 @@ final class EmbeddedEngine implements Engine, Metered {
     private final EngineConfig settings;
     private final Callbacks callbacks;
     private final JobEnds ends;
+    private final TaskJobs taskJobs = new TaskJobs();
     private final WorkerWaits waits;
     private final PendingRegistrations pendingRegistrations;
     private final ChangeFeed changes;
@@ -501,10 +504,27 @@ final class EmbeddedEngine implements Engine, Metered {
     @Override
     public CompletableFuture<Progress> finished(JobKey job) {
         Required.value("job", job);
-        Function<StateView, CompletableFuture<Progress>> end = view ->
-                ends.of(job, sender.require(rights -> rights.allows(Capability.READ_JOB, job.namespace()), view));
+        return atEnd(job, end -> {
+            if (end.progress() == null) {
+                throw new NoSuchElementException("job " + job + " does not exist");
+            }
+            return end.progress();
+        });
+    }
+
+    /** What {@code result} makes of the end of the job's run. */
+    <T extends @Nullable Object> CompletableFuture<T> atEnd(JobKey job, Function<JobEnds.End, T> result) {
+        Function<StateView, CompletableFuture<T>> end = view -> ends.of(
+                        job, sender.require(rights -> rights.allows(Capability.READ_JOB, job.namespace()), view))
+                .thenApply(result);
         CompletableFuture<StateView> current = leader.untilCurrent();
         return current.isDone() ? current.thenCompose(end) : current.thenComposeAsync(end, callbacks);
+    }
+
+    @Override
+    public TaskQueue tasks(String namespace) {
+        EmbeddedTasks.Parts parts = new EmbeddedTasks.Parts(server, leader, sender, taskJobs);
+        return new EmbeddedTasks(Required.value("namespace", namespace), this, parts);
     }
 
     @Override

@@ -9,10 +9,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NoSuchElementException;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Completes the futures of those who wait for the end of a job. Follows the changes from its first use on. Thread-safe.
@@ -25,7 +25,10 @@ final class JobEnds {
     private boolean isFollowing; // the same
 
     /** Views before {@code sinceIndex} may lack the job, or show the end of its earlier run. */
-    private record Waiting(long requestId, long sinceIndex, CompletableFuture<Progress> future) {}
+    private record Waiting(long requestId, long sinceIndex, CompletableFuture<End> future) {}
+
+    /** The end of a run, and the view that has shown it; {@code progress} is null if the view does not know the job. */
+    record End(@Nullable Progress progress, StateView view) {}
 
     JobEnds(RegionServer server, OpenRequests requests, ChangeFeed changes) {
         this.server = server;
@@ -34,8 +37,8 @@ final class JobEnds {
     }
 
     /** {@code current} has all that was committed before the call. */
-    CompletableFuture<Progress> of(JobKey job, StateView current) {
-        CompletableFuture<Progress> future = new CompletableFuture<>();
+    CompletableFuture<End> of(JobKey job, StateView current) {
+        CompletableFuture<End> future = new CompletableFuture<>();
         long requestId = requests.open(reason ->
                 requests.callbacks().executeEnd(() -> future.completeExceptionally(new CancellationException(reason))));
         synchronized (this) {
@@ -70,13 +73,7 @@ final class JobEnds {
         }
         for (Waiting over : take(key, view.index())) {
             requests.close(over.requestId());
-            requests.callbacks()
-                    .executeEnd(
-                            progress == null
-                                    ? () -> over.future()
-                                            .completeExceptionally(
-                                                    new NoSuchElementException("job " + key + " does not exist"))
-                                    : () -> over.future().complete(progress));
+            requests.callbacks().executeEnd(() -> over.future().complete(new End(progress, view)));
         }
     }
 

@@ -12,7 +12,6 @@ import dev.steppe.command.CommandOutcome;
 import dev.steppe.fsm.HistorySink;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.leader.job.DeploymentWatcher;
-import dev.steppe.leader.job.PeriodicJobs;
 import dev.steppe.leader.node.PendingRegistrations;
 import dev.steppe.leader.retention.StateBudget;
 import dev.steppe.metrics.StageTimer;
@@ -120,7 +119,7 @@ final class PlanningTermTest {
                 proposals,
                 new DeploymentWatcher(true),
                 null,
-                new PeriodicJobs(() -> 0),
+                () -> 0,
                 Retention.forever(),
                 new StateBudget(raft),
                 new EvaluationDispatcher(proposals, appendedViews, planners, environment),

@@ -54,7 +54,7 @@ final class JobEndsTest {
         if (finishedAtOnce == null && RunOutcomes.last(view, WORK) != null) {
             changes.drive();
             finishedAtOnce = Optional.ofNullable(ends.of(WORK, server.view()).getNow(null))
-                    .map(Progress::outcome);
+                    .map(end -> end.progress().outcome());
         }
     }
 }

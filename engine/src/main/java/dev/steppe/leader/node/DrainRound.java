@@ -25,7 +25,7 @@ import java.util.TreeSet;
  * level 5, {@link #spare}.
  */
 final class DrainRound {
-    /** Allocations that leave, and are replaced on other nodes if their job is a service. */
+    /** Allocations that leave, and are replaced on other nodes if their job is a service or has a handler. */
     final List<AllocationId> moving = new ArrayList<>();
     /** Allocations of batch jobs that leave and are not replaced. */
     final List<AllocationId> stopping = new ArrayList<>();
@@ -85,7 +85,7 @@ final class DrainRound {
             // A canary is beside the count of its group, and the deployment places another.
             boolean isSpare = row.origin().canary() && view.follows(ApplyRule.REPLICAS_SHARE_ONE_BUDGET);
             if ((isForced || (isSpare && isConnected(node))) && !isMarked(row)) {
-                leave(row.id(), type);
+                leave(row.id(), type == JobType.BATCH && !hasHandler(row));
             } else if (type == JobType.SERVICE && isConnected(node) && !isMarked(row)) {
                 waiting.computeIfAbsent(row.job(), key -> new TreeSet<>()).add(row.id());
             }
@@ -95,7 +95,7 @@ final class DrainRound {
             hasSystemJobs = false;
         }
         if (isForced || !hasOthers) {
-            onEveryNode.forEach(id -> leave(id, JobType.SYSTEM));
+            onEveryNode.forEach(id -> leave(id, false));
         }
         if (!hasOthers && !hasSystemJobs) {
             emptyNodes.add(node.node().id());
@@ -112,7 +112,7 @@ final class DrainRound {
             OldDisruptionBudget budget = new OldDisruptionBudget(view, job, marked::contains);
             for (AllocationId id : ids) {
                 if (budget.takeForDrain(Objects.requireNonNull(view.cursorAt(id)))) {
-                    leave(id, JobType.SERVICE);
+                    leave(id, false);
                 }
             }
         });
@@ -126,9 +126,15 @@ final class DrainRound {
         return row.transition().migrate() || marked.contains(row.id());
     }
 
-    private void leave(AllocationId id, JobType type) {
+    private void leave(AllocationId id, boolean staysStopped) {
         marked.add(id);
-        (type == JobType.BATCH ? stopping : moving).add(id);
+        (staysStopped ? stopping : moving).add(id);
+    }
+
+    /** A handler must be safe to repeat, so its task needs no operator to run again. */
+    private boolean hasHandler(AllocationCursor row) {
+        JobVersion job = view.job(row.job());
+        return job != null && job.spec().hasHandler();
     }
 
     /** The type of its job; a job without a record is treated as a service. */

@@ -20,7 +20,9 @@ import dev.steppe.model.retention.Past;
 import dev.steppe.model.retention.Retention;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.pipeline.DependencyRows;
+import dev.steppe.pipeline.RunEnds;
 import dev.steppe.pipeline.RunOutcomes;
+import dev.steppe.pipeline.TaskEnd;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.EvaluationView;
 import dev.steppe.state.StateContent;
@@ -339,10 +341,18 @@ public final class GarbageCollector {
             KeyValue row = page.get(scannedCount++);
             if (row.key().startsWith(RunOutcomes.TABLE.prefix())) {
                 JobKey job = row.modifyIndex() <= outcomeCutoffIndex ? RunOutcomes.TABLE.keyOf(row.key()) : null;
-                if (job != null && current.job(job) == null && current.follows(ApplyRule.RUNS_HAVE_OUTCOMES)) {
+                if (job != null
+                        && current.job(job) == null
+                        && current.follows(ApplyRule.RUNS_HAVE_OUTCOMES)
+                        && !RunEnds.isNeeded(current, job, row)) {
                     forgotten.add(job);
                     dependencyCount += DependencyRows.of(current, job, DependencyRows.Role.FOLLOWS, BATCH_MAX_COUNT)
                             .size();
+                    // Apply reads the dependents of a result, to see whether one is new.
+                    dependencyCount += TaskEnd.isIn(row)
+                            ? DependencyRows.of(current, job, DependencyRows.Role.FOLLOWED_BY, BATCH_MAX_COUNT)
+                                    .size()
+                            : 0;
                 }
             } else if (isOrphan(current, row)
                     || isAbandonedUpload(row, current, nowMs)

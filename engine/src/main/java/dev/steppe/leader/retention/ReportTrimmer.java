@@ -6,6 +6,7 @@ import dev.steppe.command.ReportItem;
 import dev.steppe.leader.retention.Growth.Limit;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.HeapSize;
+import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.PackedTaskStates;
 import dev.steppe.model.placement.ReportMessages;
 import dev.steppe.model.placement.TaskStatesRow;
@@ -23,6 +24,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * 20 MiB while the state is below 70, and cut ones fill that up to 40 MiB while it is below 80. The shares keep the
  * failures of one job from taking the room of all others. Task states also say which services run, so cut ones are kept
  * up to a state of 100 MiB. A text that is no longer than the stored one always passes.
+ *
+ * <p>A result cannot be cut. It is kept up to the same 100 MiB, and beyond that its success becomes a failed attempt.
  */
 public final class ReportTrimmer {
     /** What a message takes beside its text, as a field or as a key-value row. */
@@ -55,8 +58,14 @@ public final class ReportTrimmer {
         for (int i = 0; i < report.items().size(); i++) {
             PackedTaskStates states = report.items().get(i).taskStates();
             bytes += bytesOf(report.items().get(i).message()) + (states == null ? 0 : bytesOf(states));
+            bytes += bytesOf(report.items().get(i).fields().get(ReportItem.PROGRESS))
+                    + resultBytesOf(report.items().get(i));
         }
         return bytes;
+    }
+
+    private static long resultBytesOf(ReportItem item) {
+        return item.fields().get(ReportItem.RESULT).lengthBytes();
     }
 
     private static long bytesOf(String message) {
@@ -107,12 +116,20 @@ public final class ReportTrimmer {
 
         private NodeReport fit(NodeReport report) {
             List<ReportItem> items = new ArrayList<>(report.items().size());
-            for (ReportItem item : report.items()) {
+            for (ReportItem reported : report.items()) {
+                ReportItem item = takes(resultBytesOf(reported), Limit.UPKEEP) ? reported : withoutRoom(reported);
                 PackedTaskStates states = item.taskStates();
                 ReportItem fitted = states == null ? item : item.withTaskStates(fit(states, item));
                 items.add(item.message().isEmpty() ? fitted : fitted.withMessage(messageOf(item)));
             }
             return new NodeReport(report.nodeId(), items);
+        }
+
+        private ReportItem withoutRoom(ReportItem success) {
+            trimCount.incrementAndGet();
+            return ReportItem.ended(success.id(), Allocation.Outcome.FAILED)
+                    .withMessage("the state has no room for its result of " + resultBytesOf(success)
+                            + " bytes: give the servers a larger heap");
         }
 
         private String messageOf(ReportItem item) {

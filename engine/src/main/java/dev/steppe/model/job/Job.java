@@ -341,6 +341,12 @@ public record Job(
         return allAtOnce && !type.isOnEveryNode();
     }
 
+    /** Whether it stores a task of {@code Engine.tasks()}: one allocation with a handler, an input and a result. */
+    @Internal
+    public boolean hasHandler() {
+        return !settings().valueOf(SpecSettings.HANDLER).isEmpty();
+    }
+
     /** Both in one copy, for each job that is launched or loaded. */
     @Internal
     public Job withOpaqueAndLineage(Opaque newOpaque, Lineage newLineage) {

@@ -2,6 +2,8 @@ package dev.steppe.model.job;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
+import dev.steppe.base.Internal;
+import dev.steppe.model.field.FieldType;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -9,6 +11,11 @@ import java.util.Arrays;
 public final class Opaque {
     /** No such fields. */
     public static final Opaque NONE = new Opaque(new byte[0]);
+
+    /** How an optional field stores such bytes. */
+    @Internal
+    public static final FieldType<Opaque> FIELD_TYPE =
+            FieldType.of((value, out) -> out.bytes(value.bytes), in -> of(in.bytes()));
 
     private final byte[] bytes;
 
@@ -36,6 +43,12 @@ public final class Opaque {
     /** The bytes read as UTF-8. */
     public String text() {
         return new String(bytes, StandardCharsets.UTF_8);
+    }
+
+    /** One of its bytes, without a copy of the others. */
+    @Internal
+    public byte byteAt(int offset) {
+        return bytes[offset];
     }
 
     public int lengthBytes() {

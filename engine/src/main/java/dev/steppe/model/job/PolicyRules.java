@@ -92,7 +92,8 @@ final class PolicyRules {
                     "is " + reschedule.attempts() + ", and Unlimited is true; remove one of them");
         }
         problems.range(at.field("Attempts"), reschedule.attempts(), 0, JobRules.COUNT_MAX);
-        problems.range(at.field("Delay"), reschedule.delayMs(), RESCHEDULE_DELAY_MIN_MS, JobRules.TIME_MAX_MS);
+        long delayMinMs = job.hasHandler() ? 0 : RESCHEDULE_DELAY_MIN_MS;
+        problems.range(at.field("Delay"), reschedule.delayMs(), delayMinMs, JobRules.TIME_MAX_MS);
         problems.range(at.field("MaxDelay"), reschedule.maxDelayMs(), 0, JobRules.TIME_MAX_MS);
         boolean grows = reschedule.growth() != Reschedule.Growth.CONSTANT;
         if (grows && reschedule.maxDelayMs() != 0 && reschedule.maxDelayMs() < reschedule.delayMs()) {

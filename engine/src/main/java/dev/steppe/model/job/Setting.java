@@ -210,6 +210,12 @@ public final class Setting<T> {
             return this;
         }
 
+        /** For a setting that has no attribute in job files. */
+        Builder<T> spelled(String ownKey) {
+            key = ownKey;
+            return this;
+        }
+
         /** For the settings of 1.1 and before, which were stored as entries of the meta. */
         Builder<T> released(Shown where, String releasedKey) {
             shown = where;

@@ -1,6 +1,7 @@
 package dev.steppe.model.job;
 
 import dev.steppe.base.Internal;
+import dev.steppe.model.field.Fields;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,7 @@ public final class SettingRules {
     /** The first rule that the job breaks, whatever the state; null if there is none. */
     public static @Nullable JobProblem check(Job job) {
         String violation = SettingSet.mayHaveSettings(job.meta()) ? ofJob(job) : "";
+        violation = violation.isEmpty() ? handlerViolation(job) : violation;
         if (!violation.isEmpty()) {
             return problem("Meta", violation);
         }
@@ -53,6 +55,23 @@ public final class SettingRules {
     private static String ofJob(Job job) {
         String violation = dependencyViolation(job);
         return violation.isEmpty() ? ofSpelling(job.settings()) : violation;
+    }
+
+    private static String handlerViolation(Job job) {
+        Fields fields = job.settings().fields();
+        if (!job.hasHandler()) {
+            return fields.has(SpecSettings.INPUT.field()) || fields.has(SpecSettings.START_MS.field())
+                    ? "has the input or start time of a task, but no " + SpecSettings.HANDLER + "; remove them"
+                    : "";
+        }
+        boolean isSingle = job.type() == JobType.BATCH
+                && !job.lineage().isParent()
+                && job.multiregion() == null
+                && job.groups().size() == 1
+                && job.groups().get(0).count() == 1;
+        return isSingle
+                ? ""
+                : "sets " + SpecSettings.HANDLER + ", which is for a plain batch job with one allocation; remove it";
     }
 
     /** The rule that the dependencies break, to go on after the name of their field; empty if there is none. */

@@ -2,6 +2,7 @@ package dev.steppe.model.job;
 
 import dev.steppe.base.Internal;
 import dev.steppe.model.field.FieldType;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -27,6 +28,18 @@ public abstract class SettingType<T> {
 
     /** Any text that the rules for a meta allow. */
     static final SettingType<String> TEXT = new Scalar<>(Kind.TEXT, FieldType.TEXT, text -> text, text -> text, "");
+
+    /** Bytes, which are spelled in Base64. */
+    static final SettingType<Opaque> BYTES = new Scalar<>(
+            Kind.TEXT,
+            Opaque.FIELD_TYPE,
+            SettingType::decodeBase64,
+            value -> Base64.getEncoder().encodeToString(value.bytes()),
+            "write Base64");
+
+    /** A time in Unix milliseconds. */
+    static final SettingType<Long> TIME = new Scalar<>(
+            Kind.TEXT, FieldType.LONG, SettingType::parseTime, String::valueOf, "write the milliseconds since 1970");
 
     /** Ids of jobs, each once. They are spelled with commas between them. */
     static final SettingType<List<String>> IDS =
@@ -97,6 +110,23 @@ public abstract class SettingType<T> {
                 return words;
             }
         };
+    }
+
+    private static @Nullable Opaque decodeBase64(String text) {
+        try {
+            return Opaque.of(Base64.getDecoder().decode(text));
+        } catch (IllegalArgumentException malformed) {
+            return null;
+        }
+    }
+
+    private static @Nullable Long parseTime(String text) {
+        try {
+            long timeMs = Long.parseLong(text);
+            return timeMs >= 0 ? Long.valueOf(timeMs) : null;
+        } catch (NumberFormatException malformed) {
+            return null;
+        }
     }
 
     private static List<String> splitIds(String text) {

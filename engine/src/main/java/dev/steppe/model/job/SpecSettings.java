@@ -1,6 +1,7 @@
 package dev.steppe.model.job;
 
 import dev.steppe.base.Internal;
+import dev.steppe.model.field.Field;
 import dev.steppe.model.job.Setting.Shown;
 import java.util.Collections;
 import java.util.List;
@@ -27,6 +28,7 @@ public final class SpecSettings {
     public static final List<SettingSet> OF_JOBS = List.of(JOB, GROUP, TASK);
 
     private static final String USE_AMOUNTS = "use named amounts, limits or dependencies";
+    private static final String RUN_TASKS = "run tasks with a handler";
     private static final String KEEP_TOPOLOGY = "keep a gang on one value of an attribute";
 
     public static final Setting<List<String>> AFTER_SUCCESS = JOB.declare(
@@ -58,6 +60,21 @@ public final class SpecSettings {
             .released(Shown.IN_META, Topology.PREFER_KEY)
             .inPlace()
             .since(4, KEEP_TOPOLOGY);
+
+    /** The name of the handler that runs the job's only allocation; see {@link Job#hasHandler}. */
+    public static final Setting<String> HANDLER = JOB.declare(6, "", SettingType.TEXT, "")
+            .spelled("steppe_task_handler")
+            .since(Field.TAGGED_LEVEL, RUN_TASKS);
+
+    public static final Setting<Opaque> INPUT = JOB.declare(7, "", SettingType.BYTES, Opaque.NONE)
+            .spelled("steppe_task_input")
+            .since(Field.TAGGED_LEVEL, RUN_TASKS);
+
+    /** A job with a handler is not placed before this time of the leader's wall clock; 0 = at once. */
+    public static final Setting<Long> START_MS = JOB.declare(8, "", SettingType.TIME, 0L)
+            .spelled("steppe_task_start_ms")
+            .inPlace()
+            .since(Field.TAGGED_LEVEL, RUN_TASKS);
 
     public static final Setting<Integer> MAX_LOSSES = GROUP.declare(1, "max_losses", SettingType.whole(1, 1_000_000), 0)
             .released(Shown.IN_META, "steppe_max_losses")

@@ -4,6 +4,7 @@ import dev.steppe.base.Internal;
 import dev.steppe.model.field.Field;
 import dev.steppe.model.field.FieldSet;
 import dev.steppe.model.field.FieldType;
+import dev.steppe.model.job.Opaque;
 
 /**
  * The optional fields of a stored allocation. They are a sparse column beside the rows, so an allocation without them
@@ -27,6 +28,14 @@ public final class AllocationFields {
     /** Whether, by its last report, a check of the running allocation fails or a task awaits its restart. */
     public static final Field<Boolean> FAILING =
             SET.declare(3, FieldType.FLAG, false, Field.TAGGED_LEVEL, "know which replicas are failing");
+
+    /** What the running allocation last said about its progress. Its end removes the field. */
+    public static final Field<String> PROGRESS =
+            SET.declare(4, FieldType.TEXT, "", Field.TAGGED_LEVEL, "keep the progress of an allocation");
+
+    /** The result of a handler, from the report of its success until the outcome of its job takes it over. */
+    public static final Field<Opaque> RESULT =
+            SET.declare(5, Opaque.FIELD_TYPE, Opaque.NONE, Field.TAGGED_LEVEL, "keep the result of a task");
 
     private AllocationFields() {}
 }

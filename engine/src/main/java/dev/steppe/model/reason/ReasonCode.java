@@ -53,6 +53,8 @@ public final class ReasonCode {
     public static final ReasonCode AFTER_SUCCESS = declare("after-success", 4, "stopped after it had succeeded");
     public static final ReasonCode HUNG = declare("hung", 4, "it did not end when it was stopped at its time limit");
     public static final ReasonCode MOVE_GIVEN_UP = declare("move-given-up", 4, "its move was given up");
+    public static final ReasonCode FAILED_FOR_GOOD =
+            declare("failed-for-good", 5, "its worker has ruled out another attempt");
 
     // Why a node is infeasible
     public static final ReasonCode OTHER_DATACENTER = declare("other-datacenter", 4, "datacenter");
@@ -167,6 +169,7 @@ public final class ReasonCode {
     public static final ReasonCode GATE_RELEASE = declare("gate-release", 4, "its release");
     public static final ReasonCode GATE_SUCCESS = declare("gate-success(job)", 4, "the success of job {job}");
     public static final ReasonCode GATE_END = declare("gate-end(job)", 4, "the end of job {job}");
+    public static final ReasonCode GATE_TIME = declare("gate-time", 5, "its start time");
     public static final ReasonCode GATE_MORE = declare("gate-more(count)", 4, "{count} more");
 
     // What a job waits for; each wording completes "the job waits for"
@@ -197,6 +200,8 @@ public final class ReasonCode {
     public static final ReasonCode AWAITS_LIMIT = declare("awaits-limit", 4, "a limit of the region");
     public static final ReasonCode AWAITS_DEPENDENCIES = declare("awaits-dependencies", 4, "other jobs");
     public static final ReasonCode AWAITS_RELEASE = declare("awaits-release", 4, "an operator to release it");
+    public static final ReasonCode AWAITS_START_TIME =
+            declare("awaits-start-time", 5, "its start time", AWAITS_RESCHEDULE_DELAY);
     public static final ReasonCode LOST_TOO_OFTEN =
             declare("lost-too-often", 4, "an operator: allocations were lost as often as max_losses allows");
     public static final ReasonCode AWAITS_TIME_LIMIT =

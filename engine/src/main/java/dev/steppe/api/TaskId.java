@@ -1,0 +1,102 @@
+package dev.steppe.api;
+
+import dev.steppe.base.Internal;
+import dev.steppe.base.Invariant;
+import dev.steppe.model.job.Opaque;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.SecureRandom;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Identifies a task in its namespace, and knows the codec of its result. To keep it or pass it on, store its
+ * {@link #toString()}, which {@link TaskType#id} reads. The form of that text has no meaning. Immutable.
+ *
+ * @param <O> the result
+ */
+public final class TaskId<O extends @Nullable Object> {
+    private static final Base64.Encoder LETTERS = Base64.getUrlEncoder().withoutPadding();
+    private static final int TOKEN_MAX_CHARS = 32;
+    private static final int KEY_HASH_BYTES = 18;
+
+    /** A new id is these 96 random bits and a count. The dot keeps it apart from the id of any key. */
+    private static final String ORIGIN = LETTERS.encodeToString(randomBytes(12)) + ".";
+
+    private static final AtomicLong COUNT = new AtomicLong();
+
+    private final TaskType<?, O> type;
+    private final String text;
+
+    private TaskId(TaskType<?, O> type, String text) {
+        this.type = type;
+        this.text = text;
+    }
+
+    private static byte[] randomBytes(int count) {
+        byte[] bytes = new byte[count];
+        new SecureRandom().nextBytes(bytes);
+        return bytes;
+    }
+
+    static <O extends @Nullable Object> TaskId<O> fresh(TaskType<?, O> type) {
+        return new TaskId<>(type, type.name() + "/" + ORIGIN + Long.toString(COUNT.incrementAndGet(), 36));
+    }
+
+    static <O extends @Nullable Object> TaskId<O> ofKey(TaskType<?, O> type, String key) {
+        if (key.isEmpty()) {
+            throw new IllegalArgumentException("the key of a task of type " + type + " is empty");
+        }
+        try {
+            byte[] hash = MessageDigest.getInstance("SHA-256").digest(key.getBytes(StandardCharsets.UTF_8));
+            return new TaskId<>(type, type.name() + "/" + LETTERS.encodeToString(Arrays.copyOf(hash, KEY_HASH_BYTES)));
+        } catch (NoSuchAlgorithmException e) {
+            throw Invariant.broken("every JVM has this algorithm", String.valueOf(e));
+        }
+    }
+
+    static <O extends @Nullable Object> TaskId<O> parse(TaskType<?, O> type, String text) {
+        if (!isOf(type, text) || !isWord(text.substring(type.name().length() + 1), TOKEN_MAX_CHARS)) {
+            throw new IllegalArgumentException("\"" + text + "\" is not the id of a task of type " + type);
+        }
+        return new TaskId<>(type, text);
+    }
+
+    static boolean isOf(TaskType<?, ?> type, String text) {
+        return text.startsWith(type.name()) && text.startsWith("/", type.name().length());
+    }
+
+    static boolean isWord(String text, int maxChars) {
+        return !text.isEmpty()
+                && text.length() <= maxChars
+                && text.chars().allMatch(c -> c < 0x80 && (Character.isLetterOrDigit(c) || "-_.".indexOf(c) >= 0));
+    }
+
+    /**
+     * The result that these bytes stand for.
+     *
+     * @throws IllegalArgumentException if they do not decode
+     */
+    @Internal
+    public O decodeResult(Opaque bytes) {
+        return type.decodeResult(bytes);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof TaskId<?> that && text.equals(that.text);
+    }
+
+    @Override
+    public int hashCode() {
+        return text.hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return text;
+    }
+}

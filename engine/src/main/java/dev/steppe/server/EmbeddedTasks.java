@@ -1,0 +1,198 @@
+package dev.steppe.server;
+
+import dev.steppe.api.Engine;
+import dev.steppe.api.EngineAnswer;
+import dev.steppe.api.TaskId;
+import dev.steppe.api.TaskQueue;
+import dev.steppe.api.TaskRequest;
+import dev.steppe.api.TaskStatus;
+import dev.steppe.base.Required;
+import dev.steppe.model.acl.Capability;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.state.StateView;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The tasks of one namespace, with the rights of one engine. It keeps no state of its own. Thread-safe. */
+final class EmbeddedTasks implements TaskQueue {
+    private final String namespace;
+    private final EmbeddedEngine engine;
+    private final Parts parts;
+
+    /** What it uses of the engine beyond the API. */
+    record Parts(RegionServer server, LeaderClient leader, EngineSender sender, TaskJobs jobs) {}
+
+    EmbeddedTasks(String namespace, EmbeddedEngine engine, Parts parts) {
+        this.namespace = namespace;
+        this.engine = engine;
+        this.parts = parts;
+    }
+
+    @Override
+    public <O extends @Nullable Object> CompletableFuture<TaskId<O>> submit(TaskRequest<O> request) {
+        return send(Required.value("request", request)).thenApply(answer -> {
+            EngineAnswer.Accepted unused = answer.orElseThrow();
+            return request.id();
+        });
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // An id only gives results, so that of a subtype serves as that of the type.
+    public <O extends @Nullable Object> CompletableFuture<List<TaskId<O>>> submitAll(
+            List<? extends TaskRequest<? extends O>> requests) {
+        List<? extends TaskRequest<? extends O>> all = Required.list("requests", requests);
+        List<JointSubmission.Step> steps =
+                all.stream().map(request -> TaskJobs.stepOf(namespace, request)).toList();
+        return JointSubmission.submit(steps, new ListSender(all)).thenApply(answers -> {
+            answers.forEach(EngineAnswer::orElseThrow);
+            return all.stream().map(request -> (TaskId<O>) request.id()).toList();
+        });
+    }
+
+    /** Sends the tasks of one list, and no more of them once one was not accepted. */
+    private final class ListSender implements JointSubmission.Sender<EngineAnswer> {
+        private final List<? extends TaskRequest<?>> requests;
+        private final AtomicReference<@Nullable EngineAnswer> firstFailure = new AtomicReference<>();
+
+        ListSender(List<? extends TaskRequest<?>> requests) {
+            this.requests = requests;
+        }
+
+        @Override
+        public CompletableFuture<EngineAnswer> submit(int position, List<String> togetherIds) {
+            EngineAnswer failure = firstFailure.get();
+            if (failure != null) {
+                return CompletableFuture.completedFuture(failure);
+            }
+            return send(requests.get(position)).thenApply(answer -> {
+                firstFailure.compareAndSet(null, isAccepted(answer) ? null : answer);
+                return answer;
+            });
+        }
+
+        @Override
+        public boolean isAccepted(EngineAnswer response) {
+            return response instanceof EngineAnswer.Accepted;
+        }
+
+        /** The tasks behind a refused one get the same refusal, which names the cause. */
+        @Override
+        public boolean isRefused(EngineAnswer response) {
+            return false;
+        }
+
+        /** Only keys can close a cycle, since any other id is new. */
+        @Override
+        public EngineAnswer refuse(int position, Refusal refusal) {
+            return refused(requests.get(position), "it is on or behind a cycle of tasks", RefusalCode.DEPENDENCY_CYCLE);
+        }
+    }
+
+    /** The level is checked here, as the leader of an older build could not decode the request. */
+    private CompletableFuture<EngineAnswer> send(TaskRequest<?> request) {
+        return repeating(() -> TaskJobs.areStoredIn(parts.server.view())
+                ? store(request)
+                : parts.leader.onceCurrent(view -> TaskJobs.areStoredIn(view)
+                        ? store(request)
+                        : EngineSender.refused(RefusalCode.LEVEL_TOO_LOW, TaskJobs.ACTION)));
+    }
+
+    private CompletableFuture<EngineAnswer> store(TaskRequest<?> request) {
+        return engine.submit(parts.jobs.jobOf(namespace, request), 0)
+                .thenCompose(answer -> answer instanceof EngineAnswer.Refused refusal
+                                && refusal.code() != RefusalCode.PERMISSION_DENIED
+                        ? parts.leader.onceCurrent(
+                                view -> CompletableFuture.completedFuture(afterRefusal(request, refusal, view)))
+                        : CompletableFuture.completedFuture(answer));
+    }
+
+    /** A task that is known was submitted before, and so is no failure, also in a state that has become full since. */
+    private EngineAnswer afterRefusal(TaskRequest<?> request, EngineAnswer.Refused refusal, StateView view) {
+        if (refusal.code() == RefusalCode.JOB_INDEX_CONFLICT || isKnown(request.id(), view)) {
+            return new EngineAnswer.Accepted(view.index(), -1);
+        }
+        String reason = switch (refusal.code()) {
+            case DEPENDENCY_UNKNOWN ->
+                request.awaited().stream()
+                        .filter(id -> !isKnown(id, view))
+                        .findFirst()
+                        .map(id -> "it awaits task " + id + ", which was not submitted or is forgotten")
+                        .orElse(refusal.sentence());
+            case LIMIT_UNKNOWN ->
+                "not all of its limits " + request.shape().limits().toMap().keySet()
+                        + " exist; set them with Engine.putLimit";
+            case AMOUNT_UNKNOWN ->
+                "not all of its amounts " + request.shape().amounts().toMap().keySet()
+                        + " are known; give them to a node, or call Engine.declareAmount";
+            default -> refusal.sentence();
+        };
+        return refused(request, reason, refusal.code());
+    }
+
+    private static EngineAnswer refused(TaskRequest<?> request, String reason, RefusalCode code) {
+        return new EngineAnswer.Refused("task " + request.id() + " was not submitted: " + reason, code);
+    }
+
+    private boolean isKnown(TaskId<?> id, StateView view) {
+        return TaskJobs.isKnown(TaskJobs.keyOf(namespace, id), view);
+    }
+
+    /** For a request that does no harm if it is applied twice. If one try had no answer, the whole has none. */
+    private CompletableFuture<EngineAnswer> repeating(Supplier<CompletableFuture<EngineAnswer>> request) {
+        AtomicReference<EngineAnswer> ifBusy = new AtomicReference<>(new EngineAnswer.Busy());
+        return Engine.retrying(() -> request.get().thenApply(answer -> {
+                    if (answer instanceof EngineAnswer.Unknown && parts.server.isRunning()) {
+                        ifBusy.set(answer);
+                        return new EngineAnswer.Busy();
+                    }
+                    return answer;
+                }))
+                .thenApply(answer -> answer instanceof EngineAnswer.Busy ? ifBusy.get() : answer);
+    }
+
+    @Override
+    public <O extends @Nullable Object> CompletableFuture<O> await(TaskId<O> id) {
+        JobKey key = TaskJobs.keyOf(namespace, Required.value("id", id));
+        return engine.atEnd(key, end -> {
+            TaskStatus<O> status = TaskJobs.statusOf(namespace, id, end.view());
+            if (status == null) {
+                throw new NoSuchElementException("task " + id + " was not submitted, or is forgotten");
+            }
+            return status.result();
+        });
+    }
+
+    @Override
+    public <O extends @Nullable Object> CompletableFuture<Optional<TaskStatus<O>>> status(TaskId<O> id) {
+        Required.value("id", id);
+        return parts.leader.current().thenApply(view -> {
+            StateView readable = parts.sender.require(rights -> rights.allows(Capability.READ_JOB, namespace), view);
+            return Optional.ofNullable(TaskJobs.statusOf(namespace, id, readable));
+        });
+    }
+
+    @Override
+    public CompletableFuture<Boolean> cancel(TaskId<?> id) {
+        JobKey key = TaskJobs.keyOf(namespace, Required.value("id", id));
+        return status(id)
+                .thenCompose(before -> before.isEmpty() || before.get().state().hasEnded()
+                        ? CompletableFuture.completedFuture(false)
+                        : repeating(() -> engine.stop(key)).thenApply(EmbeddedTasks::hasStopped));
+    }
+
+    /** The task may have ended, and have been collected, since it was read. */
+    private static boolean hasStopped(EngineAnswer answer) {
+        if (answer instanceof EngineAnswer.Refused refused && refused.code() == RefusalCode.JOB_NOT_FOUND) {
+            return false;
+        }
+        EngineAnswer.Accepted unused = answer.orElseThrow();
+        return true;
+    }
+}

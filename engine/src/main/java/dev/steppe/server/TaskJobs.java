@@ -1,0 +1,223 @@
+package dev.steppe.server;
+
+import dev.steppe.api.PayloadCodec;
+import dev.steppe.api.RetryPolicy;
+import dev.steppe.api.TaskId;
+import dev.steppe.api.TaskRequest;
+import dev.steppe.api.TaskShape;
+import dev.steppe.api.TaskStatus;
+import dev.steppe.api.TaskStatus.State;
+import dev.steppe.api.Work;
+import dev.steppe.model.condition.Constraint;
+import dev.steppe.model.job.Dependency;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobRules;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.Meta;
+import dev.steppe.model.job.Opaque;
+import dev.steppe.model.job.SpecSettings;
+import dev.steppe.model.job.Task;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.need.DeviceAsk;
+import dev.steppe.model.job.need.TaskNeeds;
+import dev.steppe.model.job.policy.Reschedule;
+import dev.steppe.model.keyvalue.KeyValue;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.AllocationFields;
+import dev.steppe.model.placement.Progress;
+import dev.steppe.model.reason.ReasonCode;
+import dev.steppe.pipeline.RunOutcomes;
+import dev.steppe.pipeline.TaskEnd;
+import dev.steppe.state.StateView;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How the tasks of {@link dev.steppe.api.TaskQueue} are stored, which no other class of the layer knows
+ * ({@code engine/docs/internals/task-states.md#tasks-with-a-handler}). A task is a batch job with one allocation, whose
+ * settings have its handler, input and start time. Its result is part of the job's outcome. Thread-safe.
+ */
+final class TaskJobs {
+    /** Bounds what one start carries. */
+    static final int AWAITED_MAX_BYTES = 8 << 20;
+
+    /** What a region below its level cannot do. */
+    static final String ACTION = SpecSettings.HANDLER.field().action();
+
+    private static final String PREFIX = "task/";
+    private static final int TEMPLATES_MAX = 1_024;
+
+    /** Jobs of one shape share their template, which makes their checks and their rows cheaper. Look-up only. */
+    private final Map<TaskShape, Job> templates = new ConcurrentHashMap<>();
+
+    /** Whether the region has reached the level that tasks need. */
+    static boolean areStoredIn(StateView view) {
+        return view.level() >= SpecSettings.HANDLER.field().level();
+    }
+
+    static JobKey keyOf(String namespace, TaskId<?> id) {
+        return new JobKey(namespace, PREFIX + id);
+    }
+
+    /** The text of the task's id. */
+    static String nameOf(String jobId) {
+        return jobId.startsWith(PREFIX) ? jobId.substring(PREFIX.length()) : jobId;
+    }
+
+    static JointSubmission.Step stepOf(String namespace, TaskRequest<?> request) {
+        return new JointSubmission.Step(keyOf(namespace, request.id()), awaitedIdsOf(request));
+    }
+
+    private static List<String> awaitedIdsOf(TaskRequest<?> request) {
+        return request.awaited().stream().map(id -> PREFIX + id).toList();
+    }
+
+    Job jobOf(String namespace, TaskRequest<?> request) {
+        if (templates.size() >= TEMPLATES_MAX) {
+            templates.clear();
+        }
+        Job template = templates.computeIfAbsent(request.shape(), TaskJobs::templateOf);
+        Meta settings = template.settings().with(SpecSettings.INPUT, request.input());
+        settings = request.startMs() == 0 ? settings : settings.with(SpecSettings.START_MS, request.startMs());
+        JobKey key = keyOf(namespace, request.id());
+        Job job = template.instanceAsSpelled(key, key.id(), settings);
+        return request.awaited().isEmpty()
+                ? job
+                : job.afterSuccessOf(awaitedIdsOf(request).toArray(String[]::new));
+    }
+
+    private static Job templateOf(TaskShape shape) {
+        Task task = Task.of(
+                        shape.handler(),
+                        "",
+                        shape.resources().cpuMhz(),
+                        shape.resources().memoryMb())
+                .withAmounts(shape.amounts())
+                .withLimits(shape.limits());
+        if (shape.gpuCount() > 0) {
+            DeviceAsk gpus = new DeviceAsk("gpu", shape.gpuCount(), 0, List.of(), List.of());
+            task = task.withNeeds(new TaskNeeds(0, 0, 0, List.of(gpus)));
+        }
+        TaskGroup group = TaskGroup.of(shape.handler(), 1, task)
+                .withDiskMb(shape.resources().diskMb())
+                .withReschedule(rescheduleOf(shape.retries()));
+        group = shape.timeLimit().isZero() ? group : group.withMaxRunDuration(shape.timeLimit());
+        String attribute = "${attr." + TaskShape.ATTRIBUTE_PREFIX + shape.handler() + "}";
+        Job job = Job.batch(shape.handler(), group)
+                .withPriority(shape.priority())
+                .withConstraints(List.of(new Constraint(attribute, "=", TaskShape.ATTRIBUTE_VALUE)));
+        return job.withSettings(job.settings().with(SpecSettings.HANDLER, shape.handler()));
+    }
+
+    /** The interval is the longest that a job may have, so that no attempt is forgotten. */
+    private static Reschedule rescheduleOf(RetryPolicy retries) {
+        long firstMs = retries.firstDelay().toMillis();
+        long maxMs = retries.maxDelay().toMillis();
+        Reschedule.Growth growth = maxMs > firstMs ? Reschedule.Growth.EXPONENTIAL : Reschedule.Growth.CONSTANT;
+        return retries.count() == 0
+                ? Reschedule.NEVER
+                : new Reschedule(retries.count(), JobRules.TIME_MAX_MS, firstMs, growth, maxMs, false);
+    }
+
+    /** Adds what the handler gets. {@link #obstacleOf} has found nothing against it. */
+    static Work.Builder describe(Work.Builder start, Job job, StateView view) {
+        Map<String, Opaque> results = new LinkedHashMap<>();
+        for (String id : Dependency.SUCCESS.of(job)) {
+            TaskEnd end = TaskEnd.of(awaitedRow(job, id, view));
+            if (end != null) {
+                results.put(nameOf(id), end.result());
+            }
+        }
+        return start.handler(job.settings().valueOf(SpecSettings.HANDLER))
+                .input(job.settings().valueOf(SpecSettings.INPUT))
+                .awaited(results);
+    }
+
+    /** Why no attempt of the task can ever start; empty if it can. */
+    static String obstacleOf(Job job, StateView view) {
+        List<String> ids = Dependency.SUCCESS.of(job);
+        long bytes = 0;
+        for (int i = ids.size() > AWAITED_MAX_BYTES / PayloadCodec.MAX_BYTES ? 0 : ids.size(); i < ids.size(); i++) {
+            TaskEnd end = TaskEnd.of(awaitedRow(job, ids.get(i), view));
+            bytes += end == null ? 0 : end.result().lengthBytes();
+        }
+        return bytes <= AWAITED_MAX_BYTES
+                ? ""
+                : "the results that it awaited have " + bytes + " bytes together, and may have " + AWAITED_MAX_BYTES
+                        + ": join them in several steps";
+    }
+
+    private static @Nullable KeyValue awaitedRow(Job job, String id, StateView view) {
+        JobKey key = new JobKey(job.key().namespace(), id);
+        return RunOutcomes.row(view, key, view.job(key));
+    }
+
+    /** Whether the view has the task, or its outcome. */
+    static boolean isKnown(JobKey key, StateView view) {
+        return view.job(key) != null || RunOutcomes.row(view, key, null) != null;
+    }
+
+    /** Null if the view does not know the task. */
+    static <O extends @Nullable Object> @Nullable TaskStatus<O> statusOf(
+            String namespace, TaskId<O> id, StateView view) {
+        JobKey key = keyOf(namespace, id);
+        JobVersion job = view.job(key);
+        KeyValue row = RunOutcomes.row(view, key, job);
+        Progress outcome = RunOutcomes.valueOf(row);
+        TaskEnd end = TaskEnd.of(row);
+        if (outcome != null && end != null) {
+            return new TaskStatus<>(id, stateOf(outcome), end.attempt(), "", failureOf(outcome), end.result());
+        }
+        return job == null || !job.spec().hasHandler() ? null : underWay(id, key, view);
+    }
+
+    private static State stateOf(Progress end) {
+        return switch (end.outcome()) {
+            case SUCCEEDED -> State.SUCCEEDED;
+            case FAILED -> State.FAILED;
+            case STOPPED, CANCELED, DRAINED -> State.CANCELED;
+            case UNFINISHED -> State.WAITING;
+        };
+    }
+
+    /** The reasons of a run speak of jobs and allocations, so only a worker's own message is passed on. */
+    private static String failureOf(Progress end) {
+        ReasonCode code = end.codedReason().code();
+        if (end.outcome() == Progress.Outcome.CANCELED) {
+            return "task " + nameOf(end.failedDependency()) + ", which it awaited, did not succeed";
+        } else if (code.equals(ReasonCode.RUN_HUNG)) {
+            return "it reached its time limit, and did not end when it was interrupted";
+        } else if (code.equals(ReasonCode.RUN_FAILED)) {
+            return endedAs(end.codedReason().argument("outcome"));
+        }
+        return end.outcome() == Progress.Outcome.STOPPED ? "" : end.message();
+    }
+
+    private static String endedAs(String outcome) {
+        return "the attempt has ended as " + outcome;
+    }
+
+    private static <O extends @Nullable Object> TaskStatus<O> underWay(TaskId<O> id, JobKey key, StateView view) {
+        String failure = "";
+        Allocation running = null;
+        int attempt = 0;
+        for (Allocation row : view.allocationsOfJob(key)) {
+            Allocation.ClientStatus client = row.status().client();
+            if (client == Allocation.ClientStatus.FAILED) {
+                String message = view.reportMessage(row.id());
+                failure =
+                        message.isEmpty() ? endedAs(row.outcome().orElseThrow().text()) : message;
+            }
+            running = client == Allocation.ClientStatus.RUNNING ? row : running;
+            attempt = row.isReported() ? 1 + row.history().tracker().attempts().size() : attempt;
+        }
+        String progress =
+                running == null ? "" : view.allocationFields(running.id()).get(AllocationFields.PROGRESS);
+        return new TaskStatus<>(
+                id, running == null ? State.WAITING : State.RUNNING, attempt, progress, failure, Opaque.NONE);
+    }
+}
