@@ -31,8 +31,10 @@ public final class Work {
     private final String handler;
     private final Opaque input;
     private final Map<String, Opaque> awaited;
+    private final WorkerResponse.@Nullable Start released;
 
     private Work(Builder builder) {
+        released = builder.released;
         id = builder.id;
         name = builder.name;
         namespace = builder.namespace;
@@ -147,6 +149,11 @@ public final class Work {
         return awaited;
     }
 
+    /** Null unless it has come from {@link Engine#sync}. */
+    WorkerResponse.@Nullable Start released() {
+        return released;
+    }
+
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Work that
@@ -198,6 +205,7 @@ public final class Work {
         private String handler = "";
         private Opaque input = Opaque.NONE;
         private Map<String, Opaque> awaited = Collections.emptyMap();
+        private WorkerResponse.@Nullable Start released;
 
         private Builder(AllocationId id, String name) {
             this.id = Required.value("Work.id", id);
@@ -280,6 +288,11 @@ public final class Work {
                     .forEach((task, result) ->
                             copy.put(Required.value("Work.awaited", task), Required.value("Work.awaited", result)));
             awaited = Collections.unmodifiableMap(copy);
+            return this;
+        }
+
+        Builder released(WorkerResponse.Start value) {
+            released = value;
             return this;
         }
 

@@ -1,10 +1,12 @@
 package dev.steppe.api;
 
 import dev.steppe.api.WorkerResponse.Start;
+import dev.steppe.base.Internal;
 import dev.steppe.base.Required;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.AllocationId;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -12,58 +14,64 @@ import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the work of one node ({@code engine/docs/embed/workers.md}). It registers the node, keeps its lease, runs each
- * allocation on a thread of its own, interrupts what must stop, and reports every end.
+ * piece of work on a thread, interrupts what must stop, and reports every end.
  *
- * <pre>{@code Worker worker = Worker.start(node, start -> render(start.slot().ordinal()), engine::sync);}</pre>
+ * <pre>{@code
+ * Worker worker = Worker.builder(node, engine::exchange).start(context -> render(context.work().ordinal()));
+ * worker.leave(Duration.ofMinutes(5)).join();
+ * }</pre>
  *
  * <p>One thread owns its state, and keeps the JVM alive until the worker ends. The methods may be called from any
  * thread.
  */
 public final class Worker implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger("dev.steppe");
-    private static final long WAIT_MAX_MS = 10_000;
-    /** A call waits for this part of the lease. After twice as long it is given up, which leaves time for two more. */
-    private static final int WAITS_IN_LEASE = 6;
 
-    private static final long RETRY_MIN_MS = 20;
-    private static final long RETRY_MAX_MS = 1_000;
-    /** How long a worker that is closed tries to report the ends of its tasks. */
-    private static final long FAREWELL_MS = 10_000;
-
-    private final String nodeId;
-    private final Runner runner;
-    private final Connection connection;
+    private final Transport transport;
+    private final Handler handler;
+    private final @Nullable Executor executor;
+    private final LongSupplier clockMs;
     private final WorkerSession session;
-    /** Bounded by the tasks and the calls, which add one event each. */
+    /** Bounded by the runs and the calls, which have at most three events each. */
     private final BlockingQueue<Runnable> events = new LinkedBlockingQueue<>();
 
-    private final Map<AllocationId, Thread> threads = new HashMap<>(); // look-up only
+    private final Map<AllocationId, WorkRun> runs = new HashMap<>(); // look-up only
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
-    private final Thread loop;
-    private final long originNs = System.nanoTime();
-    private @Nullable Call call;
-    /** When the call is given up; without a call, when the next one is sent. */
-    private long dueMs;
+    /** Null if the worker is {@linkplain #step stepped}. */
+    private final @Nullable Thread loop;
 
-    private long waitMs = 1_000;
-    private long retryMs;
-    private boolean isClosing;
-    private long farewellEndMs = Long.MAX_VALUE;
-    private @Nullable String fault;
+    private long dueMs = Long.MIN_VALUE;
 
-    /** Does the work of an allocation. */
+    /** Does one piece of work. */
+    @FunctionalInterface
+    public interface Handler {
+        /**
+         * Returns when the work has succeeded, and throws if it has failed. A service that returns is started again.
+         * When its thread is interrupted, it must end soon, together with whatever it has started: the work keeps its
+         * resources until then.
+         */
+        void run(WorkContext context) throws Exception;
+    }
+
+    /** Carries a request to {@link Engine#exchange}. In the engine's own process it is {@code engine::exchange}. */
+    @FunctionalInterface
+    public interface Transport {
+        /** Must not block. A call that fails or hangs is repeated, so each call should try another member. */
+        CompletableFuture<SessionResponse> exchange(SessionRequest request) throws Exception;
+    }
+
+    /** A {@link Handler} that gets the whole job of its allocation. A service counts as ready when it is called. */
     @FunctionalInterface
     public interface Runner {
-        /**
-         * Returns when the work has succeeded, and throws if it has failed. When its thread is interrupted, it must end
-         * soon, together with whatever it has started: the allocation keeps its resources until then.
-         */
+        /** Behaves as {@link Handler#run} does. */
         void run(Start start) throws Exception;
     }
 
@@ -74,36 +82,38 @@ public final class Worker implements AutoCloseable {
         CompletableFuture<WorkerResponse> sync(WorkerRequest request) throws Exception;
     }
 
-    /** Carries a request to {@link Engine#exchange}. In the engine's own process it is {@code engine::exchange}. */
-    @FunctionalInterface
-    public interface Transport {
-        /** Must not block. A call that fails or hangs is repeated, so each call should try another member. */
-        CompletableFuture<SessionResponse> exchange(SessionRequest request) throws Exception;
+    private Worker(Builder builder, Handler handler) {
+        this.handler = handler;
+        transport = builder.transport;
+        executor = builder.executor;
+        session = new WorkerSession(builder.node, UUID.randomUUID().toString(), new Effects());
+        LongSupplier steppedClockMs = builder.steppedClockMs;
+        long originNs = System.nanoTime();
+        clockMs = steppedClockMs != null
+                ? steppedClockMs
+                : () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - originNs);
+        loop = steppedClockMs != null ? null : new Thread(this::run, "steppe-worker-" + builder.node.id());
     }
 
-    private record Call(WorkerRequest request, long sentMs) {}
-
-    private Worker(Node node, Runner runner, Connection connection) {
-        this.nodeId = node.id();
-        this.runner = runner;
-        this.connection = connection;
-        session = new WorkerSession(node, UUID.randomUUID().toString(), new TaskThreads());
-        loop = new Thread(this::run, "steppe-worker-" + nodeId);
-        loop.setDaemon(false);
+    /** Begins a worker for that node, which reaches an engine through {@code transport}. */
+    public static Builder builder(Node node, Transport transport) {
+        return new Builder(node, transport);
     }
 
-    /** Opens a new session of the node. What an earlier worker of the node had started is lost, and runs again. */
+    /** Starts a worker that makes the call {@link Engine#sync}, in which each start has its whole job. */
     public static Worker start(Node node, Runner runner, Connection connection) {
-        Worker worker = new Worker(
-                Required.value("node", node),
-                Required.value("runner", runner),
-                Required.value("connection", connection));
-        worker.loop.start();
-        return worker;
+        Required.value("runner", runner);
+        Required.value("connection", connection);
+        Transport transport =
+                request -> connection.sync(ReleasedCalls.released(request)).thenApply(ReleasedCalls::current);
+        return builder(node, transport).start(context -> {
+            context.ready();
+            runner.run(ReleasedCalls.released(context.work()));
+        });
     }
 
     /**
-     * Completes when the worker and all its tasks have ended: after {@link #close}, or exceptionally with an
+     * Completes when the worker and all its tasks have ended: after it has left, or exceptionally with an
      * {@code IllegalStateException} if the engine has refused the node or another worker has taken it.
      */
     public CompletableFuture<Void> ended() {
@@ -111,167 +121,199 @@ public final class Worker implements AutoCloseable {
     }
 
     /**
-     * Interrupts the tasks, waits for their ends, and tries for ten seconds to report them as lost. The node stays
-     * registered. Called by one of its own tasks, it does not wait.
+     * Takes no more work, lets the running tasks end within {@code grace}, and leaves. Services go on until the last
+     * task has ended. What still runs then is interrupted, and runs again elsewhere. The node gets work again when a
+     * new worker starts for it. A second call can only shorten the time.
+     *
+     * @return the same as {@link #ended}
+     */
+    public CompletableFuture<Void> leave(Duration grace) {
+        if (Required.value("grace", grace).isNegative()) {
+            throw new IllegalArgumentException("the time to leave is " + grace + "; it must not be negative");
+        }
+        long graceMs = Math.min(TimeUnit.MILLISECONDS.convert(grace), WorkerResponse.UNLIMITED);
+        events.add(() -> session.leave(nowMs() + graceMs));
+        return ended();
+    }
+
+    /**
+     * {@linkplain #leave Leaves} at once: interrupts the tasks, waits for their ends, and tries for ten seconds to tell
+     * an engine. Called by one of its own tasks, it does not wait.
      */
     @Override
     public void close() {
-        events.add(this::beginClosing);
-        if (Thread.currentThread() != loop && !(Thread.currentThread() instanceof TaskThread task && task.isOf(this))) {
-            ended.exceptionally(reported -> null).join();
+        CompletableFuture<Void> end = leave(Duration.ZERO);
+        if (loop != null && !isOwnThread() && !WorkRun.isInside(this)) {
+            end.exceptionally(reported -> null).join();
         }
     }
 
-    private void beginClosing() {
-        isClosing = true;
-        session.close();
+    /** For a {@linkplain Builder#stepped stepped} worker: does what is due, and returns whether there was anything. */
+    @Internal
+    public boolean step() {
+        Runnable first = events.poll();
+        if (ended.isDone() || (first == null && nowMs() < dueMs)) {
+            return false;
+        }
+        cycle(first);
+        return true;
+    }
+
+    /** When a stepped worker has something to do even if nothing happens, by its clock. */
+    @Internal
+    public long dueMs() {
+        return dueMs;
     }
 
     private void run() {
-        while (!isOver()) {
-            long nowMs = nowMs();
-            if (fault == null && (nowMs >= dueMs || isOutdated(call))) {
-                send(nowMs);
-            }
-            long wakeMs =
-                    Math.min(Math.min(fault == null ? dueMs : Long.MAX_VALUE, farewellEndMs), session.onTime(nowMs));
+        cycle(null);
+        while (!ended.isDone()) {
             try {
-                for (Runnable event = events.poll(wakeMs - nowMs, TimeUnit.MILLISECONDS);
-                        event != null;
-                        event = events.poll()) {
-                    event.run();
-                }
+                cycle(events.poll(dueMs - nowMs(), TimeUnit.MILLISECONDS));
             } catch (InterruptedException interrupted) {
-                beginClosing();
+                cycle(() -> session.leave(nowMs()));
+            }
+        }
+    }
+
+    private void cycle(@Nullable Runnable first) {
+        for (Runnable event = first; event != null; event = events.poll()) {
+            try {
+                event.run();
             } catch (RuntimeException e) {
-                fail("a response cannot be used: " + e);
+                session.fail("a response cannot be used: " + e);
             }
         }
-        if (fault == null) {
-            ended.complete(null);
-        } else {
-            ended.completeExceptionally(new IllegalStateException(fault));
-        }
-    }
-
-    private boolean isOver() {
-        if (!isClosing || session.hasTasks()) {
-            return false;
-        }
-        farewellEndMs = Math.min(farewellEndMs, nowMs() + FAREWELL_MS);
-        return fault != null || !session.hasEnds() || nowMs() >= farewellEndMs;
-    }
-
-    /** An end does not wait for a call that waits. */
-    private boolean isOutdated(@Nullable Call sent) {
-        return sent != null && sent.request().waitMs() > 0 && session.hasEnds();
-    }
-
-    private void send(long nowMs) {
-        if (call != null && !isOutdated(call)) {
-            onFailure("no response within " + (nowMs - call.sentMs()) + " ms");
-        }
-        Call sent = new Call(session.request(waitMs), nowMs);
-        call = sent;
-        // After a failure the call gets longer, or a slow engine would never be heard.
-        dueMs = nowMs + sent.request().waitMs() + waitMs + 4 * retryMs;
-        try {
-            var unused = connection
-                    .sync(sent.request())
-                    .whenComplete((response, failure) -> events.add(() -> onResponse(sent, response, failure)));
-        } catch (Exception e) {
-            onResponse(sent, null, e);
-        }
-    }
-
-    @SuppressWarnings("ReferenceEquality") // Two calls may be equal.
-    private void onResponse(Call sent, @Nullable WorkerResponse response, @Nullable Throwable failure) {
-        if (sent != call) {
-            return;
-        }
-        call = null;
-        dueMs = nowMs();
-        if (response == null) {
-            onFailure(String.valueOf(failure instanceof CompletionException ? failure.getCause() : failure));
-            return;
-        }
-        switch (response.status()) {
-            case ACCEPTED -> {
-                retryMs = 0;
-                waitMs = Math.max(1, Math.min(WAIT_MAX_MS, response.leaseMs() / WAITS_IN_LEASE));
-                session.onAccepted(sent.request(), response, sent.sentMs(), nowMs());
+        dueMs = session.onTime(nowMs());
+        if (session.isOver()) {
+            String fault = session.fault();
+            if (fault == null) {
+                ended.complete(null);
+            } else {
+                ended.completeExceptionally(new IllegalStateException(fault));
             }
-            case NO_SESSION -> session.onNoSession(response);
-            case BUSY -> onFailure(response.message());
-            case SUPERSEDED, REFUSED -> fail(response.message());
         }
-    }
-
-    /** Warns once the delay has grown to its maximum: an election is not worth a warning. */
-    private void onFailure(String reason) {
-        long beforeMs = retryMs;
-        retryMs = Math.min(RETRY_MAX_MS, Math.max(RETRY_MIN_MS, 2 * retryMs));
-        dueMs = nowMs() + Math.min(retryMs, waitMs);
-        Level level = retryMs == RETRY_MAX_MS && beforeMs < retryMs ? Level.WARNING : Level.DEBUG;
-        LOG.log(level, () -> "the worker of node " + nodeId + " reaches no engine, and tries again: " + reason);
-    }
-
-    private void fail(String reason) {
-        fault = "the worker of node " + nodeId + " ends: " + reason;
-        LOG.log(Level.ERROR, fault);
-        beginClosing();
     }
 
     private long nowMs() {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - originNs);
+        return clockMs.getAsLong();
     }
 
-    private final class TaskThreads implements WorkerSession.Tasks {
+    @SuppressWarnings("ReferenceEquality")
+    boolean isOwnThread() {
+        return Thread.currentThread() == loop;
+    }
+
+    void onReady(WorkRun run) {
+        whileCurrent(run, () -> session.onReady(run.work().id(), nowMs()));
+    }
+
+    void onProgress(WorkRun run) {
+        whileCurrent(
+                run, () -> session.onProgress(run.work().id(), Objects.requireNonNullElse(run.takeProgress(), "")));
+    }
+
+    /** A thread that a handler has left behind must not speak for the next run of its service. */
+    @SuppressWarnings("ReferenceEquality")
+    private void whileCurrent(WorkRun run, Runnable event) {
+        events.add(() -> {
+            if (runs.get(run.work().id()) == run) {
+                event.run();
+            }
+        });
+    }
+
+    void onEnd(WorkReport end) {
+        events.add(() -> {
+            runs.remove(end.id());
+            session.onEnd(end, nowMs());
+        });
+    }
+
+    private final class Effects implements WorkerSession.Effects {
         @Override
-        public void start(Start start) {
-            TaskThread thread = new TaskThread(start);
-            threads.put(start.id(), thread);
+        public void send(long callNumber, SessionRequest request) {
             try {
-                thread.start();
-            } catch (OutOfMemoryError noThread) {
-                thread.end(noThread.toString());
+                var unused = transport
+                        .exchange(request)
+                        .whenComplete((response, failure) -> onResponse(callNumber, response, failure));
+            } catch (Throwable failure) {
+                onResponse(callNumber, null, failure);
+            }
+        }
+
+        private void onResponse(long callNumber, @Nullable SessionResponse response, @Nullable Throwable failure) {
+            if (response != null) {
+                events.add(() -> session.onResponse(callNumber, response, nowMs()));
+                return;
+            }
+            Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+            String reason = cause == null ? "the response is null" : new FailureText(cause).brief();
+            events.add(() -> session.onFailure(callNumber, reason, nowMs()));
+        }
+
+        @Override
+        public void start(Work work) {
+            WorkRun run = new WorkRun(Worker.this, work, handler);
+            runs.put(work.id(), run);
+            try {
+                if (executor == null) {
+                    new Thread(run, "steppe-task-" + work.name()).start();
+                } else {
+                    executor.execute(run);
+                }
+            } catch (Throwable noThread) {
+                run.reject(noThread);
             }
         }
 
         @Override
         public void stop(AllocationId id) {
-            Objects.requireNonNull(threads.get(id)).interrupt();
-        }
-    }
-
-    private final class TaskThread extends Thread {
-        private final Start work;
-
-        TaskThread(Start work) {
-            super("steppe-task-" + work.slot().name());
-            this.work = work;
-        }
-
-        @SuppressWarnings("ReferenceEquality")
-        boolean isOf(Worker worker) {
-            return worker == Worker.this;
+            Objects.requireNonNull(runs.get(id)).stop();
         }
 
         @Override
-        public void run() {
-            try {
-                runner.run(work);
-                end(null);
-            } catch (Throwable failure) {
-                end(failure.toString());
-            }
+        public void log(Level level, String message) {
+            LOG.log(level, message);
+        }
+    }
+
+    /** Builds a worker. Used by one thread. */
+    public static final class Builder {
+        private final Node node;
+        private final Transport transport;
+        private @Nullable Executor executor;
+        private @Nullable LongSupplier steppedClockMs;
+
+        private Builder(Node node, Transport transport) {
+            this.node = Required.value("node", node);
+            this.transport = Required.value("transport", transport);
         }
 
-        void end(@Nullable String failure) {
-            events.add(() -> {
-                threads.remove(work.id());
-                session.onEnd(work.id(), failure);
-            });
+        /**
+         * Runs the handlers on that executor; by default each gets a new thread. It should have a thread for all that
+         * fits on the node. Work that it rejects has failed. The worker does not shut it down.
+         */
+        public Builder executor(Executor value) {
+            executor = Required.value("executor", value);
+            return this;
+        }
+
+        /** Gives the worker no thread: one thread at a time calls {@link Worker#step}, and the time is this clock's. */
+        @Internal
+        public Builder stepped(LongSupplier clockMs) {
+            steppedClockMs = clockMs;
+            return this;
+        }
+
+        /** Opens a new session of the node. What an earlier worker of the node had started is lost, and runs again. */
+        public Worker start(Handler handler) {
+            Worker worker = new Worker(this, Required.value("handler", handler));
+            if (worker.loop != null) {
+                worker.loop.setDaemon(false);
+                worker.loop.start();
+            }
+            return worker;
         }
     }
 }

@@ -1,185 +1,363 @@
 package dev.steppe.api;
 
-import dev.steppe.api.WorkerResponse.Start;
+import static dev.steppe.api.StartedWork.NEVER;
+
 import dev.steppe.base.Internal;
-import dev.steppe.model.job.policy.Disconnect;
 import dev.steppe.model.node.Node;
-import dev.steppe.model.placement.Allocation.ClientStatus;
-import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.Allocation.Outcome;
 import dev.steppe.model.placement.AllocationId;
+import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules of a {@link Worker}: what it sends, and what it starts and stops. Deterministic: time is an argument, in
- * milliseconds of a monotonic clock. Owned by one thread.
+ * The rules of a {@link Worker}: when it calls and what it sends, and what it starts and stops. Deterministic: time is
+ * an argument, in milliseconds of a monotonic clock. Owned by one thread, which calls {@link #onTime} after each event.
  *
- * <p>It remembers each allocation from its start until a response has accepted its end. The engine offers an allocation
- * only until then, so nothing starts twice.
+ * <p>It remembers each piece of work from its start until its end is stored. The engine offers work only until then, so
+ * nothing starts twice.
  */
 @Internal
 public final class WorkerSession {
+    private static final long WAIT_MAX_MS = 10_000;
+    /** A call waits for this part of the lease. After twice as long it is given up, which leaves time for two more. */
+    private static final int WAITS_IN_LEASE = 6;
+
+    private static final long RETRY_MIN_MS = 20;
+    private static final long RETRY_MAX_MS = 1_000;
+    /** Progress alone replaces a waiting call only this long after that call was sent. */
+    private static final long PROGRESS_PERIOD_MS = 1_000;
+    /** How long a worker without tasks tries to report that it leaves. */
+    private static final long FAREWELL_MS = 10_000;
+    /** The results and messages of one request. The other ends follow in the next one. */
+    private static final int ENDS_MAX_BYTES = 1 << 20;
+
+    private static final String LEFT = "its worker was closed";
+
     private final Node node;
     private final String id;
-    private final Tasks tasks;
-    private final Map<AllocationId, Running> running = new LinkedHashMap<>();
-    private final Map<AllocationId, AllocationReport> ended = new LinkedHashMap<>();
+    private final Effects effects;
+    private final Map<AllocationId, StartedWork> running = new LinkedHashMap<>();
+    private final Map<AllocationId, WorkReport> ended = new LinkedHashMap<>();
     private long index;
     private boolean isOpen;
-    private boolean isClosing;
     /** When the last accepted call was sent. */
     private long contactMs;
 
     private long leaseMs;
 
-    /** Starts and stops tasks; calls {@link #onEnd} later for each start. */
+    private @Nullable Call call;
+    private long callCount;
+    /** When the call is given up; without a call, when the next one is sent. */
+    private long dueMs = Long.MIN_VALUE;
+
+    private long waitMs = 1_000;
+    private long retryMs;
+    /** What has changed since the last request. */
+    private boolean hasNews;
+
+    private boolean hasProgress;
+
+    /** When a leaving worker stops its tasks. */
+    private long leaveMs = NEVER;
+
+    private long idleSinceMs = NEVER;
+    /** Whether no engine needs to hear that it leaves. */
+    private boolean isClosed;
+
+    private boolean isOver;
+    private @Nullable String fault;
+
+    /** What a session does. No method calls the session back. */
     @Internal
-    public interface Tasks {
-        void start(Start start);
+    public interface Effects {
+        /** {@link #onResponse} or {@link #onFailure} may follow. */
+        void send(long callNumber, SessionRequest request);
+
+        /** {@link #onEnd} follows. A service may then be started again. */
+        void start(Work work);
 
         void stop(AllocationId id);
+
+        void log(Level level, String message);
     }
 
-    private static final class Running {
-        private final AllocationReport report;
-        private final Disconnect policy;
-        /** Its end if it is being stopped: whatever a stopped task returns, it may not have done its work. */
-        private @Nullable AllocationReport end;
+    private record Call(long number, SessionRequest request, long sentMs) {}
 
-        Running(Start start) {
-            // Only deployments read the health, and it would cost an entry.
-            Health health = start.job().hasDeployments() ? Health.HEALTHY : Health.UNKNOWN;
-            report = new AllocationReport(start.id(), ClientStatus.RUNNING, health);
-            policy = start.group().policies().disconnect();
-        }
-
-        /** How long it may run without contact. */
-        long silenceMaxMs(long leaseMs) {
-            return policy.stopOnClientAfterMs() > 0
-                    ? Math.min(leaseMs, policy.stopOnClientAfterMs())
-                    : leaseMs + Math.min(policy.lostAfterMs(), WorkerResponse.UNLIMITED);
-        }
-    }
-
-    public WorkerSession(Node node, String id, Tasks tasks) {
+    public WorkerSession(Node node, String id, Effects effects) {
         this.node = node;
         this.id = id;
-        this.tasks = tasks;
+        this.effects = effects;
     }
 
-    /** The next request. It waits only without ends, as the ends after them would wait too. */
-    public WorkerRequest request(long waitMs) {
-        List<AllocationReport> reports = new ArrayList<>(ended.values());
-        List<AllocationId> stopping = new ArrayList<>();
-        for (Running task : running.values()) {
-            reports.add(task.report);
-            if (task.end != null) {
-                stopping.add(task.report.id());
-            }
-        }
-        return new WorkerRequest(
-                node.id(),
-                id,
-                index,
-                isOpen ? null : node,
-                reports,
-                stopping,
-                isClosing ? 0 : Integer.MAX_VALUE,
-                isOpen && ended.isEmpty() ? waitMs : 0);
-    }
-
-    /** The newest request, which was sent at {@code sentMs}, was accepted. */
-    public void onAccepted(WorkerRequest request, WorkerResponse response, long sentMs, long nowMs) {
-        onTime(nowMs); // A renewal does not revive what has lapsed meanwhile.
-        isOpen = true;
-        index = Math.max(index, response.index());
-        contactMs = sentMs;
-        leaseMs = response.leaseMs();
-        request.reports().stream()
-                .filter(report -> report.client().isTerminal())
-                .forEach(report -> ended.remove(report.id()));
-        response.stop().forEach(this::stopOnOrder);
-        for (Start start : response.start()) {
-            if (isClosing) {
-                ended.put(start.id(), lost(start.id(), "its worker was closed"));
-            } else if (nowMs - sentMs < leaseMs) { // Otherwise the next response offers it again, unless it is lost.
-                running.put(start.id(), new Running(start));
-                tasks.start(start);
-            }
-        }
-    }
-
-    /** After a restore the engine may want the allocation again. The work is then lost, and no success. */
-    private void stopOnOrder(AllocationId allocation) {
-        Running task = running.get(allocation);
-        AllocationReport end = AllocationReport.ended(allocation, Outcome.LOST);
-        if (task == null) {
-            ended.putIfAbsent(allocation, end);
-        } else {
-            stop(task, end);
-        }
-    }
-
-    private void stop(Running task, AllocationReport end) {
-        if (task.end == null) {
-            task.end = end;
-            tasks.stop(end.id());
-        }
-    }
-
-    /** The engine does not know the session; the next request opens it. */
-    public void onNoSession(WorkerResponse response) {
-        isOpen = false;
-        index = response.index();
-        giveUpAll("its node was removed");
-    }
-
-    /** A task has returned, or has thrown {@code failure}. */
-    public void onEnd(AllocationId allocation, @Nullable String failure) {
-        Running task = running.remove(allocation);
-        AllocationReport own =
-                failure == null ? AllocationReport.complete(allocation) : AllocationReport.failed(allocation, failure);
-        ended.put(allocation, task == null || task.end == null ? own : task.end);
-    }
-
-    /** Stops the tasks whose lease has ended; returns when to call it again, or {@code Long.MAX_VALUE}. */
+    /** Does what is due; returns when to call it again, or {@code Long.MAX_VALUE}. */
     public long onTime(long nowMs) {
-        long nextMs = Long.MAX_VALUE;
-        for (Running task : running.values()) {
-            long endMs = contactMs + task.silenceMaxMs(leaseMs);
-            if (endMs <= nowMs) {
-                stop(task, lost(task.report.id(), "the lease of its worker ended"));
-            } else {
-                nextMs = Math.min(nextMs, endMs);
+        long nextMs = superviseWork(nowMs);
+        if (isLeaving()) {
+            nextMs = Math.min(nextMs, proceedLeaving(nowMs));
+        }
+        if (isOver || fault != null || (isClosed && !isOpen)) {
+            return nextMs;
+        }
+        if (nowMs >= nextCallMs()) {
+            send(nowMs);
+        }
+        return Math.min(nextMs, nextCallMs());
+    }
+
+    /** Stops the work whose lease has ended, and judges and restarts services. */
+    private long superviseWork(long nowMs) {
+        long nextMs = NEVER;
+        List<StartedWork> lapsed = new ArrayList<>();
+        for (StartedWork task : running.values()) {
+            if (task.report().isStopping()) {
+                continue;
             }
+            long lapseMs = contactMs + task.silenceMaxMs(leaseMs);
+            if (lapseMs <= nowMs) {
+                lapsed.add(task);
+                continue;
+            }
+            hasNews |= task.judge(nowMs);
+            if (task.restarts(nowMs)) {
+                effects.start(task.work());
+            }
+            nextMs = Math.min(nextMs, Math.min(lapseMs, task.dueMs()));
+        }
+        if (!lapsed.isEmpty()) {
+            warn("has lost its lease, and stops " + lapsed.size() + " of its tasks");
+            lapsed.forEach(task -> stop(task, "the lease of its worker ended"));
         }
         return nextMs;
     }
 
-    /** Stops all tasks, and starts no more. */
-    public void close() {
-        isClosing = true;
-        giveUpAll("its worker was closed");
+    private long proceedLeaving(long nowMs) {
+        if (nowMs >= leaveMs
+                || running.values().stream().allMatch(task -> task.work().isService())) {
+            stopAll(LEFT);
+        }
+        if (!running.isEmpty()) {
+            return nowMs < leaveMs ? leaveMs : NEVER;
+        }
+        idleSinceMs = Math.min(idleSinceMs, nowMs);
+        // An end that no engine learns of is work that runs again, so it gets all the time that was given.
+        long endMs = Math.max(idleSinceMs + FAREWELL_MS, ended.isEmpty() ? Long.MIN_VALUE : leaveMs);
+        boolean isDone = fault != null || (isClosed && (ended.isEmpty() || !isOpen));
+        if (!isOver && !isDone && nowMs >= endMs) {
+            warn("leaves, although no engine has stored that; " + ended.size() + " ends are not reported");
+        }
+        isOver = isDone || nowMs >= endMs;
+        return endMs;
     }
 
-    private void giveUpAll(String reason) {
-        running.forEach((allocation, task) -> stop(task, lost(allocation, reason)));
+    /** News does not wait for a call that waits. */
+    private long nextCallMs() {
+        if (call == null || call.request().waitMs() == 0) {
+            return dueMs;
+        }
+        return hasNews ? call.sentMs() : Math.min(dueMs, hasProgress ? call.sentMs() + PROGRESS_PERIOD_MS : NEVER);
     }
 
-    private static AllocationReport lost(AllocationId allocation, String reason) {
-        return AllocationReport.ended(allocation, Outcome.LOST).withMessage(reason);
+    private void send(long nowMs) {
+        if (call != null && nowMs >= dueMs) {
+            backOff("reaches no engine, and tries again: no response within " + (nowMs - call.sentMs()) + " ms", nowMs);
+        }
+        Call sent = new Call(++callCount, request(), nowMs);
+        call = sent;
+        hasNews = false;
+        hasProgress = false;
+        // After a failure the call gets longer, or a slow engine would never be heard.
+        dueMs = nowMs + sent.request().waitMs() + waitMs + 4 * retryMs;
+        effects.send(sent.number(), sent.request());
     }
 
-    public boolean hasTasks() {
-        return !running.isEmpty();
+    /** It waits only if nothing depends on its response: no end, no leaving, and no lease after a failed call. */
+    private SessionRequest request() {
+        List<WorkReport> reports = new ArrayList<>(ended.size() + running.size());
+        long bytes = 0;
+        for (WorkReport end : ended.values()) {
+            reports.add(
+                    bytes < ENDS_MAX_BYTES
+                            ? end
+                            : WorkReport.builder(end.id()).stopping(true).build());
+            bytes += end.result().lengthBytes() + 3L * end.message().length();
+        }
+        running.values().forEach(task -> reports.add(task.report()));
+        boolean mayWait = isOpen && ended.isEmpty() && retryMs == 0 && isLeaving() == isClosed;
+        return SessionRequest.builder(node.id(), id)
+                .index(index)
+                .node(isOpen ? null : node)
+                .reports(reports)
+                .leaving(isLeaving())
+                .waitMs(mayWait ? waitMs : 0)
+                .build();
     }
 
-    /** Whether the engine still has to learn of an end. */
-    public boolean hasEnds() {
-        return !ended.isEmpty();
+    /** Only the response to the newest call counts. */
+    public void onResponse(long callNumber, SessionResponse response, long nowMs) {
+        Call sent = call;
+        if (sent == null || sent.number() != callNumber || fault != null) {
+            return;
+        }
+        call = null;
+        dueMs = nowMs;
+        switch (response.status()) {
+            case ACCEPTED -> onAccepted(sent, response, nowMs);
+            case NO_SESSION -> onNoSession(response);
+            case BUSY -> backOff("reaches no engine, and tries again: " + response.message(), nowMs);
+            case SUPERSEDED, REFUSED -> fail(response.message());
+        }
+    }
+
+    /** The call will get no response. */
+    public void onFailure(long callNumber, String reason, long nowMs) {
+        if (call != null && call.number() == callNumber) {
+            call = null;
+            backOff("reaches no engine, and tries again: " + reason, nowMs);
+        }
+    }
+
+    private void onAccepted(Call sent, SessionResponse response, long nowMs) {
+        superviseWork(nowMs); // A renewal does not revive what has lapsed meanwhile.
+        isOpen = true;
+        index = Math.max(index, response.index());
+        contactMs = sent.sentMs();
+        leaseMs = response.leaseMs();
+        waitMs = Math.max(1, Math.min(WAIT_MAX_MS, leaseMs / WAITS_IN_LEASE));
+        if (response.isStored()) {
+            retryMs = 0;
+            isClosed |= sent.request().isLeaving();
+            for (WorkReport report : sent.request().reports()) {
+                if (report.hasEnded()) {
+                    ended.remove(report.id());
+                }
+            }
+        } else {
+            backOff("keeps its lease, but its news cannot be stored: " + response.message(), nowMs);
+        }
+        if (!response.unknown().isEmpty()) {
+            warn("has reported work that the engine does not know: " + response.unknown());
+        }
+        response.stop().forEach(this::stopOnOrder);
+        for (Work work : response.start()) {
+            if (isLeaving()) {
+                end(WorkReport.ended(work.id(), Outcome.LOST, LEFT));
+            } else if (nowMs - sent.sentMs() < leaseMs) { // Otherwise the next response offers it, unless it is lost.
+                running.put(work.id(), new StartedWork(work, nowMs));
+                effects.start(work);
+            }
+        }
+    }
+
+    /** The engine does not know the session. The next request opens it, unless the worker leaves. */
+    private void onNoSession(SessionResponse response) {
+        isOpen = false;
+        isClosed = isLeaving();
+        index = response.index();
+        stopAll("its node was removed");
+    }
+
+    /** Warns once the delay has grown to its maximum: an election is not worth a warning. */
+    private void backOff(String trouble, long nowMs) {
+        long beforeMs = retryMs;
+        retryMs = Math.min(RETRY_MAX_MS, Math.max(RETRY_MIN_MS, 2 * retryMs));
+        dueMs = nowMs + Math.min(retryMs, waitMs);
+        log(retryMs == RETRY_MAX_MS && beforeMs < retryMs ? Level.WARNING : Level.DEBUG, trouble);
+    }
+
+    /** After a restore the engine may want the work again. It is then lost, and no success. */
+    private void stopOnOrder(AllocationId workId) {
+        StartedWork task = running.get(workId);
+        if (task != null) {
+            stop(task, "");
+        } else if (!ended.containsKey(workId)) {
+            end(WorkReport.ended(workId, Outcome.LOST, ""));
+        }
+    }
+
+    private void stopAll(String reason) {
+        List.copyOf(running.values()).forEach(task -> stop(task, reason));
+    }
+
+    private void stop(StartedWork task, String reason) {
+        if (task.awaitsRestart()) {
+            end(WorkReport.ended(task.work().id(), Outcome.LOST, reason));
+        } else if (!task.report().isStopping()) {
+            task.onStop(reason);
+            effects.stop(task.work().id());
+        }
+    }
+
+    private void end(WorkReport end) {
+        running.remove(end.id());
+        ended.put(end.id(), end);
+        hasNews = true;
+    }
+
+    /** A service that runs has said that it is ready. */
+    public void onReady(AllocationId workId, long nowMs) {
+        runningWork(workId).onReady(nowMs);
+    }
+
+    /** Work that runs has reported its progress. */
+    public void onProgress(AllocationId workId, String text) {
+        runningWork(workId).onProgress(text);
+        hasProgress = true;
+    }
+
+    /** Work that was started has returned or thrown. */
+    public void onEnd(WorkReport own, long nowMs) {
+        StartedWork task = runningWork(own.id());
+        WorkReport afterStop = task.endAfterStop();
+        if (afterStop == null && task.work().isService() && own.outcome() == Outcome.SUCCEEDED) {
+            warn("starts " + task.work() + " again in " + task.onReturn(nowMs) + " ms: a service must not return");
+            hasNews = true;
+        } else {
+            end(afterStop == null ? own : afterStop);
+        }
+    }
+
+    private StartedWork runningWork(AllocationId workId) {
+        return Objects.requireNonNull(running.get(workId));
+    }
+
+    /** Closes the session, and stops at {@code deadlineMs} what still runs. */
+    public void leave(long deadlineMs) {
+        hasNews |= !isLeaving();
+        leaveMs = Math.min(leaveMs, deadlineMs);
+        isClosed |= index == 0; // Only a request with an index opens a session.
+    }
+
+    private boolean isLeaving() {
+        return leaveMs != NEVER;
+    }
+
+    /** Stops all work, and calls no more. */
+    public void fail(String reason) {
+        fault = "the worker of node " + node.id() + " ends: " + reason;
+        effects.log(Level.ERROR, fault);
+        leave(Long.MIN_VALUE);
+    }
+
+    private void warn(String predicate) {
+        log(Level.WARNING, predicate);
+    }
+
+    private void log(Level level, String predicate) {
+        effects.log(level, "the worker of node " + node.id() + " " + predicate);
+    }
+
+    /** Whether the worker has left or failed, and runs nothing. */
+    public boolean isOver() {
+        return isOver;
+    }
+
+    /** Why it has failed; null if it has not. */
+    public @Nullable String fault() {
+        return fault;
     }
 }

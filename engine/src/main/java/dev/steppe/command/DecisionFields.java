@@ -58,6 +58,10 @@ public final class DecisionFields {
     public static final Field<List<Evaluated>> EVALUATED =
             OF_REPORTS.declare(2, EVALUATED_TYPE.list(), List.of(), Field.TAGGED_LEVEL, ACTION);
 
+    /** Whether a {@link Command.SyncSession} closes its session. The worker decides that. */
+    public static final Field<Boolean> CLOSES =
+            OF_REPORTS.declare(3, FieldType.FLAG, false, Field.TAGGED_LEVEL, "close the sessions of workers");
+
     /** The fields of {@link Command.Collect}. */
     static final FieldSet OF_COLLECTIONS = new FieldSet("a collection");
 
@@ -75,6 +79,10 @@ public final class DecisionFields {
     /** What nodes have certainly lost. A node whose client detects its size evicts for nothing else. */
     public static final Field<List<LostParts>> LOST_PARTS =
             OF_REGISTRATIONS.declare(1, LOST_PARTS_TYPE.list(), List.of(), Field.TAGGED_LEVEL, ACTION);
+
+    /** Whether a worker's call registers the nodes. That may be a late call, so it opens no closed session. */
+    public static final Field<Boolean> OF_WORKER =
+            OF_REGISTRATIONS.declare(2, FieldType.FLAG, false, Field.TAGGED_LEVEL, "close the sessions of workers");
 
     /**
      * The allocations of the node must fit into {@code limits} and into its named amounts, and must hold none of these

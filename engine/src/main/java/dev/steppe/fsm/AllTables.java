@@ -129,6 +129,7 @@ public final class AllTables {
             RegionLimits.TABLE,
             Tables.REPORT_MESSAGES,
             WorkerSessions.TABLE,
+            WorkerSessions.CLOSED,
             WorkerSessions.REMOVED,
             AutopilotConfig.TABLE,
             Tables.SCHEDULER_CONFIGURED,

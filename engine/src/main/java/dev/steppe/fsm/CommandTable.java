@@ -130,13 +130,11 @@ public final class CommandTable {
                     .appliedBy(ReportCommands::mark),
             row(CommandFormats.OPEN_SESSION, Role.OPERATOR)
                     .since(ApplyRule.WORKERS_HAVE_SESSIONS, "serve workers")
-                    .appliedBy((entry, command) ->
-                            SessionCommands.open(entry, command, reports -> ReportCommands.report(entry, reports))),
+                    .appliedBy((entry, command) -> SessionCommands.open(entry, command, new SessionSteps(entry))),
             row(CommandFormats.SYNC_SESSION, Role.OPERATOR)
                     .since(ApplyRule.WORKERS_HAVE_SESSIONS, "serve workers")
                     .validatedBy(ReportRules::sync)
-                    .appliedBy((entry, command) ->
-                            SessionCommands.sync(entry, command, reports -> ReportCommands.report(entry, reports))),
+                    .appliedBy((entry, command) -> SessionCommands.sync(entry, command, new SessionSteps(entry))),
             row(CommandFormats.CHANGE_MOVES, Role.OPERATOR)
                     .since(ApplyRule.ADOPTS_AND_MOVES, "move allocations")
                     .appliedBy(MoveCommands::apply),

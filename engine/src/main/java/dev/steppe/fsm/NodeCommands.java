@@ -57,7 +57,7 @@ final class NodeCommands {
         for (Node node : command.nodes()) {
             NodeRow before = entry.state().node(node.id());
             boolean isSame = before != null
-                    && before.status() == NodeStatus.READY
+                    && before.status() == statusAfter(entry, command, node)
                     && before.node().equals(node);
             if (before != null && !isSame) {
                 known.add(before);
@@ -72,7 +72,13 @@ final class NodeCommands {
             return tooMany(entry, changing.size(), affected.size());
         }
         loseShutdowns(entry, known, NodeStatus.READY);
-        changing.forEach(node -> entry.state().putNode(node, NodeStatus.READY, entry.index()));
+        for (Node node : changing) {
+            NodeStatus status = statusAfter(entry, command, node);
+            if (status == NodeStatus.READY && WorkerSessions.isClosed(entry.state(), node.id())) {
+                entry.state().dropKeyValue(WorkerSessions.CLOSED.storedKey(node.id()), entry.index());
+            }
+            entry.state().putNode(node, status, entry.index());
+        }
         changing.forEach(node -> KnownAmounts.record(entry.state(), node, entry.index()));
         Map<String, LostParts> losses = new TreeMap<>();
         command.options().get(DecisionFields.LOST_PARTS).forEach(lost -> losses.put(lost.nodeId(), lost));
@@ -86,10 +92,22 @@ final class NodeCommands {
         return entry.done();
     }
 
+    /** A program that registers a node serves it from now on. A worker does so only once it has opened a session. */
+    private static NodeStatus statusAfter(EntryTx entry, Command.RegisterNodes command, Node node) {
+        NodeRow closed =
+                command.options().get(DecisionFields.OF_WORKER) && WorkerSessions.isClosed(entry.state(), node.id())
+                        ? entry.state().node(node.id())
+                        : null;
+        return closed == null ? NodeStatus.READY : closed.status();
+    }
+
+    /** A node whose session was closed while the command was under way does not become ready. */
     static CommandOutcome setStatus(EntryTx entry, Command.SetNodeStatus command) {
         List<NodeRow> changed = new ArrayList<>();
         for (NodeRow node : named(entry, command.nodeIds())) {
-            if (node.status() != command.status()) {
+            boolean staysClosed = command.status() == NodeStatus.READY
+                    && WorkerSessions.isClosed(entry.state(), node.node().id());
+            if (node.status() != command.status() && !staysClosed) {
                 changed.add(node);
             }
         }

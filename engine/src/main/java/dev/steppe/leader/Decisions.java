@@ -1,6 +1,7 @@
 package dev.steppe.leader;
 
 import dev.steppe.command.Command;
+import dev.steppe.command.DecisionFields;
 import dev.steppe.fsm.JobPolicy;
 import dev.steppe.leader.retention.CollectionPolicy;
 import dev.steppe.model.config.ApplyRule;
@@ -25,12 +26,13 @@ public final class Decisions {
             return command;
         } else if (command instanceof Command.Report report && report.fields().isEmpty()) {
             return ReportPolicy.decided(report, view, viewIndex);
-        } else if (command instanceof Command.SyncSession sync && sync.fields().isEmpty()) {
+        } else if (command instanceof Command.SyncSession sync
+                && !sync.fields().has(DecisionFields.REPORT_VIEW_INDEX)) {
             return ReportPolicy.decided(sync, view, viewIndex);
         } else if (command instanceof Command.Collect rows && rows.fields().isEmpty()) {
             return CollectionPolicy.decided(rows, view, viewIndex, nowMs);
         } else if (command instanceof Command.RegisterNodes register
-                && register.options().isEmpty()) {
+                && !register.options().has(DecisionFields.LOST_PARTS)) {
             return ShrinkPolicy.decided(register, view);
         }
         JobSearch search = command instanceof Command.LaunchPeriodic ? JobSearch.of(command, view) : null;

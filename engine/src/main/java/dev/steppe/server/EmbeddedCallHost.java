@@ -1,11 +1,13 @@
 package dev.steppe.server;
 
 import dev.steppe.api.EngineAnswer;
-import dev.steppe.api.WorkerRequest;
+import dev.steppe.api.SessionRequest;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.leader.node.HeartbeatConfig;
+import dev.steppe.runtime.Delays;
 import dev.steppe.state.StateView;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -27,8 +29,15 @@ record EmbeddedCallHost(RegionServer server, LeaderClient leader, WorkerWaits wa
     }
 
     @Override
-    public CompletableFuture<Boolean> await(WorkerRequest request, long waitMs) {
+    public CompletableFuture<Boolean> await(SessionRequest request, long waitMs) {
         return waits.await(request, waitMs);
+    }
+
+    @Override
+    public <T> CompletableFuture<T> within(CompletableFuture<T> future, long timeoutMs, T late) {
+        CompletableFuture<T> result = future.copy();
+        Future<?> timer = Delays.schedule(timeoutMs, () -> result.complete(late));
+        return result.whenComplete((value, fault) -> timer.cancel(false));
     }
 
     @Override

@@ -16,6 +16,8 @@ import dev.steppe.api.PendingStop;
 import dev.steppe.api.Placements;
 import dev.steppe.api.RegionMember;
 import dev.steppe.api.Resumption;
+import dev.steppe.api.SessionRequest;
+import dev.steppe.api.SessionResponse;
 import dev.steppe.api.StateChange;
 import dev.steppe.api.Subscription;
 import dev.steppe.api.TaskQueue;
@@ -472,14 +474,26 @@ final class EmbeddedEngine implements Engine, Metered {
     }
 
     @Override
+    public CompletableFuture<SessionResponse> exchange(SessionRequest request) {
+        check(Required.value("request", request).node());
+        return new WorkerCall(new EmbeddedCallHost(server, leader, waits), request).run(this::mayServeNodes);
+    }
+
+    @Override
     public CompletableFuture<WorkerResponse> sync(WorkerRequest request) {
-        Node node = Required.value("request", request).node();
+        check(Required.value("request", request).node());
+        return WorkerCall.run(new EmbeddedCallHost(server, leader, waits), request, this::mayServeNodes);
+    }
+
+    private void check(@Nullable Node node) {
         if (node != null) {
             amounts.check(node);
             misspellings.check(node);
         }
-        return new WorkerCall(new EmbeddedCallHost(server, leader, waits), request)
-                .run(view -> sender.rights(view).isManagement());
+    }
+
+    private boolean mayServeNodes(StateView view) {
+        return sender.rights(view).isManagement();
     }
 
     private static @Nullable String nodeOf(AllocationReport report, StateView view) {

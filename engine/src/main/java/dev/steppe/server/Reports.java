@@ -1,8 +1,13 @@
 package dev.steppe.server;
 
 import dev.steppe.api.AllocationReport;
+import dev.steppe.api.WorkReport;
 import dev.steppe.command.NodeReport;
 import dev.steppe.command.ReportItem;
+import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.placement.Allocation.ClientStatus;
+import dev.steppe.model.placement.Allocation.Outcome;
+import dev.steppe.state.StateView;
 import java.util.List;
 
 /** Translates the reports of an embedder into those of a command. */
@@ -17,5 +22,21 @@ final class Reports {
         return new ReportItem(report.id(), report.client(), report.health())
                 .withEnding(report.ending())
                 .withMessage(report.message());
+    }
+
+    /** Has only the fields that a region at the level of {@code view} stores. */
+    static ReportItem itemOf(WorkReport report, StateView view) {
+        Outcome outcome = report.outcome();
+        ReportItem item = outcome != null
+                ? ReportItem.ended(report.id(), outcome)
+                : new ReportItem(report.id(), ClientStatus.RUNNING, report.health())
+                        .withFailing(report.isFailing() && view.follows(ApplyRule.ALLOCATIONS_HAVE_FIELDS));
+        return item.withMessage(cut(report.message()));
+    }
+
+    /** The part of a message that is stored. */
+    static String cut(String message) {
+        int maxChars = ReportItem.MESSAGE_MAX_CHARS;
+        return message.length() > maxChars ? message.substring(0, maxChars - 3) + "..." : message;
     }
 }

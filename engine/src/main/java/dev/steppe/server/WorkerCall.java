@@ -1,14 +1,20 @@
 package dev.steppe.server;
 
-import dev.steppe.api.AllocationReport;
 import dev.steppe.api.EngineAnswer;
+import dev.steppe.api.ReleasedCalls;
+import dev.steppe.api.SessionRequest;
+import dev.steppe.api.SessionResponse;
+import dev.steppe.api.WorkReport;
 import dev.steppe.api.WorkerRequest;
 import dev.steppe.api.WorkerResponse;
 import dev.steppe.api.WorkerResponse.Status;
 import dev.steppe.command.Command;
+import dev.steppe.command.DecisionFields;
+import dev.steppe.command.NodeReport;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.leader.node.HeartbeatConfig;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.field.Fields;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
@@ -26,24 +32,31 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of a worker at any member ({@code engine/docs/embed/workers.md#the-call}): opens the session, renews the
- * lease, stores what is new, and waits for work. The member only proposes; apply decides on sessions and claims. The
- * steps follow each other, on any thread.
+ * One call of a worker at any member ({@code engine/docs/embed/protocol.md}): opens the session, renews the lease,
+ * stores what is new, and waits for work. The member only proposes; apply decides on sessions and claims. The steps
+ * follow each other, on any thread.
  *
  * <p>The heartbeat stands between two reads. The first ensures that it reaches a server that has led since the call was
  * sent, so that every later leader starts the lease later. The second shows a loss of the node that was decided before.
+ * From then on the lease is the worker's: if an entry is refused or slow, the response comes from that second view.
  */
 public final class WorkerCall {
     private static final long WAIT_MAX_MS = 60_000;
     /** A lease counts from the sending of a call, so it has to cover two waits, and an election besides. */
-    private static final int WAITS_IN_TTL = 4;
+    private static final int WAITS_IN_INTERVAL = 4;
+    /** An entry is awaited for half as long as a worker awaits a response that does not wait. */
+    private static final int ENTRIES_IN_INTERVAL = 8;
+
+    private static final long ENTRY_MAX_MS = 5_000;
     /** Of the reports in one entry, by an upper bound. */
     private static final int REPORTS_MAX_BYTES = 256 << 10;
 
     private static final int REPORT_BYTES = 64;
+    private static final String SLOW = "the log is slow";
 
     private final Host host;
-    private final WorkerRequest request;
+    private final SessionRequest request;
+    private final boolean withJobs;
 
     /** The member that serves a call: an engine, or a simulated server. */
     public interface Host {
@@ -57,7 +70,10 @@ public final class WorkerCall {
         CompletableFuture<EngineAnswer> send(LongFunction<GatewayMessage.Ask> message);
 
         /** Completes with true once the worker {@linkplain #hasNews has news}, or with false after {@code waitMs}. */
-        CompletableFuture<Boolean> await(WorkerRequest request, long waitMs);
+        CompletableFuture<Boolean> await(SessionRequest request, long waitMs);
+
+        /** The result of {@code future}, or {@code late} if it has none after {@code timeoutMs}. */
+        <T> CompletableFuture<T> within(CompletableFuture<T> future, long timeoutMs, T late);
 
         /** Null if nodes never time out. */
         @Nullable
@@ -67,126 +83,173 @@ public final class WorkerCall {
         String busyReason();
     }
 
-    public WorkerCall(Host host, WorkerRequest request) {
+    public WorkerCall(Host host, SessionRequest request) {
+        this(host, request, false);
+    }
+
+    private WorkerCall(Host host, SessionRequest request, boolean withJobs) {
         this.host = host;
         this.request = request;
+        this.withJobs = withJobs;
+    }
+
+    /** Serves a call with the records of release 1.1. */
+    public static CompletableFuture<WorkerResponse> run(
+            Host host, WorkerRequest request, Predicate<StateView> isAllowed) {
+        return new WorkerCall(host, ReleasedCalls.current(request), true)
+                .run(isAllowed)
+                .thenApply(ReleasedCalls::released);
     }
 
     /** Whether the worker has something to learn from the view. */
-    public static boolean hasNews(WorkerRequest request, StateView view) {
+    public static boolean hasNews(SessionRequest request, StateView view) {
         return !new WorkerDifference(request, view).isIdle();
     }
 
-    /** {@code isAllowed} tests whether the caller may speak for nodes in a view. */
-    public CompletableFuture<WorkerResponse> run(Predicate<StateView> isAllowed) {
+    /** {@code isAllowed} tests whether the caller may speak for the node in a view. */
+    public CompletableFuture<SessionResponse> run(Predicate<StateView> isAllowed) {
         return host.current()
-                .thenCompose(
-                        view -> isAllowed.test(view) ? enter(view) : completed(Status.REFUSED, 0, EngineSender.DENIED))
+                .thenCompose(view -> isAllowed.test(view) ? enter(view) : declined(Status.REFUSED, EngineSender.DENIED))
                 .exceptionally(fault -> response(Status.BUSY, 0, host.busyReason()));
     }
 
-    private CompletableFuture<WorkerResponse> enter(StateView view) {
+    /** A leaving worker opens no session, which might end that of its successor. */
+    private CompletableFuture<SessionResponse> enter(StateView view) {
         Node node = request.node();
         if (!view.follows(ApplyRule.WORKERS_HAVE_SESSIONS)) {
-            return completed(
+            return declined(
                     Status.BUSY,
-                    0,
                     Refusal.of(RefusalCode.LEVEL_TOO_LOW, "serve workers").message());
-        } else if (isOpenIn(view)) {
+        } else if (WorkerSessions.isOpen(view, request.nodeId(), request.session())) {
             return renew(view);
-        } else if (node == null || !WorkerSessions.mayOpen(view, request.nodeId(), request.index())) {
+        } else if (node == null
+                || request.isLeaving()
+                || !WorkerSessions.mayOpen(view, request.nodeId(), request.index())) {
             return CompletableFuture.completedFuture(notOpen(view));
         }
-        List<AllocationId> kept =
-                request.reports().stream().map(AllocationReport::id).toList();
+        List<AllocationId> kept = request.reports().stream().map(WorkReport::id).toList();
         Command open = new Command.OpenSession(request.nodeId(), request.session(), request.index(), kept);
-        return propose(
-                new Command.RegisterNodes(List.of(node)), () -> proposeInSession(open, () -> renew(host.view())));
+        return propose(registration(node, view), () -> propose(open, () -> renew(host.view())));
     }
 
-    private CompletableFuture<WorkerResponse> renew(StateView view) {
+    private static Command registration(Node node, StateView view) {
+        Fields options = Fields.NONE.with(DecisionFields.OF_WORKER, view.follows(ApplyRule.SESSIONS_CLOSE));
+        return new Command.RegisterNodes(List.of(node), options);
+    }
+
+    private CompletableFuture<SessionResponse> renew(StateView view) {
         NodeRow row = view.node(request.nodeId());
         if (host.heartbeats() != null) {
             return host.send(requestId -> new GatewayMessage.Beat(requestId, List.of(request.nodeId())))
                     .thenCompose(answer -> answer instanceof EngineAnswer.Accepted
                             ? host.current().thenCompose(this::report)
-                            : completed(Status.BUSY, 0, host.busyReason()));
-        } else if (row != null && row.status() == NodeStatus.DOWN) { // Without heartbeats, only this brings it back.
-            return propose(new Command.RegisterNodes(List.of(row.node())), () -> report(host.view()));
+                            : declined(Status.BUSY, host.busyReason()));
+        } else if (row != null
+                && row.status() == NodeStatus.DOWN
+                && !request.isLeaving()
+                && !WorkerSessions.isClosed(view, request.nodeId())) {
+            // Without heartbeats, only this brings it back.
+            return propose(registration(row.node(), view), () -> report(host.view()));
         }
         return report(view);
     }
 
-    private CompletableFuture<WorkerResponse> report(StateView view) {
-        return store(new WorkerDifference(request, view), 0, this::awaitWork);
+    private CompletableFuture<SessionResponse> report(StateView view) {
+        return store(new WorkerDifference(request, view), this::awaitWork);
     }
 
-    private CompletableFuture<WorkerResponse> awaitWork(WorkerDifference difference) {
+    private CompletableFuture<SessionResponse> awaitWork(WorkerDifference difference) {
         HeartbeatConfig heartbeats = host.heartbeats();
-        long limitMs = heartbeats == null ? WAIT_MAX_MS : ttlMs(heartbeats) / WAITS_IN_TTL;
+        long limitMs = heartbeats == null ? WAIT_MAX_MS : heartbeats.intervalMs() / WAITS_IN_INTERVAL;
         long waitMs = Math.min(Math.min(request.waitMs(), WAIT_MAX_MS), limitMs);
-        if (waitMs == 0 || !difference.isOpen() || !difference.starts().isEmpty()) {
+        if (waitMs == 0 || !difference.isOpen() || !difference.starts().isEmpty() || !difference.isStored()) {
             return respond(difference);
         }
         return host.await(request, waitMs)
                 .thenCompose(hasNews -> host.current().thenCompose(view -> {
                     WorkerDifference later = new WorkerDifference(request, view);
                     // No one may read this response: a worker that has closed would lose what is claimed here.
-                    return hasNews && !later.namesEndedWork() ? store(later, 0, this::respond) : respond(later);
+                    return hasNews && !later.namesEndedWork() ? store(later, this::respond) : respond(later);
                 }));
     }
 
-    /** Stores the news from {@code from} on, in as many entries as they need; the last one also claims. */
-    private CompletableFuture<WorkerResponse> store(
-            WorkerDifference difference, int from, Function<WorkerDifference, CompletableFuture<WorkerResponse>> next) {
-        List<AllocationReport> news = difference.news();
-        if (news.isEmpty() && difference.claimable().isEmpty()) {
+    /** Continues with the difference that is left after the entries, or responds without them. */
+    private CompletableFuture<SessionResponse> store(
+            WorkerDifference difference, Function<WorkerDifference, CompletableFuture<SessionResponse>> next) {
+        if (!difference.needsEntry()) {
             return next.apply(difference);
         }
+        HeartbeatConfig heartbeats = host.heartbeats();
+        CompletableFuture<EngineAnswer> entries = write(difference, 0);
+        if (heartbeats != null) {
+            long timeoutMs = Math.min(heartbeats.intervalMs() / ENTRIES_IN_INTERVAL, ENTRY_MAX_MS);
+            entries = host.within(entries, timeoutMs, new EngineAnswer.Unknown(SLOW));
+        }
+        return entries.thenCompose(answer -> {
+            if (answer instanceof EngineAnswer.Accepted) {
+                return next.apply(new WorkerDifference(request, host.view()));
+            }
+            return isAboutSession(answer)
+                    ? host.current().thenApply(this::notOpen)
+                    : CompletableFuture.completedFuture(accepted(difference, false, reasonOf(answer)));
+        });
+    }
+
+    /**
+     * Writes the news from {@code from} on, in as many entries as they need. The first entry closes the session, so
+     * that no work that it gives up comes back to the node. The last one claims.
+     */
+    private CompletableFuture<EngineAnswer> write(WorkerDifference difference, int from) {
+        List<WorkReport> news = difference.news();
         int end = endOfEntry(news, from);
         boolean isLast = end == news.size();
         Command command = new Command.SyncSession(
                 request.session(),
                 request.index(),
-                Reports.of(request.nodeId(), news.subList(from, end)),
-                isLast ? difference.claimable() : List.of());
-        return proposeInSession(
-                command,
-                () -> isLast ? next.apply(new WorkerDifference(request, host.view())) : store(difference, end, next));
+                new NodeReport(
+                        request.nodeId(),
+                        news.subList(from, end).stream()
+                                .map(report -> Reports.itemOf(report, difference.view()))
+                                .toList()),
+                isLast ? difference.claimable() : List.of(),
+                Fields.NONE.with(DecisionFields.CLOSES, from == 0 && difference.closes()));
+        CompletableFuture<EngineAnswer> entry = send(command);
+        return isLast
+                ? entry
+                : entry.thenCompose(answer -> answer instanceof EngineAnswer.Accepted
+                        ? write(difference, end)
+                        : CompletableFuture.completedFuture(answer));
     }
 
-    private static int endOfEntry(List<AllocationReport> reports, int from) {
+    private static int endOfEntry(List<WorkReport> reports, int from) {
         int end = from;
         for (long bytes = 0; end < reports.size() && bytes < REPORTS_MAX_BYTES; end++) {
-            bytes += REPORT_BYTES + 3L * reports.get(end).message().length();
+            WorkReport report = reports.get(end);
+            bytes += REPORT_BYTES + report.result().lengthBytes();
+            bytes += 3L * (report.message().length() + report.progress().length());
         }
         return end;
     }
 
-    private CompletableFuture<WorkerResponse> respond(WorkerDifference difference) {
+    private CompletableFuture<SessionResponse> respond(WorkerDifference difference) {
         return CompletableFuture.completedFuture(
-                difference.isOpen()
-                        ? new WorkerResponse(
-                                Status.ACCEPTED,
-                                difference.view().index(),
-                                leaseMs(),
-                                difference.starts(),
-                                difference.stops(),
-                                "")
-                        : notOpen(difference.view()));
+                difference.isOpen() ? accepted(difference, difference.isStored(), "") : notOpen(difference.view()));
     }
 
-    /** How long no leader declares a node down after a heartbeat, less half of the grace. */
-    private long leaseMs() {
+    private SessionResponse accepted(WorkerDifference difference, boolean isStored, String message) {
         HeartbeatConfig heartbeats = host.heartbeats();
-        return heartbeats == null ? WorkerResponse.UNLIMITED : ttlMs(heartbeats) + heartbeats.graceMs() / 2;
+        return SessionResponse.builder(Status.ACCEPTED)
+                .index(difference.view().index())
+                .leaseMs(heartbeats == null ? WorkerResponse.UNLIMITED : heartbeats.leaseMs())
+                .stored(isStored)
+                .start(WorkStarts.of(difference.starts(), difference.view(), withJobs))
+                .stop(difference.stops())
+                .unknown(difference.unknown())
+                .message(message)
+                .build();
     }
 
-    private long ttlMs(HeartbeatConfig heartbeats) {
-        return heartbeats.ttlMs(host.view().nodes().nodeCount());
-    }
-
-    private WorkerResponse notOpen(StateView view) {
+    private SessionResponse notOpen(StateView view) {
         String nodeId = request.nodeId();
         return request.node() == null && WorkerSessions.isTaken(view, nodeId, request.index())
                 ? response(
@@ -199,53 +262,44 @@ public final class WorkerCall {
                         "this is not the session of node " + nodeId + "; to open it, send the node with this index");
     }
 
-    private boolean isOpenIn(StateView view) {
-        return WorkerSessions.isOpen(view, request.nodeId(), request.session());
-    }
-
-    /** For a command that apply refuses if another session has come between. */
-    private CompletableFuture<WorkerResponse> proposeInSession(
-            Command command, Supplier<CompletableFuture<WorkerResponse>> next) {
-        return send(command)
-                .thenCompose(answer ->
-                        isAboutSession(answer) ? host.current().thenApply(this::notOpen) : after(answer, next));
-    }
-
+    /** Apply refuses the commands of a session if another session has come between. */
     private static boolean isAboutSession(EngineAnswer answer) {
         return answer instanceof EngineAnswer.Refused refused
                 && (refused.code() == RefusalCode.SESSION_NOT_OPEN || refused.code() == RefusalCode.NODE_NOT_FOUND);
     }
 
-    private CompletableFuture<WorkerResponse> propose(
-            Command command, Supplier<CompletableFuture<WorkerResponse>> next) {
-        return send(command).thenCompose(answer -> after(answer, next));
+    /** For a command without which there is no lease. */
+    private CompletableFuture<SessionResponse> propose(
+            Command command, Supplier<CompletableFuture<SessionResponse>> next) {
+        return send(command).thenCompose(answer -> {
+            if (answer instanceof EngineAnswer.Accepted) {
+                return next.get();
+            } else if (isAboutSession(answer)) {
+                return host.current().thenApply(this::notOpen);
+            }
+            boolean isPermanent = answer instanceof EngineAnswer.Refused refused
+                    && refused.code().category() != RefusalCode.Category.WRONG_STATE
+                    && refused.code().category() != RefusalCode.Category.STALE_TERM;
+            return declined(isPermanent ? Status.REFUSED : Status.BUSY, reasonOf(answer));
+        });
     }
 
     private CompletableFuture<EngineAnswer> send(Command command) {
         return host.send(requestId -> new GatewayMessage.Propose(requestId, command));
     }
 
-    private CompletableFuture<WorkerResponse> after(
-            EngineAnswer answer, Supplier<CompletableFuture<WorkerResponse>> next) {
-        if (answer instanceof EngineAnswer.Refused refused) {
-            boolean isPermanent = refused.code().category() != RefusalCode.Category.WRONG_STATE
-                    && refused.code().category() != RefusalCode.Category.STALE_TERM;
-            return completed(isPermanent ? Status.REFUSED : Status.BUSY, 0, refused.sentence());
+    private String reasonOf(EngineAnswer failure) {
+        if (failure instanceof EngineAnswer.Refused refused) {
+            return refused.sentence();
         }
-        if (answer instanceof EngineAnswer.Accepted) {
-            return next.get();
-        }
-        return completed(
-                Status.BUSY,
-                0,
-                answer instanceof EngineAnswer.Unknown unknown ? unknown.sentence() : host.busyReason());
+        return failure instanceof EngineAnswer.Unknown unknown ? unknown.sentence() : host.busyReason();
     }
 
-    private static CompletableFuture<WorkerResponse> completed(Status status, long index, String message) {
-        return CompletableFuture.completedFuture(response(status, index, message));
+    private static CompletableFuture<SessionResponse> declined(Status status, String message) {
+        return CompletableFuture.completedFuture(response(status, 0, message));
     }
 
-    private static WorkerResponse response(Status status, long index, String message) {
-        return new WorkerResponse(status, index, 0, List.of(), List.of(), message);
+    private static SessionResponse response(Status status, long index, String message) {
+        return SessionResponse.builder(status).index(index).message(message).build();
     }
 }

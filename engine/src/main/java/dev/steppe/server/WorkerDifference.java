@@ -1,14 +1,15 @@
 package dev.steppe.server;
 
-import dev.steppe.api.AllocationReport;
-import dev.steppe.api.WorkerRequest;
-import dev.steppe.api.WorkerResponse.Start;
+import dev.steppe.api.SessionRequest;
+import dev.steppe.api.WorkReport;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
+import dev.steppe.model.placement.Allocation.Outcome;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.ReportMessages;
 import dev.steppe.state.StateView;
@@ -22,21 +23,26 @@ import java.util.TreeSet;
 
 /** How one view differs from what a worker's request states. Reads the allocations of its node. Used by one thread. */
 final class WorkerDifference {
-    /** Keeps a response small, as each start has its job. The next call gets the others at once. */
+    /** Keeps the entry of the claims small. The next call gets the others at once. */
     private static final int STARTS_MAX = 256;
 
-    private final WorkerRequest request;
+    private static final String RETURNED = "the service has returned";
+    private static final String NEVER_STARTED = "its worker left before it started";
+
+    private final SessionRequest request;
     private final StateView view;
     private final boolean isOpen;
-    private final List<AllocationReport> news = new ArrayList<>();
+    private final List<WorkReport> news = new ArrayList<>();
     private final List<AllocationId> claimable = new ArrayList<>();
-    private final List<Start> starts = new ArrayList<>();
+    private final List<Allocation> starts = new ArrayList<>();
     private final TreeSet<AllocationId> stops = new TreeSet<>();
+    private final List<AllocationId> unknown = new ArrayList<>();
+    private boolean closes;
     private boolean hasOutdatedReport;
     private boolean awaitsPredecessor;
     private boolean namesEndedWork;
 
-    WorkerDifference(WorkerRequest request, StateView view) {
+    WorkerDifference(SessionRequest request, StateView view) {
         this.request = request;
         this.view = view;
         NodeRow node = view.node(request.nodeId());
@@ -44,23 +50,26 @@ final class WorkerDifference {
         if (node == null || !isOpen) {
             return;
         }
-        request.reports().forEach(this::compare);
         NodeWork.stoppingOn(node, view).forEach(row -> stops.add(row.id()));
-        request.stopping().forEach(stops::remove);
-        if (node.status() == NodeStatus.READY) {
+        request.reports().forEach(this::compare);
+        if (request.isLeaving()) {
+            findReturned(node);
+        } else if (node.status() == NodeStatus.READY) {
             findStarts(node);
         }
     }
 
-    private void compare(AllocationReport report) {
-        Allocation row = view.allocation(report.id());
-        boolean isOwn = row != null && row.nodeId().equals(request.nodeId());
-        if (report.client().isTerminal()) {
-            if (row != null && isOwn && !row.status().client().isTerminal()) {
-                boolean hasObeyed = report.ending() == Allocation.Outcome.LOST && row.isServerTerminal();
-                news.add(hasObeyed ? AllocationReport.complete(row.id()).withMessage(report.message()) : report);
+    private void compare(WorkReport report) {
+        Allocation found = view.allocation(report.id());
+        Allocation row = found != null && found.nodeId().equals(request.nodeId()) ? found : null;
+        if (row == null) {
+            unknown.add(report.id());
+        }
+        if (report.hasEnded()) {
+            if (row != null && !row.status().client().isTerminal()) {
+                news.add(toStore(report, row));
             }
-        } else if (row == null || !isOwn || row.isTerminal()) {
+        } else if (row == null || row.isTerminal()) {
             stops.add(report.id());
             namesEndedWork |= row != null && row.status().client().isTerminal();
         } else if (changes(report, row)) {
@@ -70,38 +79,76 @@ final class WorkerDifference {
                 hasOutdatedReport = true;
             }
         }
+        if (report.isStopping()) {
+            stops.remove(report.id());
+        }
     }
 
-    private boolean changes(AllocationReport running, Allocation row) {
+    /** A service that has returned is stored as failed, so that it is replaced after a growing delay. */
+    private WorkReport toStore(WorkReport end, Allocation row) {
+        if (row.isServerTerminal()) {
+            boolean hasObeyed = end.outcome() == Outcome.LOST;
+            return hasObeyed ? WorkReport.ended(row.id(), Outcome.SUCCEEDED, end.message()) : end;
+        }
+        JobVersion version = end.outcome() == Outcome.SUCCEEDED ? NodeWork.versionOf(row, view) : null;
+        return version == null || version.spec().type().runsToCompletion()
+                ? end
+                : WorkReport.ended(row.id(), Outcome.FAILED, end.message().isEmpty() ? RETURNED : end.message());
+    }
+
+    private boolean changes(WorkReport running, Allocation row) {
         return row.status().client() != ClientStatus.RUNNING
                 || (running.health() != Health.UNKNOWN
                         && running.health() != row.status().health())
-                || (!running.message().isEmpty()
-                        && !ReportMessages.isStoredAs(running.message(), view.reportMessage(row.id())));
+                || (view.follows(ApplyRule.ALLOCATIONS_HAVE_FIELDS)
+                        && running.isFailing() != (view.hasAllocationFields() && view.isFailing(row.id())))
+                || (!running.message().isEmpty() && !isStored(running.message(), view.reportMessage(row.id())));
+    }
+
+    /** A message for which the state had no room is not sent to the log again and again. */
+    private static boolean isStored(String message, String stored) {
+        return stored.equals(ReportMessages.DROPPED) || ReportMessages.isStoredAs(Reports.cut(message), stored);
+    }
+
+    private List<Allocation> unnamedOn(NodeRow node) {
+        Set<AllocationId> named = new HashSet<>(); // look-up only
+        request.reports().forEach(report -> named.add(report.id()));
+        return NodeWork.wantedOn(node, view).stream()
+                .filter(row -> !named.contains(row.id()))
+                .toList();
+    }
+
+    /** Work that was adopted, or reported without a session, has no time of its start, and runs already. */
+    private static boolean isClaimed(Allocation row) {
+        return row.history().tasks().runningSinceMs() != 0;
     }
 
     private void findStarts(NodeRow node) {
-        Set<AllocationId> named = new HashSet<>(); // look-up only
-        request.reports().forEach(report -> named.add(report.id()));
         int room = Math.min(request.startsMax(), STARTS_MAX);
-        List<Allocation> unknown = NodeWork.wantedOn(node, view).stream()
-                .filter(row -> !named.contains(row.id()))
-                .toList();
-        for (Allocation row : unknown) {
-            JobVersion version = NodeWork.versionOf(row, view);
-            // Work that was adopted, or reported without a session, has no time of its start, and runs already.
-            if (version != null && starts.size() < room && row.history().tasks().runningSinceMs() != 0) {
-                starts.add(new Start(row.id(), row.slot(), row.createIndex(), version.spec(), row.held()));
+        List<Allocation> unnamed = unnamedOn(node);
+        for (Allocation row : unnamed) {
+            if (starts.size() < room && isClaimed(row) && NodeWork.versionOf(row, view) != null) {
+                starts.add(row);
             }
         }
         NodeWork work = new NodeWork(view);
-        for (Allocation row : unknown) {
+        for (Allocation row : unnamed) {
             if (starts.size() + claimable.size() < room && !row.isReported()) {
                 NodeWork.Verdict verdict = work.verdictOn(row);
                 if (verdict.mayRun()) {
                     claimable.add(row.id());
                 }
                 awaitsPredecessor |= !verdict.awaited().isEmpty();
+            }
+        }
+    }
+
+    /** A leaving worker starts nothing more, so it returns the claims whose response it has never used. */
+    private void findReturned(NodeRow node) {
+        closes = view.follows(ApplyRule.SESSIONS_CLOSE) && !WorkerSessions.isClosed(view, request.nodeId());
+        for (Allocation row : unnamedOn(node)) {
+            if (isClaimed(row)) {
+                news.add(WorkReport.ended(row.id(), Outcome.LOST, NEVER_STARTED));
             }
         }
     }
@@ -115,9 +162,24 @@ final class WorkerDifference {
         return isOpen;
     }
 
+    /** Whether the worker leaves, and the view lacks that. */
+    boolean closes() {
+        return closes;
+    }
+
     /** The reports that the view lacks. */
-    List<AllocationReport> news() {
+    List<WorkReport> news() {
         return news;
+    }
+
+    /** Whether the view has all that the worker would otherwise have to send again. */
+    boolean isStored() {
+        return !closes && news.stream().noneMatch(WorkReport::hasEnded);
+    }
+
+    /** Whether an entry would change anything. */
+    boolean needsEntry() {
+        return closes || !news.isEmpty() || !claimable.isEmpty();
     }
 
     /** The allocations that may start, and that the session has not claimed yet. */
@@ -126,13 +188,18 @@ final class WorkerDifference {
     }
 
     /** The claimed allocations that the worker does not know. */
-    List<Start> starts() {
+    List<Allocation> starts() {
         return starts;
     }
 
     /** The allocations that must end, and that the worker is not stopping yet. */
     List<AllocationId> stops() {
         return List.copyOf(stops);
+    }
+
+    /** The ids of the request that no allocation of the node has. */
+    List<AllocationId> unknown() {
+        return unknown;
     }
 
     /** Whether an allocation waits for the end of another, which may be on any node. */

@@ -1,7 +1,7 @@
 package dev.steppe.server;
 
+import dev.steppe.api.SessionRequest;
 import dev.steppe.api.StateChange;
-import dev.steppe.api.WorkerRequest;
 import dev.steppe.runtime.Delays;
 import dev.steppe.state.StateView;
 import java.util.Map;
@@ -26,12 +26,12 @@ final class WorkerWaits {
     private final AtomicBoolean isFollowing = new AtomicBoolean();
 
     private final class Wait {
-        private final WorkerRequest request;
+        private final SessionRequest request;
         private final CompletableFuture<Boolean> hasNews = new CompletableFuture<>();
         private final AtomicBoolean isOver = new AtomicBoolean();
         private final long requestId;
 
-        Wait(WorkerRequest request) {
+        Wait(SessionRequest request) {
             this.request = request;
             requestId = requests.open(reason -> end(false));
         }
@@ -66,7 +66,7 @@ final class WorkerWaits {
      * Completes with true when the worker has something to learn. Completes with false after {@code waitMs}, when
      * another call of its node begins to wait, or when the engine ends.
      */
-    CompletableFuture<Boolean> await(WorkerRequest request, long waitMs) {
+    CompletableFuture<Boolean> await(SessionRequest request, long waitMs) {
         if (isFollowing.compareAndSet(false, true)) {
             changes.subscribe(
                     server.view().index(), this::onChange, Runnable::run, CompletableFuture.completedFuture(null));

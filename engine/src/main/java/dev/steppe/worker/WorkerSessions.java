@@ -3,6 +3,7 @@ package dev.steppe.worker;
 import dev.steppe.keyvalue.KeyCodec;
 import dev.steppe.keyvalue.KeyValueTable;
 import dev.steppe.keyvalue.RowCodec;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.node.NodeRow;
@@ -15,6 +16,10 @@ public final class WorkerSessions {
     /** The id of the session, by its node, which owns the row. The entry that last wrote the row opened the session. */
     public static final KeyValueTable<String, String> TABLE =
             new KeyValueTable<>("worker-session/", KeyCodec.NAME, RowCodec.TEXT, WorkerSessions::isOrphan);
+
+    /** A row without a value for each node whose session is closed. The node owns the row. */
+    public static final KeyValueTable<String, Opaque> CLOSED =
+            new KeyValueTable<>("worker-closed/", KeyCodec.NAME, RowCodec.BYTES, WorkerSessions::isOrphan);
 
     /** One row without a value, whose key is the empty text. The last removal of a node with a session wrote it. */
     public static final KeyValueTable<String, Opaque> REMOVED =
@@ -36,6 +41,12 @@ public final class WorkerSessions {
     public static boolean isOpen(StateReads state, String nodeId, String session) {
         KeyValue row = rowOf(state, nodeId);
         return row != null && row.value().equals(Opaque.of(session));
+    }
+
+    /** Whether the worker of the node is leaving or has left. Such a node is never ready. */
+    public static boolean isClosed(StateReads state, String nodeId) {
+        KeyValue row = state.follows(ApplyRule.SESSIONS_CLOSE) ? CLOSED.stored(state, nodeId) : null;
+        return row != null && !isOrphan(state, nodeId, row);
     }
 
     /** The entry that opened the session of the node; 0 if it has none. */

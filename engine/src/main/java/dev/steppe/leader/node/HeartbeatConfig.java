@@ -50,6 +50,11 @@ public record HeartbeatConfig(long intervalMs, long spacingNs, long graceMs, lon
         return Math.max(intervalMs, nodeCount * spacingNs / 1_000_000);
     }
 
+    /** The lease of a worker: how long no leader declares its node down after a heartbeat, less half of the grace. */
+    public long leaseMs() {
+        return intervalMs + graceMs / 2;
+    }
+
     /**
      * How long a new leader waits for the first heartbeat of each node: longer than any interval that the leader before
      * it may have told a client.

@@ -11,6 +11,7 @@ import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.reconcile.DisconnectTimeouts;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
+import dev.steppe.worker.WorkerSessions;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -271,12 +272,13 @@ public final class HeartbeatMonitor {
         boolean isUsed = view != null && view.liveCountOn(lease.ordinal) > 0;
         long syncMs = isUsed && !lease.hasReported ? config.syncMs() : 0;
         long readyMs = lease.backMs + Math.max(config.steadyMs(lease.lossCount), syncMs);
-        boolean isReady = readyMs <= nowMs;
+        boolean isClosed = view != null && WorkerSessions.isClosed(view, lease.nodeId);
+        boolean isReady = readyMs <= nowMs && !isClosed;
         if (isReady || (isUsed && !lease.isCounted())) {
             propose(isReady ? NodeStatus.READY : NodeStatus.INITIALIZING, lease);
             lease.returnMs = nowMs + REPEAT_MS;
         } else {
-            lease.returnMs = readyMs;
+            lease.returnMs = isClosed ? nowMs + REPEAT_MS : readyMs;
         }
     }
 

@@ -476,7 +476,12 @@ public enum ApplyRule {
      * A plan stops a serving replica only if its group can still spare it, the leader takes moves from phase to phase,
      * and a drain moves services. Before, apply decides about moves, and drains and updates each have their own count.
      */
-    REPLICAS_SHARE_ONE_BUDGET(5);
+    REPLICAS_SHARE_ONE_BUDGET(5),
+    /**
+     * A worker closes its session, and every member grants a lease by the interval alone. Before, a session ends only
+     * with the next one, and leases grow with the fleet.
+     */
+    SESSIONS_CLOSE(5);
 
     /** The newest level that this build supports; its leader raises the region to it. */
     public static final int NEWEST_LEVEL = 5;

@@ -1,6 +1,7 @@
 package dev.steppe.sim.engine;
 
-import dev.steppe.api.WorkerResponse.Start;
+import dev.steppe.api.Work;
+import dev.steppe.check.InvariantViolated;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.command.Submission;
@@ -14,6 +15,7 @@ import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Progress;
 import dev.steppe.pipeline.RunOutcomes;
 import dev.steppe.state.StateView;
+import dev.steppe.worker.NodeWork;
 import dev.steppe.workload.Workload;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -96,13 +98,19 @@ final class PipelineChecker {
         private final int ordinal;
         private final Map<String, String> work;
         private final Map<JobKey, Long> inputs;
+        private final Allocation.Slot slot;
+        /** The version that it had when it was claimed. */
+        private Job job;
+
         private Run run;
         private boolean isStarted;
         private boolean isDone;
 
-        Attempt(Run run, int ordinal) {
+        Attempt(Run run, Allocation.Slot slot) {
             this.run = run;
-            this.ordinal = ordinal;
+            this.slot = slot;
+            ordinal = slot.ordinal();
+            job = run.job;
             work = workOf(run.job);
             inputs = Map.copyOf(run.inputs);
         }
@@ -119,27 +127,26 @@ final class PipelineChecker {
         return runs.values().stream().map(run -> run.job).toList();
     }
 
-    void started(TaskRecord task, String nodeId) {
-        Start start = task.start();
-        world.tell(nodeId, "starts " + task);
+    TaskRecord started(Work start, String nodeId, long leaseEndMs) {
+        world.tell(nodeId, "starts " + start);
         Attempt attempt = attempts.get(start.id());
-        if (attempt == null || attempt.isStarted) {
-            findings.violate(
-                    "W3", task + (attempt == null ? " starts without a committed allocation" : " starts twice"));
-            return;
+        if (attempt == null) {
+            throw new InvariantViolated("W3", start + " starts without a committed allocation");
         }
+        findings.check(!attempt.isStarted, "W3", "starts twice", start);
+        TaskRecord task = new TaskRecord(start, attempt.slot, attempt.job, leaseEndMs);
         attempt.isStarted = true;
-        for (String id : Dependency.allOf(start.job())) {
-            findings.check(attempt.inputs.containsKey(keyOf(start.job(), id)), "W2", task + " does not await", id);
+        for (String id : Dependency.allOf(task.job())) {
+            findings.check(attempt.inputs.containsKey(keyOf(task.job(), id)), "W2", task + " does not await", id);
             metIf(true, PipelineMark.DEPENDENT_STARTED);
         }
         List<TaskRecord> others = holders();
         metIf(others.size() < running.size(), PipelineMark.TASK_OUTLIVED_LEASE);
         running.add(task);
         for (TaskRecord other : others) {
-            findings.check(!other.start().slot().equals(start.slot()), "W5", task + " starts beside", other);
+            findings.check(!other.slot().equals(task.slot()), "W5", task + " starts beside", other);
         }
-        Long fence = fences.put(start.slot(), start.fence());
+        Long fence = fences.put(task.slot(), start.fence());
         findings.check(fence == null || fence < start.fence(), "W5", "has an old fence", task);
         List<TaskRecord> licensed =
                 holders().stream().filter(each -> licencesOf(each) > 0).toList();
@@ -147,6 +154,7 @@ final class PipelineChecker {
                 licensed.stream().mapToLong(PipelineChecker::licencesOf).sum();
         findings.check(licenceCount <= LICENCES, "W4", licenceCount + " licences are used by", licensed);
         metIf(licenceCount == LICENCES, PipelineMark.ALL_LICENCES_USED);
+        return task;
     }
 
     /** The running tasks that hold their name and their licences. */
@@ -155,11 +163,11 @@ final class PipelineChecker {
     }
 
     private static long licencesOf(TaskRecord task) {
-        return task.start().group().limits().get(Workload.LICENCES);
+        return task.job().groups().get(0).limits().get(Workload.LICENCES);
     }
 
     void ended(TaskRecord task, boolean isComplete) {
-        Start start = task.start();
+        Work start = task.work();
         world.tell("task", task + (isComplete ? " is done" : " ends undone"));
         running.remove(task);
         long graceMs = world.setup().scheduling().heartbeatMs() / 2;
@@ -168,7 +176,7 @@ final class PipelineChecker {
         metIf(task.isInterrupted(), PipelineMark.TASK_INTERRUPTED);
         Attempt attempt = attempts.get(start.id());
         if (attempt != null) {
-            attempt.isDone = isComplete && workOf(start.job()).equals(attempt.work);
+            attempt.isDone = isComplete && start.tasks().get(0).env().equals(attempt.work);
         }
         meetDependencies(world.view());
     }
@@ -271,8 +279,9 @@ final class PipelineChecker {
     private void check(AppliedEntry entry, Allocation row) {
         Allocation old = entry.before().allocation(row.id());
         Run current = Objects.requireNonNull(runs.get(row.slot().job()));
-        Attempt attempt = attempts.computeIfAbsent(
-                row.id(), id -> new Attempt(current, row.slot().ordinal()));
+        Attempt attempt = attempts.computeIfAbsent(row.id(), id -> new Attempt(current, row.slot()));
+        JobVersion version = old == null || !old.isReported() ? NodeWork.versionOf(row, entry.after()) : null;
+        attempt.job = version == null ? attempt.job : version.spec();
         if (old == null) {
             current.attempts.add(attempt);
             findings.check(!current.settled.get(attempt.ordinal), "W6", "repeats finished work", row);
@@ -338,7 +347,7 @@ final class PipelineChecker {
         return job == null
                 || (RunOutcomes.row(view, job.key(), job) != null
                         && holders().stream()
-                                .map(task -> attempts.get(task.start().id()))
+                                .map(task -> attempts.get(task.work().id()))
                                 .noneMatch(attempt -> attempt != null
                                         && run.attempts.contains(attempt)
                                         && attempt.ordinal < run.job.totalCount()));

@@ -1,7 +1,8 @@
 package dev.steppe.sim.engine;
 
 import dev.steppe.api.EngineAnswer;
-import dev.steppe.api.WorkerRequest;
+import dev.steppe.api.SessionRequest;
+import dev.steppe.api.SessionResponse;
 import dev.steppe.api.WorkerResponse;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
@@ -35,7 +36,7 @@ final class SimCallHost implements WorkerCall.Host {
     }
 
     /** Serves a call; there is no response if the server is dead by then. */
-    void serve(WorkerRequest request, Consumer<WorkerResponse> onResponse) {
+    void serve(SessionRequest request, Consumer<SessionResponse> onResponse) {
         CompletableFuture<Void> unused = new WorkerCall(this, request)
                 .run(view -> true)
                 .thenAccept(response -> {
@@ -85,13 +86,13 @@ final class SimCallHost implements WorkerCall.Host {
     }
 
     @Override
-    public CompletableFuture<Boolean> await(WorkerRequest request, long waitMs) {
+    public CompletableFuture<Boolean> await(SessionRequest request, long waitMs) {
         CompletableFuture<Boolean> hasNews = new CompletableFuture<>();
         poll(request, -1, world.nowMs() + waitMs, hasNews);
         return hasNews;
     }
 
-    private void poll(WorkerRequest request, long seenIndex, long endMs, CompletableFuture<Boolean> hasNews) {
+    private void poll(SessionRequest request, long seenIndex, long endMs, CompletableFuture<Boolean> hasNews) {
         long index = view().index();
         if (index > seenIndex && WorkerCall.hasNews(request, view())) {
             hasNews.complete(true);
@@ -100,6 +101,13 @@ final class SimCallHost implements WorkerCall.Host {
         } else {
             world.after(POLL_MS, () -> poll(request, index, endMs, hasNews));
         }
+    }
+
+    @Override
+    public <T> CompletableFuture<T> within(CompletableFuture<T> future, long timeoutMs, T late) {
+        CompletableFuture<T> result = future.copy();
+        world.after(timeoutMs, () -> result.complete(late));
+        return result;
     }
 
     @Override

@@ -1,12 +1,15 @@
 package dev.steppe.sim.engine;
 
-import dev.steppe.api.WorkerRequest;
-import dev.steppe.api.WorkerResponse;
-import dev.steppe.api.WorkerResponse.Start;
+import dev.steppe.api.SessionRequest;
+import dev.steppe.api.SessionResponse;
+import dev.steppe.api.Work;
+import dev.steppe.api.WorkReport;
 import dev.steppe.api.WorkerSession;
 import dev.steppe.fault.SeededRandom;
 import dev.steppe.model.node.Node;
+import dev.steppe.model.placement.Allocation.Outcome;
 import dev.steppe.model.placement.AllocationId;
+import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -14,13 +17,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One process of a worker: the production {@link WorkerSession}, its tasks, and a loop that calls any member. A call
- * and its response may be late, repeated or lost. Its tasks die with it.
+ * One process of a worker: the production {@link WorkerSession}, its tasks, and a transport that calls any member. A
+ * call and its response may be late, repeated or lost. Its tasks die with it.
  */
-final class SimWorker implements WorkerSession.Tasks {
+final class SimWorker implements WorkerSession.Effects {
     private static final long LATENCY_MS = 1;
-    private static final long RETRY_MS = 100;
-    private static final long FAREWELL_MS = 10_000;
     private static final long TASK_MAX_MS = 4_000;
     private static final long REPEAT_MAX_MS = 30_000;
     private static final long REBOOT_MS = 300;
@@ -51,7 +52,7 @@ final class SimWorker implements WorkerSession.Tasks {
         static final List<TaskFate> ALL = List.of(values());
     }
 
-    private record Call(long number, WorkerRequest request, long sentMs) {}
+    private record Call(long number, SessionRequest request, long sentMs) {}
 
     private final EngineWorld world;
     private final WorkerFleet fleet;
@@ -62,16 +63,11 @@ final class SimWorker implements WorkerSession.Tasks {
     private final long intervalMs;
     private final SortedMap<AllocationId, TaskRecord> tasks = new TreeMap<>();
     private @Nullable Call call;
-    private long callCount;
     private int memberId;
-    /** When the call is given up; without a call, when the next one is sent. */
-    private long dueMs;
-
     private long timerMs;
     private long leaseEndMs;
     private long frozenUntilMs;
     private long silentUntilMs;
-    private long farewellEndMs = Long.MAX_VALUE;
     private boolean isDead;
 
     SimWorker(PipelineRun run, Node node, String sessionId) {
@@ -94,10 +90,7 @@ final class SimWorker implements WorkerSession.Tasks {
 
     /** Interrupts its tasks and reports them. The fleet then starts the next worker. */
     void close() {
-        later(0, () -> {
-            farewellEndMs = Math.min(farewellEndMs, world.nowMs() + FAREWELL_MS);
-            session.close();
-        });
+        later(0, () -> session.leave(world.nowMs()));
     }
 
     void freeze(long durationMs) {
@@ -125,29 +118,24 @@ final class SimWorker implements WorkerSession.Tasks {
         long nowMs = world.nowMs();
         if (isDead) {
             return;
-        } else if (farewellEndMs < Long.MAX_VALUE
-                && !session.hasTasks()
-                && (!session.hasEnds() || nowMs >= farewellEndMs)) {
+        }
+        long wakeMs = session.onTime(nowMs);
+        if (session.isOver()) {
             fleet.restart(nodeId, 0);
-            return;
-        }
-        if (nowMs >= dueMs || (call != null && call.request().waitMs() > 0 && session.hasEnds())) {
-            send(nowMs);
-        }
-        long wakeMs = Math.min(dueMs, session.onTime(nowMs));
-        if (wakeMs != timerMs) {
+        } else if (wakeMs != timerMs && wakeMs != Long.MAX_VALUE) {
             timerMs = wakeMs;
             later(wakeMs - nowMs, () -> {});
         }
     }
 
-    private void send(long nowMs) {
+    @Override
+    public void send(long callNumber, SessionRequest request) {
+        long nowMs = world.nowMs();
         if (call != null || random.hits(SWITCH_PERMILLE)) {
             memberId = memberId % Setup.SERVER_COUNT + 1;
         }
-        Call sent = new Call(++callCount, session.request(intervalMs / 4), nowMs);
+        Call sent = new Call(callNumber, request, nowMs);
         call = sent;
-        dueMs = nowMs + intervalMs * 3 / 4;
         CallFate fate = nowMs < silentUntilMs
                 ? CallFate.LOST
                 : world.course().choose("call of " + nodeId, world.faults().callPermille(), CallFate.ALL);
@@ -181,40 +169,45 @@ final class SimWorker implements WorkerSession.Tasks {
                 }));
     }
 
-    private void receive(Call sent, WorkerResponse response) {
-        if (call == null || call.number() != sent.number()) {
-            return;
-        }
+    private void receive(Call sent, SessionResponse response) {
         long nowMs = world.nowMs();
-        call = null;
-        dueMs = nowMs;
+        if (call != null && call.number() == sent.number()) {
+            call = null;
+            observe(sent, response, nowMs);
+        }
+        session.onResponse(sent.number(), response, nowMs);
+    }
+
+    private void observe(Call sent, SessionResponse response, long nowMs) {
         switch (response.status()) {
             case ACCEPTED -> {
                 leaseEndMs = sent.sentMs() + intervalMs * 3 / 2; // As the manual states it.
                 tasks.values().forEach(task -> task.renew(leaseEndMs, nowMs));
-                session.onAccepted(sent.request(), response, sent.sentMs(), nowMs);
             }
-            case NO_SESSION -> session.onNoSession(response);
-            case BUSY -> {
-                dueMs = nowMs + RETRY_MS;
-                memberId = memberId % Setup.SERVER_COUNT + 1;
-            }
+            case NO_SESSION -> {}
+            case BUSY -> memberId = memberId % Setup.SERVER_COUNT + 1;
             case SUPERSEDED, REFUSED ->
                 world.findings().violate("W8", "the only worker of " + nodeId + " must end: " + response.message());
         }
     }
 
     @Override
-    public void start(Start start) {
-        TaskRecord task = new TaskRecord(start, leaseEndMs);
-        tasks.put(start.id(), task);
-        checker.started(task, nodeId);
-        TaskFate fate = world.course().choose("task of " + start.slot().job().id(), fleet.taskPermille(), TaskFate.ALL);
-        if (fate == TaskFate.HANGS && start.group().policies().maxRunDurationMs() > 0) {
+    public void log(Level level, String message) {
+        if (level != Level.DEBUG) {
+            world.tell(nodeId, message);
+        }
+    }
+
+    @Override
+    public void start(Work work) {
+        TaskRecord task = checker.started(work, nodeId, leaseEndMs);
+        tasks.put(work.id(), task);
+        long limitMs = task.job().groups().get(0).policies().maxRunDurationMs();
+        TaskFate fate = world.course().choose("task of " + task.slot().job().id(), fleet.taskPermille(), TaskFate.ALL);
+        if (fate == TaskFate.HANGS && limitMs > 0) {
             return;
         }
         long durationMs = random.hits(LONG_PERMILLE) ? random.between(0, 4 * intervalMs) : random.skewed(TASK_MAX_MS);
-        long limitMs = start.group().policies().maxRunDurationMs();
         // Passing the time limit is a fault, and those end.
         later(world.isResting() && limitMs > 0 ? Math.min(durationMs, limitMs / 2) : durationMs, () -> {
             if (fate == TaskFate.KILLS_WORKER && !task.isInterrupted()) {
@@ -234,8 +227,9 @@ final class SimWorker implements WorkerSession.Tasks {
     }
 
     private void end(TaskRecord task, @Nullable String failure) {
-        tasks.remove(task.start().id());
+        tasks.remove(task.work().id());
         checker.ended(task, failure == null && !task.isInterrupted());
-        session.onEnd(task.start().id(), failure);
+        Outcome outcome = failure == null ? Outcome.SUCCEEDED : Outcome.FAILED;
+        session.onEnd(WorkReport.ended(task.work().id(), outcome, failure == null ? "" : failure), world.nowMs());
     }
 }

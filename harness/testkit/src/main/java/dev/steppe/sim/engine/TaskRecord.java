@@ -1,21 +1,36 @@
 package dev.steppe.sim.engine;
 
-import dev.steppe.api.WorkerResponse.Start;
+import dev.steppe.api.Work;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.placement.Allocation;
 
 /** What one task has really done. Its worker writes it, and the {@link PipelineChecker} reads it. */
 final class TaskRecord {
-    private final Start start;
+    private final Work work;
+    private final Allocation.Slot slot;
+    private final Job job;
     private long leaseEndMs;
     private boolean isFrozenBeyondLease;
     private boolean isInterrupted;
 
-    TaskRecord(Start start, long leaseEndMs) {
-        this.start = start;
+    /** {@code job} is the version that the allocation had when it was claimed. */
+    TaskRecord(Work work, Allocation.Slot slot, Job job, long leaseEndMs) {
+        this.work = work;
+        this.slot = slot;
+        this.job = job;
         this.leaseEndMs = leaseEndMs;
     }
 
-    Start start() {
-        return start;
+    Work work() {
+        return work;
+    }
+
+    Allocation.Slot slot() {
+        return slot;
+    }
+
+    Job job() {
+        return job;
     }
 
     /** A lease that has ended stays so. */
@@ -49,6 +64,6 @@ final class TaskRecord {
 
     @Override
     public String toString() {
-        return start.slot().name() + " (" + start.id() + ")";
+        return work.toString();
     }
 }

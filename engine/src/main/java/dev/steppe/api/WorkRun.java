@@ -1,0 +1,158 @@
+package dev.steppe.api;
+
+import dev.steppe.base.Required;
+import dev.steppe.model.job.Opaque;
+import dev.steppe.model.placement.Allocation.Outcome;
+import java.lang.System.Logger.Level;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One run of a handler on a thread of an executor. It reports exactly one end, whatever the handler throws. Its
+ * interrupt reaches the thread only while the handler runs, so the executor's next task never sees it. Thread-safe.
+ */
+final class WorkRun implements WorkContext, Runnable {
+    private static final System.Logger LOG = System.getLogger("dev.steppe");
+    private static final ThreadLocal<Worker> CURRENT = new ThreadLocal<>();
+
+    private final Worker worker;
+    private final Work work;
+    private final Worker.Handler handler;
+    private final AtomicBoolean isReady = new AtomicBoolean();
+    /** What the worker has yet to take. */
+    private final AtomicReference<@Nullable String> progress = new AtomicReference<>();
+
+    private volatile Opaque result = Opaque.NONE;
+    private volatile boolean isPermanent;
+    private volatile boolean isStopped;
+    private final Object lock = new Object();
+    /** Whether it has begun, or never will. Guarded by the lock. */
+    private boolean isTaken;
+    /** Guarded by the lock. */
+    private @Nullable Thread thread;
+
+    WorkRun(Worker worker, Work work, Worker.Handler handler) {
+        this.worker = worker;
+        this.work = work;
+        this.handler = handler;
+    }
+
+    /** Whether the calling thread runs a handler of that worker. */
+    @SuppressWarnings("ReferenceEquality")
+    static boolean isInside(Worker worker) {
+        return CURRENT.get() == worker;
+    }
+
+    @Override
+    public void run() {
+        if (worker.isOwnThread()) {
+            reject(new IllegalStateException("the executor runs tasks on the calling thread, which must keep the lease;"
+                    + " give the worker an executor with threads of its own"));
+        } else if (take(Thread.currentThread())) {
+            Throwable failure = null;
+            try {
+                CURRENT.set(worker);
+                handler.run(this);
+            } catch (Throwable thrown) {
+                failure = thrown;
+            }
+            CURRENT.remove();
+            releaseThread();
+            end(failure);
+        }
+    }
+
+    private boolean take(@Nullable Thread runner) {
+        synchronized (lock) {
+            if (isTaken) {
+                return false;
+            }
+            isTaken = true;
+            thread = runner;
+            return true;
+        }
+    }
+
+    private void releaseThread() {
+        synchronized (lock) {
+            thread = null;
+        }
+        if (isStopped) {
+            Thread.interrupted();
+        }
+    }
+
+    /** The executor has not taken it. */
+    void reject(Throwable reason) {
+        if (take(null)) {
+            end(reason);
+        }
+    }
+
+    /** Interrupts the handler. A run that still waits for a thread ends at once. */
+    void stop() {
+        isStopped = true;
+        if (take(null)) {
+            end(null);
+            return;
+        }
+        synchronized (lock) {
+            if (thread != null) {
+                thread.interrupt();
+            }
+        }
+    }
+
+    private void end(@Nullable Throwable failure) {
+        WorkReport.Builder end = WorkReport.builder(work.id());
+        try {
+            if (failure == null) {
+                end.outcome(Outcome.SUCCEEDED).result(result);
+            } else {
+                end.outcome(Outcome.FAILED).permanent(isPermanent);
+                FailureText text = new FailureText(failure);
+                end.message(text.brief());
+                String heading = "attempt " + work.attempt() + " of " + work;
+                text.log(LOG, isStopped ? Level.DEBUG : Level.WARNING, heading + " has failed");
+            }
+        } finally { // The logger is foreign code too, and memory may be short.
+            worker.onEnd(end.build());
+        }
+    }
+
+    @Override
+    public Work work() {
+        return work;
+    }
+
+    @Override
+    public void ready() {
+        if (work.isService() && isReady.compareAndSet(false, true)) {
+            worker.onReady(this);
+        }
+    }
+
+    @Override
+    public void progress(String text) {
+        if (progress.getAndSet(Required.value("text", text)) == null) {
+            worker.onProgress(this);
+        }
+    }
+
+    /** The newest progress since the last call; null if there is none. */
+    @Nullable
+    String takeProgress() {
+        return progress.getAndSet(null);
+    }
+
+    @Override
+    public void result(Opaque bytes) {
+        result = Required.value("bytes", bytes);
+    }
+
+    @Override
+    public void failForGood() {
+        isPermanent = true;
+    }
+}
