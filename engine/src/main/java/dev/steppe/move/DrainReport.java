@@ -1,5 +1,6 @@
 package dev.steppe.move;
 
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
@@ -8,14 +9,24 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.DrainObstacle;
 import dev.steppe.model.reason.CodedReason;
 import dev.steppe.model.reason.ReasonCode;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateReads;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** What the drain of a node waits for, as operators see it. Any server derives that from its state. Used once. */
 public final class DrainReport {
+    /** Neither a retry nor the end of another move removes these obstacles. */
+    private static final Set<ReasonCode> BLOCKING = Set.of(
+            ReasonCode.NO_PLACE,
+            ReasonCode.NO_OTHER_NODE,
+            ReasonCode.MOVE_PLANNING_THREW,
+            ReasonCode.JOB_HELD,
+            ReasonCode.NOT_MIGRATABLE);
+
     private final StateReads state;
     private final Map<JobKey, MoveBudget> budgets = new HashMap<>(); // look-up only
 
@@ -43,6 +54,29 @@ public final class DrainReport {
             }
         }
         return List.copyOf(obstacles);
+    }
+
+    /** The allocations of the job that block a drain until a person acts. Reads the live allocations of a service. */
+    public static List<DrainObstacle> blockedOf(StateReads state, JobKey key) {
+        JobVersion job = state.job(key);
+        if (job == null
+                || job.spec().type() != JobType.SERVICE
+                || !state.follows(ApplyRule.REPLICAS_SHARE_ONE_BUDGET)) {
+            return List.of();
+        }
+        DrainReport report = new DrainReport(state);
+        List<DrainObstacle> obstacles = new ArrayList<>();
+        for (AllocationCursor row = state.cursorOfJob(key); row.nextLive(row.position() + 1); ) {
+            NodeRow node = state.node(row.nodeId());
+            if (node != null && node.eligibility() == NodeRow.Eligibility.DRAINING) {
+                Allocation leaving = row.record();
+                CodedReason reason = report.reasonOf(leaving, job);
+                if (BLOCKING.contains(reason.code())) {
+                    obstacles.add(new DrainObstacle(leaving.id(), leaving.slot(), reason));
+                }
+            }
+        }
+        return obstacles;
     }
 
     private CodedReason reasonOf(Allocation row, JobVersion job) {

@@ -73,11 +73,24 @@ final class RolloutWaits {
         if (untilMs != 0) {
             return "the time for which it has to stay healthy";
         }
+        if (awaitsPlacement(deployment)) {
+            return "the placement of its allocations; the job's status there says what that lacks";
+        }
         boolean isWaiting =
                 deployment.groups().stream().anyMatch(group -> group.canaries().isWaiting());
         return isWaiting && !deployment.isHealthy()
                 ? "healthy canaries, and their promotion"
                 : "its allocations to become healthy";
+    }
+
+    /** Whether no allocation is on trial, and a group has yet to get the next one. */
+    private static boolean awaitsPlacement(Deployment deployment) {
+        return deployment.groups().stream().allMatch(group -> group.placedCount() <= group.healthyCount())
+                && deployment.groups().stream()
+                        .anyMatch(group -> group.placedCount()
+                                < (group.canaries().isWaiting()
+                                        ? group.canaries().desiredCount()
+                                        : group.desiredTotal()));
     }
 
     private String turn(RegionStatus region) {

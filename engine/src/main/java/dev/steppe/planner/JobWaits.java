@@ -27,10 +27,12 @@ import dev.steppe.reconcile.Losses;
 import dev.steppe.reconcile.ReconcileResult.Placement;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +46,9 @@ final class JobWaits {
     private final JobVersion job;
     /** Each key is the first wait of its reason and group. */
     private final SortedMap<Wait, Wait> waits = new TreeMap<>(Wait.ORDER);
+
+    private final Set<String> unplacedGroups = new HashSet<>(); // look-up only
+    private final Set<String> drainingGroups = new HashSet<>(); // look-up only
 
     /** The latest deployment of the current version. */
     private @Nullable Deployment current;
@@ -66,6 +71,7 @@ final class JobWaits {
 
     /** The state of a job whose {@code blocked} evaluation, if any, waits for the {@code wanted} placements. */
     JobState state(List<Placement> wanted, @Nullable Evaluation blocked) {
+        wanted.forEach(placement -> unplacedGroups.add(placement.group()));
         view.deploymentsOfJob(job.key()).forEach(this::addDeployment);
         if (current != null && current.status() == DeploymentStatus.FAILED) {
             add(ReasonCode.DEPLOYMENT_FAILED, "", 0, 0);
@@ -127,7 +133,7 @@ final class JobWaits {
                 return ReasonCode.AWAITS_LIMIT;
             }
         }
-        return ReasonCode.AWAITS_CAPACITY;
+        return drainingGroups.contains(wanted.group()) ? ReasonCode.AWAITS_OTHER_NODE : ReasonCode.AWAITS_CAPACITY;
     }
 
     private void addDeployment(Deployment deployment) {
@@ -161,7 +167,9 @@ final class JobWaits {
             lackingCount = canaries.desiredCount()
                     - (int) canaries.placed().stream().filter(this::isHealthy).count();
         }
-        if (lackingCount > 0) {
+        if (unplacedGroups.contains(group.group()) && group.placedCount() <= group.healthyCount()) {
+            return; // No allocation is on trial, and the next one has a wait of its own.
+        } else if (lackingCount > 0) {
             add(ReasonCode.AWAITS_HEALTH, group.group(), lackingCount, group.requireProgressByMs());
         } else if (canaries.isWaiting()) {
             add(ReasonCode.AWAITS_PROMOTION, group.group(), canaries.desiredCount(), 0);
@@ -178,6 +186,9 @@ final class JobWaits {
         Map<Name, Allocation> vacant = new LinkedHashMap<>();
         for (AllocationCursor row = view.cursorOfJob(job.key()); row.next(); ) {
             ClientStatus client = row.status().client();
+            if (!unplacedGroups.isEmpty() && isOutdatedOnDrainingNode(row)) {
+                drainingGroups.add(row.group());
+            }
             if (row.isShuttingDown()) {
                 add(ReasonCode.AWAITS_CLIENT_STOP, row.group(), 1, 0);
             } else if (client == ClientStatus.UNKNOWN && !row.isServerTerminal()) {
@@ -199,6 +210,12 @@ final class JobWaits {
             }
         }
         return vacant;
+    }
+
+    /** Its update cannot use the room that it frees. */
+    private boolean isOutdatedOnDrainingNode(AllocationCursor row) {
+        NodeRow node = row.isTerminal() || row.origin().isOf(job) ? null : view.node(row.nodeId());
+        return node != null && node.eligibility() == NodeRow.Eligibility.DRAINING;
     }
 
     /** The job's own allocations that are shutting down have a wait already. */

@@ -115,6 +115,18 @@ final class RolloutReportsTest {
     }
 
     @Test
+    void aRegionWithoutAnAllocationOnTrialWaitsForAPlacement() {
+        Canaries canaries = new Canaries(1, List.of(), false, false);
+        see(
+                deployment(RUNNING).withGroups(List.of(new GroupState("web", false, 0, 0, 2, 0, 0, 0, canaries)), 1),
+                deployment(RUNNING).withGroups(List.of(new GroupState("web", false, 0, 0, 2, 1, 1, 0)), 1),
+                deployment(RUNNING).withGroups(List.of(new GroupState("web", false, 0, 0, 2, 1, 0, 0)), 1));
+
+        String placement = "the placement of its allocations; the job's status there says what that lacks";
+        assertEquals(List.of(placement, placement, "its allocations to become healthy"), waits());
+    }
+
+    @Test
     void aStoppedRegionIsNotWaitedFor() {
         Deployment stopped =
                 deployment(CANCELLED).toBuilder().reason(StatusReason.STOPPED).build();

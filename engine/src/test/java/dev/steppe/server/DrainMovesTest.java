@@ -19,6 +19,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.DrainObstacle;
+import dev.steppe.model.placement.JobState;
 import dev.steppe.model.placement.StopCause;
 import dev.steppe.model.reason.ReasonCode;
 import java.time.Duration;
@@ -27,6 +28,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A drain moves services: it secures the place of each successor first, and says what it waits for. */
 final class DrainMovesTest extends MoveScene {
@@ -283,6 +286,24 @@ final class DrainMovesTest extends MoveScene {
 
         assertEquals("moving moving", states());
         assertEquals(2, nodesOf("web").size());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void namesTheDrainForWhichAnUpdateWaits(int canaryCount) {
+        exclude("b", "c", "d");
+        Update update = Update.DEFAULT.withCanary(canaryCount, false);
+        adopt(Job.of("web", TaskGroup.of("g", 2, sized(100)).withUpdate(update)), "a", "a");
+        drain("a");
+
+        manual.submit(Job.of("web", TaskGroup.of("g", 2, sized(200)).withUpdate(update)));
+
+        assertEquals(
+                List.of("room on another node, as its own is draining"),
+                engine().state(JobKey.of("web")).orElseThrow().waits().stream()
+                        .map(wait -> wait.codedReason().text())
+                        .toList());
+        assertEquals(List.of(JobState.Reason.CAPACITY), manual.reasons("web"));
     }
 
     @Test

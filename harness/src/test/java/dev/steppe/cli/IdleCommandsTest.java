@@ -1,6 +1,7 @@
 package dev.steppe.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -10,9 +11,11 @@ import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.agent.remote.RowLookup;
 import dev.steppe.waiting.Eventually;
 import java.io.IOException;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -196,6 +199,54 @@ final class IdleCommandsTest {
                 "job run -detach",
                 second,
                 job("record", BATCH + "meta { take = 2 }"));
+    }
+
+    @Test
+    void saysWhatBlocksADrainUntilItIsCanceled() throws Exception {
+        String node = agent.api().read("/v1/nodes").at("/1/ID").asText();
+        String name = agent.api().read("/v1/node/" + node).path("Name").asText();
+        String pinned = QUICK + "constraint {\nattribute = \"${node.unique.name}\"\nvalue = \"" + name + "\"\n}\n";
+        steppe("job run", job("cache", pinned)).endedWith(0);
+        assertFalse(steppe("job status").out().contains("The drain"));
+        String obstacle = " waits for cache.g[0]: no node can take its successor: node ";
+
+        steppe("node drain -enable -detach -deadline 1h " + node).endedWith(0);
+
+        Eventually.holds(
+                "the drain needs attention",
+                () -> steppe("job status").out().contains("The drain of node " + name + obstacle));
+        prints(0, "the drain" + obstacle, "node status " + node);
+        steppe("job run -detach", job("cache", pinned + "meta { take = 2 }")).endedWith(0);
+        Eventually.holds(
+                "the update names the drain",
+                () -> steppe("job status cache").out().contains("waiting for room on another node, as its own is"));
+        assertFalse(steppe("job status cache").out().contains("waiting for the health"));
+
+        steppe("node drain -disable " + node).endedWith(0);
+        Eventually.holds("the drain is gone", () -> !steppe("job status").out().contains("The drain"));
+        steppe("job stop -purge cache").endedWith(0);
+    }
+
+    @Test
+    void followsADrainWithItsObstaclesUntilItIsCanceled() throws Exception {
+        String node = agent.api().read("/v1/nodes").at("/2/ID").asText();
+        String pinned = "constraint {\nattribute = \"${node.unique.id}\"\nvalue = \"" + node + "\"\n}";
+        steppe("job run", job("lock", QUICK + pinned)).endedWith(0);
+
+        StringWriter printed = new StringWriter();
+
+        CompletableFuture<Integer> drain = CompletableFuture.supplyAsync(
+                () -> CommandRun.execute(
+                        printed, printed, "node", "drain", "-enable", node, "--address=" + agent.address()),
+                task -> new Thread(task).start());
+
+        Eventually.holds(
+                "the obstacle is shown",
+                () -> printed.toString().contains("the drain waits for lock.g[0]: no node can take its successor"));
+        steppe("node drain -disable " + node).endedWith(0);
+        drain.join();
+        assertTrue(printed.toString().contains("canceled"), printed::toString);
+        steppe("job stop -purge lock").endedWith(0);
     }
 
     @Test

@@ -174,6 +174,8 @@ public final class ReasonCode {
 
     // What a job waits for; each wording completes "the job waits for"
     public static final ReasonCode AWAITS_CAPACITY = declare("awaits-capacity", 4, "capacity");
+    public static final ReasonCode AWAITS_OTHER_NODE =
+            declare("awaits-other-node", 5, "room on another node, as its own is draining", AWAITS_CAPACITY);
     public static final ReasonCode AWAITS_QUOTA = declare("awaits-quota", 4, "its quota");
     public static final ReasonCode AWAITS_RESCHEDULE_DELAY =
             declare("awaits-reschedule-delay", 4, "the reschedule delay");

@@ -151,6 +151,29 @@ final class FleetPageTest {
         }
     }
 
+    @Test
+    void showsWhatBlocksADrainInTheOverviewAndOnItsNode(Page page) throws Exception {
+        try (Site site = start(5)) {
+            site.run(job("train", "gpu", 2, "cpu = 100"));
+            String node = site.api()
+                    .await("/v1/job/train/allocations", ApiClient.allRowsHave("ClientStatus", "running"))
+                    .at("/0/NodeID")
+                    .asText();
+            site.write("/v1/node/" + node + "/drain", "{\"DrainSpec\": {\"Deadline\": 0}}");
+            String obstacle = "waits for train.g[0]: no node can take its successor";
+
+            page.open(site.url("/ui/"));
+            page.awaitText(".attention", "The drain of node east-node-5 " + obstacle);
+            page.awaitText(".attention", "waits for you");
+            page.awaitText(".attention", "2 allocations of the job cannot leave their nodes.");
+
+            page.open(site.url("/ui/clients/" + node));
+            page.awaitText("main", "It has no deadline. It " + obstacle);
+            page.awaitText("main", "It waits for 1 more.");
+            page.leave();
+        }
+    }
+
     private static void drainAndRestore(Page page, Site site) throws Exception {
         String node =
                 "/v1/node/" + page.eval("location.pathname.split('/').at(-1)").asText();

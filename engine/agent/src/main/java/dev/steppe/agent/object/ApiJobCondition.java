@@ -38,7 +38,8 @@ public record ApiJobCondition(
         @JsonPropertyDescription("whether the job is kept from starting allocations until its release")
         boolean held,
 
-        @JsonPropertyDescription("whether its deployment waits for a person; /v1/jobs/attention says for what")
+        @JsonPropertyDescription(
+                "whether its deployment or a drain waits for a person; /v1/jobs/attention says for what")
         boolean awaitsDecision) {
     /** Some jobs; {@code counts} has the numbers of all that match, by condition. */
     @Schema("JobConditions")

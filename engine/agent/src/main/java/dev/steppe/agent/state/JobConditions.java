@@ -1,6 +1,7 @@
 package dev.steppe.agent.state;
 
 import dev.steppe.agent.api.AwaitedDecision;
+import dev.steppe.agent.api.BlockedDrain;
 import dev.steppe.agent.api.JobCondition;
 import dev.steppe.agent.api.JobCondition.Kind;
 import dev.steppe.agent.api.JobWriter;
@@ -10,9 +11,11 @@ import dev.steppe.keyvalue.SkippedLaunch;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.rollout.Deployment;
+import dev.steppe.move.StoredMove;
 import dev.steppe.pipeline.JobGate;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.Journal;
@@ -56,7 +59,7 @@ public final class JobConditions {
      * A job.
      *
      * @param parent null unless another job has launched it
-     * @param awaitedDecision see {@link AwaitedDecision}
+     * @param awaitedDecision see {@link AwaitedDecision} and {@link BlockedDrain}
      */
     public record Entry(
             JobKey key,
@@ -96,6 +99,7 @@ public final class JobConditions {
                 changed.add(owner);
             }
         }
+        noteDrains(before, after);
         ReportedTasks.forEachChanged(after, row -> changed.add(row.job()));
         journal.displaced().removedAllocations().forEach(id -> note(id, before));
         for (long id : journal.evaluations()) {
@@ -106,6 +110,28 @@ public final class JobConditions {
             note(after.deployment(id));
         }
         journal.displaced().removedDeployments().forEach(id -> note(before.deployment(id)));
+    }
+
+    /** What blocks a drain is stored with the move of an allocation, and ends with the drain. */
+    private void noteDrains(StateView before, StateView after) {
+        for (String key : after.journal().keys()) {
+            AllocationId id = StoredMove.TABLE.keyOf(key);
+            if (id != null) {
+                note(id, after);
+            }
+        }
+        after.journal().forEachNode(ordinal -> {
+            NodeRow node = after.nodeAt(ordinal);
+            if (isDraining(node) || isDraining(before.node(node.node().id()))) {
+                for (AllocationCursor row = after.liveCursorOn(ordinal); row.next(); ) {
+                    changed.add(row.job());
+                }
+            }
+        });
+    }
+
+    private static boolean isDraining(@Nullable NodeRow node) {
+        return node != null && node.eligibility() == NodeRow.Eligibility.DRAINING;
     }
 
     private void note(AllocationId id, StateView view) {
@@ -231,7 +257,7 @@ public final class JobConditions {
                     job.spec().type(),
                     job.indexes().createIndex(),
                     JobCondition.of(rows.view(), job, children),
-                    AwaitedDecision.of(rows.view(), key));
+                    (AwaitedDecision.of(rows.view(), key) + " " + BlockedDrain.of(rows.view(), key)).strip());
         }
 
         private void remove(JobKey key, Set<JobKey> parents) {
