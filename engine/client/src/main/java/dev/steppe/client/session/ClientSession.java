@@ -29,8 +29,6 @@ import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.refusal.RefusalCode;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.Iterator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -51,15 +49,12 @@ import org.jspecify.annotations.Nullable;
  * While no server answers, the tasks go on, and the newest report of each allocation is kept.
  *
  * <p>An allocation starts at most once. One that a full response names first, and of which the client has no record,
- * waits for a comparison: if it has begun under an earlier client, it is reported as lost. The last report of an
- * allocation is kept as long as its record, since a restore may bring the allocation back as live.
+ * waits for a comparison: if it has begun under an earlier client, it is reported as lost. {@link AllocationEnds}
+ * answers for the allocations that have ended.
  *
  * <p>Owned by the thread that also owns its {@link ServerRequests}; only {@link #changed} is called by another one.
  */
 public final class ClientSession implements Agent, ClientListener {
-    /** The latest ends are remembered without a record, so that a late response does not start them again. */
-    private static final int LATEST_ENDS_KEPT = 50;
-
     private static final long RETRY_MS = 500;
     /** Between two reports: an allocation that starts changes several times, and others may start with it. */
     private static final long TOGETHER_MS = 50;
@@ -73,14 +68,13 @@ public final class ClientSession implements Agent, ClientListener {
     private final ServerRequests servers;
     private final NanoClock clock;
     private final Consumer<String> warnings;
-    private final Map<AllocationId, Run> runs = new TreeMap<>();
+    private final Map<AllocationId, AllocationRun> runs = new TreeMap<>();
     /**
      * Missing from a full response, and stopped unless a comparison shows them: the region may be new and await its
      * snapshot, or withhold an allocation that it does not know to have started.
      */
     private final Set<AllocationId> orphans = new TreeSet<>();
 
-    private final Set<AllocationId> ended = new LinkedHashSet<>();
     /** The newest unreported change of each allocation. */
     private final ConcurrentSkipListMap<AllocationId, AllocationUpdate> changes = new ConcurrentSkipListMap<>();
 
@@ -94,6 +88,7 @@ public final class ClientSession implements Agent, ClientListener {
     private final StoredTaskStates taskStates = new StoredTaskStates();
     private final VariableWatch variableWatch;
     private final ShutdownWatch shutdownWatch;
+    private final AllocationEnds ends;
     private final DiskRequests disks;
     private final CatalogProvider catalog;
     private @Nullable ClientRuntime runtime;
@@ -125,37 +120,6 @@ public final class ClientSession implements Agent, ClientListener {
     /** The last refusal of the machine; each is passed on once. */
     private String refusal = "";
 
-    /** What this client knows of an allocation. */
-    private static final class Run {
-        /** -1 = found after a restart. */
-        private long jobVersion = -1;
-        /** What the servers want; the spec of another version may still be on its way. */
-        private @Nullable Assignment wanted;
-
-        private long specHash;
-        private long deploymentId;
-        private boolean isCanary;
-        private boolean isRequested;
-        private boolean isStopping;
-        private boolean hasEnded;
-        /** Whether an earlier client may have started it. */
-        private boolean awaitsComparison;
-        /** Reports name no deployment, so health is repeated only while the servers are known to await it. */
-        private boolean withholdsHealth;
-        /** The newest report that was sent. */
-        private @Nullable AllocationUpdate reported;
-        /** The index of the entry with its first report. */
-        private long reportedIndex = Long.MAX_VALUE;
-
-        boolean takesSpec() {
-            return !isRequested && !hasEnded && !awaitsComparison;
-        }
-
-        void reportedAt(long index) {
-            reportedIndex = Math.min(reportedIndex, index);
-        }
-    }
-
     /**
      * A session that begins with {@link #start}.
      *
@@ -170,6 +134,7 @@ public final class ClientSession implements Agent, ClientListener {
         this.servers = servers;
         variableWatch = new VariableWatch(servers, this::nowMs);
         shutdownWatch = new ShutdownWatch(servers, this::nowMs);
+        ends = new AllocationEnds(changes, taskStates, shutdownWatch);
         catalog = new CatalogProvider(servers, this::nowMs);
         disks = new DiskRequests(
                 servers, () -> Objects.requireNonNull(runtime).node().id());
@@ -394,7 +359,7 @@ public final class ClientSession implements Agent, ClientListener {
         Set<AllocationId> wanted = new HashSet<>(); // look-up only
         for (Assignment assignment : assigned.assignments()) {
             wanted.add(assignment.id());
-            Run run = run(assignment.id());
+            AllocationRun run = run(assignment.id());
             if (run.wanted == null && isUnrecorded(client, assignment.id())) {
                 run.awaitsComparison = true;
                 isComparisonUrgent = true;
@@ -424,7 +389,7 @@ public final class ClientSession implements Agent, ClientListener {
 
     private void run(
             ClientRuntime client, Assignment assignment, boolean hasChanged, GatewayMessage.@Nullable Spec spec) {
-        Run run = run(assignment.id());
+        AllocationRun run = run(assignment.id());
         run.wanted = assignment;
         if (spec != null && run.takesSpec()) {
             onSpec(client, assignment, run, spec);
@@ -434,7 +399,7 @@ public final class ClientSession implements Agent, ClientListener {
         }
     }
 
-    private void readSpec(ClientRuntime client, Run run) {
+    private void readSpec(ClientRuntime client, AllocationRun run) {
         Assignment assignment = run.wanted;
         if (assignment != null && run.takesSpec()) {
             run.isRequested = true;
@@ -475,7 +440,7 @@ public final class ClientSession implements Agent, ClientListener {
 
     private void stopOrphans(ClientRuntime client) {
         for (AllocationId id : orphans) {
-            Run run = runs.get(id);
+            AllocationRun run = runs.get(id);
             if (run != null) {
                 stop(client, id, run);
             }
@@ -485,11 +450,11 @@ public final class ClientSession implements Agent, ClientListener {
 
     /** Whether this client has neither found the allocation in its records, nor started or ended it. */
     private boolean isUnrecorded(ClientRuntime client, AllocationId id) {
-        Run run = runs.get(id);
+        AllocationRun run = runs.get(id);
         return client.findAssigned(id) == null && (run == null || (run.jobVersion < 0 && run.reported == null));
     }
 
-    private void admit(ClientRuntime client, Run run) {
+    private void admit(ClientRuntime client, AllocationRun run) {
         if (run.awaitsComparison) {
             run.awaitsComparison = false;
             readSpec(client, run);
@@ -499,11 +464,10 @@ public final class ClientSession implements Agent, ClientListener {
     /** Reads a spec again that is not the one of the servers, and repeats a report that they do not have. */
     private void compare(ClientRuntime client, GatewayMessage.AllocationState state) {
         if (AllocationReports.hasBegun(state) && isUnrecorded(client, state.id())) {
-            run(state.id()).isStopping = true; // The client killed its tasks when it started.
-            changes.putIfAbsent(state.id(), AllocationReports.lost(state.id()));
+            ends.reportLost(state.id(), run(state.id()));
             return;
         }
-        Run run = runs.get(state.id());
+        AllocationRun run = runs.get(state.id());
         if (run == null) {
             return;
         }
@@ -519,40 +483,24 @@ public final class ClientSession implements Agent, ClientListener {
         }
     }
 
-    /**
-     * The servers keep the ports and volumes of a stopped allocation until its end, whose report they may have lost.
-     */
     private void reportEnd(ClientRuntime client, AllocationId id) {
-        Run run = run(id);
+        AllocationRun run = run(id);
         stop(client, id, run);
-        AllocationUpdate reported = run.reported;
-        if (reported != null && reported.status().isTerminal()) {
-            taskStates.forget(id);
-            changes.putIfAbsent(id, reported);
-        }
+        ends.repeatIfEnded(id, run);
     }
 
-    private void stop(ClientRuntime client, AllocationId id, Run run) {
+    private void stop(ClientRuntime client, AllocationId id, AllocationRun run) {
         if (!run.isStopping && !run.hasEnded) {
             run.isStopping = true;
             shutdownWatch.stopping(id);
             client.stop(id, "the allocation is no longer wanted on this machine");
             if (run.reported == null) {
-                reportEndIfUnknown(client, id);
+                ends.reportIfForgotten(client, id);
             }
         }
     }
 
-    /** The client reports nothing about an allocation whose spec it never got, or whose record it has lost. */
-    private void reportEndIfUnknown(ClientRuntime client, AllocationId id) {
-        CompletionStage<Void> unused = client.allocations().thenAccept(knownIds -> {
-            if (!knownIds.contains(id)) {
-                changes.putIfAbsent(id, AllocationReports.forgotten(id));
-            }
-        });
-    }
-
-    private void onSpec(ClientRuntime client, Assignment assignment, Run run, Answer response) {
+    private void onSpec(ClientRuntime client, Assignment assignment, AllocationRun run, Answer response) {
         run.isRequested = false;
         if (response instanceof GatewayMessage.Spec spec) {
             run.jobVersion = spec.jobVersion();
@@ -595,7 +543,7 @@ public final class ClientSession implements Agent, ClientListener {
             updates.add(next.getValue());
             messageChars += AllocationReports.messageOf(next.getValue()).length();
             isEverythingWanted |= !runs.containsKey(next.getKey()); // Found after a restart, and perhaps not wanted.
-            Run run = run(next.getKey());
+            AllocationRun run = run(next.getKey());
             run.reported = next.getValue();
             run.isStopping |= client.hasEndedOnRequest(next.getKey());
             taskStates.changed(next.getValue(), run.isStopping, nowMs());
@@ -684,7 +632,7 @@ public final class ClientSession implements Agent, ClientListener {
     }
 
     private ReportItem reportOf(AllocationUpdate update) {
-        Run run = run(update.id());
+        AllocationRun run = run(update.id());
         boolean hasHealth = update.deploymentId() == run.deploymentId && !(run.withholdsHealth && canCompare);
         run.withholdsHealth |= hasHealth && update.health() != Health.UNKNOWN;
         ReportItem item = AllocationReports.of(update, hasHealth);
@@ -700,35 +648,13 @@ public final class ClientSession implements Agent, ClientListener {
                 changes.putIfAbsent(update.id(), update);
                 isComparisonWanted |= run(update.id()).withholdsHealth;
             } else if (update.status().isTerminal()) {
-                onEnded(client, update.id());
+                ends.keep(client, update.id(), run(update.id()));
             }
         }
-        forgetOldEnds(client);
+        ends.forgetOld(client, runs::remove);
     }
 
-    private Run run(AllocationId id) {
-        return runs.computeIfAbsent(id, unused -> new Run());
-    }
-
-    private void onEnded(ClientRuntime client, AllocationId id) {
-        Run run = run(id);
-        if (!run.hasEnded) {
-            run.hasEnded = true;
-            shutdownWatch.ended(id);
-            ended.add(id);
-            client.disk().release(id);
-        }
-    }
-
-    private void forgetOldEnds(ClientRuntime client) {
-        Iterator<AllocationId> oldest = ended.iterator();
-        for (int count = ended.size() - LATEST_ENDS_KEPT; count > 0; count--) {
-            AllocationId id = oldest.next();
-            if (!client.hasRecord(id)) {
-                oldest.remove();
-                runs.remove(id);
-                taskStates.forget(id);
-            }
-        }
+    private AllocationRun run(AllocationId id) {
+        return runs.computeIfAbsent(id, unused -> new AllocationRun());
     }
 }
