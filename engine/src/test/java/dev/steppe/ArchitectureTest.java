@@ -83,6 +83,7 @@ final class ArchitectureTest extends ArchitectureContract {
                 leader.retention | AGENT         | model.* command feasible fsm gateway keyvalue leader.node metrics move pipeline raft.api raft.quorum reconcile state state.table worker
                 leader           | AGENT         | model.* access applier apply claim codec command deadline feasible fsm gateway keyvalue leader.broker leader.job leader.node leader.retention metrics pipeline planner queue raft.api raft.api.machine raft.quorum rank rebalance region region.spi replication runtime server.planning state state.table transport verify worker
                 multiregion      | DETERMINISTIC | model.* deadline region.spi
+                remote           | IO            | model.* api runtime transport transport.tls
                 server           | IO            | *
                 micrometer       | IO            | api metrics
                 """);

@@ -8,6 +8,7 @@ import dev.steppe.keyvalue.UnreadableRow;
 import dev.steppe.model.acl.AclPolicy;
 import dev.steppe.model.acl.AclRole;
 import dev.steppe.model.acl.AclToken;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.refusal.Refusal;
@@ -83,7 +84,9 @@ final class AclRows {
     private String violation(String key, Opaque value) {
         if (AclTables.POLICIES.keyOf(key) != null) {
             AclPolicy policy = AclTables.POLICIES.values().decode(value);
-            return key.equals(AclTables.POLICIES.storedKey(policy.name())) ? policy.violation() : misplaced(key);
+            return key.equals(AclTables.POLICIES.storedKey(policy.name()))
+                    ? policy.violation(state.follows(ApplyRule.POLICIES_NAME_WORKERS))
+                    : misplaced(key);
         }
         if (AclTables.ROLES.keyOf(key) != null) {
             AclRole role = AclTables.ROLES.values().decode(value);

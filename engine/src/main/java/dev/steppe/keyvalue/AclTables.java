@@ -12,6 +12,8 @@ import dev.steppe.model.acl.WorkloadIdentity;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.keyvalue.KeyValue;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.state.StateReads;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -115,6 +117,14 @@ public final class AclTables {
         return existing(POLICIES, state, POLICIES.keys(state)).stream()
                 .filter(policy -> !policy.jobAcl().equals(JobAcl.NONE))
                 .toList();
+    }
+
+    /** Why the region cannot store the policy at its apply level; null if it can. */
+    public static @Nullable Refusal levelRefusal(StateReads state, AclPolicy policy) {
+        return !state.follows(ApplyRule.POLICIES_NAME_WORKERS)
+                        && policy.rules().stream().anyMatch(AclRule::isOfWorkers)
+                ? Refusal.of(RefusalCode.LEVEL_TOO_LOW, "store a policy for workers")
+                : null;
     }
 
     /** Why an operator may not store the role; empty if all its policies exist. A copy needs no such check. */

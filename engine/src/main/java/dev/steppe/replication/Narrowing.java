@@ -79,7 +79,7 @@ final class Narrowing {
     /** Whether a region that lacks the policy gains no right by it. */
     static boolean onlyDenies(String policy) {
         return policyOf(policy).rules().stream()
-                .allMatch(rule -> rule.denies() || rule.granted().isEmpty());
+                .allMatch(rule -> rule.denies() || (rule.granted().isEmpty() && !rule.isOfWorkers()));
     }
 
     /** Whether {@code value} grants nothing that {@code bound} does not; false in doubt. Neither is empty. */
@@ -140,7 +140,7 @@ final class Narrowing {
                 }
             }
         }
-        return true;
+        return labels.stream().allMatch(label -> !rights.allowsWorker(label) || boundRights.allowsWorker(label));
     }
 
     /** A denial also holds against the other policies of a token. */

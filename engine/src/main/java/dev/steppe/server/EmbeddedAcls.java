@@ -12,6 +12,7 @@ import dev.steppe.model.acl.AclRole;
 import dev.steppe.model.acl.AclToken;
 import dev.steppe.model.acl.Rights;
 import dev.steppe.model.acl.Secrets;
+import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.replication.Authority;
 import dev.steppe.state.StateView;
@@ -25,7 +26,14 @@ import org.agrona.concurrent.EpochClock;
 record EmbeddedAcls(EngineSender sender, EpochClock wallClock, Authority authority) implements Acls {
     @Override
     public CompletableFuture<EngineAnswer> putPolicy(AclPolicy policy) {
-        return write(AclTables.POLICIES.put(Required.value("policy", policy).name(), policy, Command.ANY_INDEX));
+        Write write = AclTables.POLICIES.put(Required.value("policy", policy).name(), policy, Command.ANY_INDEX);
+        return sender.onceCurrentIf(Rights::isManagement, view -> {
+            Refusal tooEarly = AclTables.levelRefusal(view, policy);
+            if (tooEarly != null) {
+                return CompletableFuture.completedFuture(EngineAnswer.Refused.of(tooEarly));
+            }
+            return authority.isHere() ? write(view, write) : write(write);
+        });
     }
 
     @Override

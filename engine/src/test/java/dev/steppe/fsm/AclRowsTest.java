@@ -9,7 +9,9 @@ import dev.steppe.command.CommandOutcome;
 import dev.steppe.keyvalue.AclTables;
 import dev.steppe.model.acl.AclPolicy;
 import dev.steppe.model.acl.AclRole;
+import dev.steppe.model.acl.AclRule;
 import dev.steppe.model.acl.AclToken;
+import dev.steppe.model.acl.Capability.Scope;
 import dev.steppe.model.acl.Secrets;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.refusal.Refusal;
@@ -54,6 +56,16 @@ final class AclRowsTest {
                 "at least one policy should be specified",
                 AclTables.ROLES.put(FIRST, new AclRole(FIRST, "r", "", List.of()), ANY));
         refuses("client token missing policies or roles", token(FIRST, HASH, AclToken.Spec.client("t"), 0));
+    }
+
+    @Test
+    void aPolicyNamesWorkersFromLevel5On() {
+        Write policy = AclTables.POLICIES.put("p", AclPolicy.of("p", AclRule.worker("gpu-*")), ANY);
+        accepts(policy);
+        FsmWorld.atLevel(4).refuses(writes(policy), Refusal.of(RefusalCode.ACL_INVALID, "invalid node name 'gpu-*'"));
+        refuses(
+                "invalid block worker \"gpu-*\": give it only the policy \"run\" or \"deny\"",
+                AclTables.POLICIES.put("p", AclPolicy.of("p", AclRule.of(Scope.NODE, "gpu-*", "write")), ANY));
     }
 
     @Test

@@ -17,7 +17,9 @@ import java.util.function.Function;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Each rule is {@code NAMESPACE=LEVEL}, or {@code NAMESPACE:PATH} for reading variables. */
+/**
+ * Each rule is {@code NAMESPACE=LEVEL}, {@code NAMESPACE:PATH} for reading variables, or {@code @NODES} for workers.
+ */
 final class NarrowingTest {
     @ParameterizedTest
     @CsvSource({
@@ -31,7 +33,10 @@ final class NarrowingTest {
         "shop=read, shop=read prod=deny, false",
         "a-*=write, a-*=write *-prod=read, false",
         "shop:db/main, shop:db/*, true",
-        "shop:*, shop:db/*, false"
+        "shop:*, shop:db/*, false",
+        "@gpu-1, @gpu-*, true",
+        "@*, @gpu-1, false",
+        "@gpu-1, *=write, false"
     })
     void aPolicyIsWithinAnotherOnlyIfItAddsNoRight(String rules, String bound, boolean isWithin) {
         assertEquals(isWithin, Narrowing.isWithin(ReplicatedKind.POLICY, policy(rules), policy(bound)));
@@ -69,6 +74,9 @@ final class NarrowingTest {
     }
 
     private static AclRule rule(String text) {
+        if (text.startsWith("@")) {
+            return AclRule.worker(text.substring(1));
+        }
         String[] parts = text.split("[=:]", -1);
         return text.contains("=")
                 ? AclRule.of(Scope.NAMESPACE, parts[0], parts[1])

@@ -1,6 +1,7 @@
 package dev.steppe.model.acl;
 
 import dev.steppe.base.Api;
+import dev.steppe.base.Internal;
 import dev.steppe.base.Required;
 import java.util.List;
 
@@ -36,9 +37,15 @@ public record AclPolicy(String name, String description, String source, List<Acl
 
     /** The first rule that the policy breaks; empty if none. */
     public String violation() {
+        return violation(true);
+    }
+
+    /** The same, also for a region whose apply level is too low for a block {@code worker}. */
+    @Internal
+    public String violation(boolean knowsWorkers) {
         String violation = AclNames.violation(name, description);
         for (int i = 0; i < rules.size() && violation.isEmpty(); i++) {
-            violation = rules.get(i).violation();
+            violation = knowsWorkers ? rules.get(i).violation() : rules.get(i).violationWithoutWorkers();
         }
         return violation.isEmpty() ? jobAcl.violation() : violation;
     }

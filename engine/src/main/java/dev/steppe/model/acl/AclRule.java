@@ -1,6 +1,7 @@
 package dev.steppe.model.acl;
 
 import dev.steppe.base.Api;
+import dev.steppe.base.Internal;
 import dev.steppe.base.Required;
 import dev.steppe.model.acl.Capability.Scope;
 import java.util.Arrays;
@@ -11,7 +12,8 @@ import java.util.Set;
 /**
  * One block of a policy.
  *
- * @param label the namespace, node pool or host volume, in which {@code *} matches any text; empty for other scopes
+ * @param label the namespace, node pool, host volume or {@linkplain #worker node of a worker}, in which {@code *}
+ *     matches any text; otherwise empty
  * @param path of variables, also with {@code *}; empty for other scopes
  * @param level the {@code policy} of the block, such as {@code read}; may be empty
  * @param capabilities as a policy lists them, such as {@code read-logs} or {@code deny}
@@ -20,6 +22,9 @@ import java.util.Set;
 public record AclRule(Scope scope, String label, String path, String level, List<String> capabilities) {
     /** The level, and the capability, that withholds everything. */
     public static final String DENY = "deny";
+
+    /** The level with which a worker may speak for a node. */
+    private static final String RUN = "run";
 
     /** Refuses null, and takes a copy. */
     public AclRule {
@@ -43,6 +48,25 @@ public record AclRule(Scope scope, String label, String path, String level, List
     /** A path of the variables in a namespace. */
     public static AclRule variables(String namespace, String path, Capability... capabilities) {
         return new AclRule(Scope.VARIABLES, namespace, path, "", words(capabilities));
+    }
+
+    /**
+     * The block {@code worker "NODES" { policy = "run" }}, which lets a worker speak for nodes and grants nothing else.
+     * It needs apply level 5.
+     *
+     * @param nodeIds the id of a node, in which {@code *} matches any text
+     */
+    public static AclRule worker(String nodeIds) {
+        if (Required.value("nodeIds", nodeIds).isEmpty()) {
+            throw new IllegalArgumentException("the nodes of a worker have no name: give an id, or a pattern with *");
+        }
+        return new AclRule(Scope.NODE, nodeIds, "", RUN, List.of());
+    }
+
+    /** Whether this is a block {@code worker}: one of the scope {@code NODE} with a label. */
+    @Internal
+    public boolean isOfWorkers() {
+        return scope == Scope.NODE && !label.isEmpty();
     }
 
     private static List<String> words(Capability... capabilities) {
@@ -73,6 +97,18 @@ public record AclRule(Scope scope, String label, String path, String level, List
 
     /** Which rule the block breaks; empty if none. */
     public String violation() {
+        if (!isOfWorkers()) {
+            return violationWithoutWorkers();
+        } else if (!AclNames.isName(label, "-_.~:@+/*")) {
+            return "invalid worker name '" + label + "': write the id of a node, in which * matches any text";
+        }
+        return (level.equals(RUN) || level.equals(DENY)) && path.isEmpty() && capabilities.isEmpty()
+                ? ""
+                : "invalid block worker \"" + label + "\": give it only the policy \"run\" or \"deny\"";
+    }
+
+    /** The same for a region that knows no block {@code worker}. */
+    String violationWithoutWorkers() {
         String block = scope.word() + (label.isEmpty() ? "" : " \"" + label + "\"");
         if (scope.hasLabel() ? !AclNames.isName(label, "-_*") : !label.isEmpty()) {
             return "invalid " + scope.word() + " name '" + label + "'";

@@ -1,6 +1,7 @@
 package dev.steppe.model.acl;
 
 import dev.steppe.base.Api;
+import dev.steppe.base.Internal;
 import dev.steppe.model.acl.Capability.Scope;
 import dev.steppe.pattern.Glob;
 import java.util.ArrayList;
@@ -94,6 +95,7 @@ public final class Rights {
     private final boolean isManagement;
     private final List<String> policies;
     private final Map<Scope, List<Grant>> grants = new EnumMap<>(Scope.class);
+    private final List<Grant> workerGrants;
 
     /** Computed when it is first needed; a race computes it twice. */
     private @Nullable String fingerprint;
@@ -112,10 +114,13 @@ public final class Rights {
         isManagement = status == Status.DISABLED
                 || (status == Status.VALID && token != null && token.spec().isManagement());
         Map<Scope, Map<String, Grant>> byLabel = new EnumMap<>(Scope.class);
+        Map<String, Grant> ofWorkers = new TreeMap<>();
         for (AclPolicy policy : policies) {
             for (AclRule rule : policy.rules()) {
-                byLabel.computeIfAbsent(rule.scope(), scope -> new TreeMap<>())
-                        .merge(rule.label() + " " + rule.path(), Grant.of(rule), Grant::plus);
+                Map<String, Grant> ofKind = rule.isOfWorkers()
+                        ? ofWorkers
+                        : byLabel.computeIfAbsent(rule.scope(), scope -> new TreeMap<>());
+                ofKind.merge(rule.label() + " " + rule.path(), Grant.of(rule), Grant::plus);
             }
         }
         byLabel.forEach((scope, merged) -> {
@@ -123,6 +128,7 @@ public final class Rights {
             ordered.sort(CLOSEST_FIRST);
             grants.put(scope, ordered);
         });
+        workerGrants = ofWorkers.values().stream().sorted(CLOSEST_FIRST).toList();
     }
 
     /** The rights of a token that has {@code policies}, itself or through its roles. */
@@ -185,6 +191,7 @@ public final class Rights {
         if (known == null) {
             StringBuilder text = new StringBuilder(status.name());
             grants.forEach((scope, ordered) -> ordered.forEach(grant -> grant.appendTo(text.append(scope))));
+            workerGrants.forEach(grant -> grant.appendTo(text.append("WORKER")));
             if (workload != null) {
                 for (String name : List.of(workload.namespace(), workload.jobId(), workload.group(), workload.task())) {
                     text.append(' ').append(name.length()).append(':').append(name);
@@ -208,6 +215,25 @@ public final class Rights {
         }
         Grant grant = capability.scope() == Scope.VARIABLES ? null : closest(capability.scope(), name, "");
         return grant != null && grant.allows(capability);
+    }
+
+    /** Whether a worker may speak for the node, by a block {@link AclRule#worker worker}. */
+    public boolean allowsWorker(String nodeId) {
+        if (isManagement) {
+            return true;
+        }
+        for (Grant grant : workerGrants) {
+            if (Glob.matches(grant.label(), nodeId)) {
+                return !grant.denies();
+            }
+        }
+        return false;
+    }
+
+    /** Whether a worker may speak for some node. */
+    @Internal
+    public boolean allowsSomeWorker() {
+        return isManagement || workerGrants.stream().anyMatch(grant -> !grant.denies());
     }
 
     /** Whether the capability is granted for a variable. A namespace that is denied hides its variables, too. */

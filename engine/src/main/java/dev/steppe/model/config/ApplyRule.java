@@ -465,6 +465,8 @@ public enum ApplyRule {
     HALTED_VERSIONS_KEEP_THEIR_COUNT(5),
     /** A blocked deployment records that another region has failed. Before, only the rollout's status shows that. */
     BLOCKED_REGIONS_RECORD_FAILURES(5),
+    /** A policy may name the nodes for which a worker speaks. Before, a label in its block of nodes is refused. */
+    POLICIES_NAME_WORKERS(5),
     /** Moves and outcomes store their reasons as codes with arguments. Before, they stored English sentences. */
     REASONS_ARE_CODES(5),
     /**

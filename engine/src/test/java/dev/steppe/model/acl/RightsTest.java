@@ -6,6 +6,7 @@ import static dev.steppe.model.acl.Capability.VARIABLE_READ;
 import static dev.steppe.model.acl.Capability.VARIABLE_WRITE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.model.acl.Capability.Scope;
@@ -73,5 +74,20 @@ final class RightsTest {
         assertFalse(rights.allowsVariable(VARIABLE_LIST, "a", "app/root"));
         assertFalse(rights.allowsVariable(VARIABLE_LIST, "a", "drop/one"));
         assertFalse(rights.allowsVariable(VARIABLE_READ, "closed", "app/one"));
+    }
+
+    @Test
+    void aBlockOfWorkersGrantsItsNodesAndNothingElse() {
+        AclRule denial = AclRule.of(Capability.Scope.NODE, "gpu-7*", AclRule.DENY);
+        Rights ofWorker = Rights.anonymous(List.of(AclPolicy.of("p", AclRule.worker("gpu-*"), denial)));
+        Rights ofAll = Rights.anonymous(List.of(AclPolicy.of("p", AclRule.worker("*"))));
+        Rights ofOperator = Rights.anonymous(List.of(AclPolicy.of("p", AclRule.of(Capability.Scope.NODE, "write"))));
+
+        assertTrue(ofWorker.allowsWorker("gpu-1"));
+        assertFalse(ofWorker.allowsWorker("gpu-71"));
+        assertFalse(ofWorker.allowsWorker("cpu-1"));
+        assertFalse(ofOperator.allowsSomeWorker());
+        assertFalse(Stream.of(Capability.values()).anyMatch(ofAll::allowsAnywhere));
+        assertNotEquals(ofAll.fingerprint(), ofWorker.fingerprint());
     }
 }

@@ -1,7 +1,9 @@
 package dev.steppe.transport.tls;
 
 import dev.steppe.base.Internal;
+import dev.steppe.base.OperatingFault;
 import dev.steppe.transport.PeerName;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.cert.CertPathValidator;
@@ -52,6 +54,14 @@ public final class CertificateCheck {
     CertificateCheck(Collection<X509Certificate> authorities, List<X509CRL> revocations) {
         this.authorities = new LinkedHashSet<>(authorities);
         this.revocations = List.copyOf(revocations);
+    }
+
+    /** A check for a party that has only the authorities, in a PEM file, and no certificate of its own. */
+    @Internal
+    public static CertificateCheck trusting(Path authorityFile) throws OperatingFault {
+        List<X509Certificate> authorities = PemFile.read(authorityFile).certificates();
+        TlsFiles.checkAuthorities(authorities, authorityFile);
+        return new CertificateCheck(authorities, List.of());
     }
 
     /**

@@ -100,7 +100,7 @@ public record CertifiedKey(PrivateKey key, List<X509Certificate> chain) {
 
     /** Shows the chain to every peer. */
     public X509ExtendedKeyManager keyManager() {
-        return new OwnKey(chain.toArray(new X509Certificate[0]), key);
+        return new OwnKey(() -> this);
     }
 
     /** Omits the key. */

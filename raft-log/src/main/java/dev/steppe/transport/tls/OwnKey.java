@@ -4,6 +4,7 @@ import java.net.Socket;
 import java.security.Principal;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
@@ -12,16 +13,14 @@ import org.jspecify.annotations.Nullable;
 final class OwnKey extends X509ExtendedKeyManager {
     private static final String ALIAS = "own";
 
-    private final X509Certificate[] chain;
-    private final PrivateKey key;
+    private final Supplier<CertifiedKey> own;
 
-    OwnKey(X509Certificate[] chain, PrivateKey key) {
-        this.chain = chain.clone();
-        this.key = key;
+    OwnKey(Supplier<CertifiedKey> own) {
+        this.own = own;
     }
 
     private @Nullable String aliasFor(String keyType) {
-        return keyType.equals(key.getAlgorithm()) ? ALIAS : null;
+        return keyType.equals(own.get().key().getAlgorithm()) ? ALIAS : null;
     }
 
     @Override
@@ -67,11 +66,11 @@ final class OwnKey extends X509ExtendedKeyManager {
 
     @Override
     public X509Certificate @Nullable [] getCertificateChain(String alias) {
-        return alias.equals(ALIAS) ? chain.clone() : null;
+        return alias.equals(ALIAS) ? own.get().chain().toArray(new X509Certificate[0]) : null;
     }
 
     @Override
     public @Nullable PrivateKey getPrivateKey(String alias) {
-        return alias.equals(ALIAS) ? key : null;
+        return alias.equals(ALIAS) ? own.get().key() : null;
     }
 }

@@ -1,7 +1,9 @@
 package dev.steppe.transport.tls;
 
+import dev.steppe.base.Internal;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.transport.PeerName;
+import javax.net.ssl.KeyManager;
 import org.agrona.concurrent.EpochClock;
 
 /**
@@ -60,6 +62,12 @@ public final class TlsCredentials {
     /** The newest material; another object after each reload. */
     public TlsMaterial current() {
         return current;
+    }
+
+    /** Shows the certificate of the newest material in each handshake. */
+    @Internal
+    public KeyManager currentKey() {
+        return new OwnKey(() -> current.ownKey());
     }
 
     /** Wall-clock milliseconds since 1970, for the validity of certificates. */

@@ -89,15 +89,7 @@ record TlsFiles(List<X509Certificate> authorities, CertifiedKey own, List<X509CR
     private void check(TlsConfig config) throws OperatingFault {
         Path file =
                 config instanceof TlsConfig.Pem pem ? pem.authorities() : ((TlsConfig.KeyStores) config).trustStore();
-        if (authorities.isEmpty()) {
-            throw new OperatingFault(file + " holds no authority.");
-        }
-        for (X509Certificate authority : authorities) {
-            if (authority.getBasicConstraints() < 0) {
-                throw new OperatingFault("the certificate of " + authority.getSubjectX500Principal() + " in " + file
-                        + " is among the authorities, and is none: remove it");
-            }
-        }
+        checkAuthorities(authorities, file);
         List<X509Certificate> signers = new ArrayList<>(authorities);
         signers.addAll(own.chain().subList(1, own.chain().size()));
         for (X509CRL list : revocations) {
@@ -105,6 +97,18 @@ record TlsFiles(List<X509Certificate> authorities, CertifiedKey own, List<X509CR
                 throw new OperatingFault("the revocation list of " + list.getIssuerX500Principal() + " in "
                         + config.revocations().orElseThrow() + " is not signed by an authority of this cluster: remove"
                         + " the list, or add its authority to " + file);
+            }
+        }
+    }
+
+    static void checkAuthorities(List<X509Certificate> authorities, Path file) throws OperatingFault {
+        if (authorities.isEmpty()) {
+            throw new OperatingFault(file + " holds no authority.");
+        }
+        for (X509Certificate authority : authorities) {
+            if (authority.getBasicConstraints() < 0) {
+                throw new OperatingFault("the certificate of " + authority.getSubjectX500Principal() + " in " + file
+                        + " is among the authorities, and is none: remove it");
             }
         }
     }

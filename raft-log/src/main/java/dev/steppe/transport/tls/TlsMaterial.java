@@ -77,6 +77,16 @@ public final class TlsMaterial {
         return engine;
     }
 
+    /** A new engine for a server whose clients show a token instead of a certificate. TLS 1.3 only. */
+    @Internal
+    public SSLEngine serverEngine() {
+        SSLEngine engine = context.createSSLEngine();
+        engine.setUseClientMode(false);
+        engine.setEnabledProtocols(PROTOCOLS);
+        engine.setEnabledCipherSuites(CIPHER_SUITES);
+        return engine;
+    }
+
     /** The check for the peers' chains. */
     public CertificateCheck check() {
         return check;

@@ -69,6 +69,7 @@ public record ApiAclPolicy(
             @Nullable Block quota,
             @Nullable Block plugin,
             @Nullable Block sentinel,
+            @Omitted @Nullable List<Block> workers,
             String raw) {}
 
     /** One block, with its level expanded into capabilities. */
@@ -97,6 +98,10 @@ public record ApiAclPolicy(
                 block(policy, Scope.QUOTA),
                 block(policy, Scope.PLUGIN),
                 block(policy, Scope.SENTINEL),
+                orNull(policy.rules().stream()
+                        .filter(AclRule::isOfWorkers)
+                        .map(rule -> new Block(rule.label(), rule.level(), null, null))
+                        .toList()),
                 policy.source());
         return new ApiAclPolicy(Stub.of(row), policy.source(), parsed);
     }
@@ -120,7 +125,7 @@ public record ApiAclPolicy(
 
     private static @Nullable List<Block> blocks(AclPolicy policy, Scope scope) {
         return orNull(policy.rules().stream()
-                .filter(rule -> rule.scope() == scope)
+                .filter(rule -> rule.scope() == scope && !rule.isOfWorkers())
                 .map(rule -> new Block(
                         scope.hasLabel() ? rule.label() : null,
                         rule.level(),

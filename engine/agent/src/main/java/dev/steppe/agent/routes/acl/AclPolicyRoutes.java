@@ -11,6 +11,7 @@ import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Written;
 import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.Found;
+import dev.steppe.agent.state.RefusalResponses.Operation;
 import dev.steppe.agent.state.RegionState;
 import dev.steppe.agent.state.RegionState.Table;
 import dev.steppe.command.Command;
@@ -20,6 +21,7 @@ import dev.steppe.keyvalue.KeyValueTable.Row;
 import dev.steppe.model.acl.AclPolicy;
 import dev.steppe.model.acl.JobAcl;
 import dev.steppe.model.acl.Rights;
+import dev.steppe.model.refusal.Refusal;
 import dev.steppe.replication.ReplicatedKind;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -119,6 +121,10 @@ public final class AclPolicyRoutes {
                 tasks.path("Task").asText(""));
         AclPolicy policy = new AclPolicy(name, body.text("Description"), body.text("Rules"), text.rules(), jobAcl);
         AclRequests.check("policy", policy.violation());
+        Refusal tooEarly = AclTables.levelRefusal(call.region().access().view(), policy);
+        if (tooEarly != null) {
+            throw call.region().refused(tooEarly, Operation.OTHER);
+        }
         ReplicationRoutes.requireWritableHere(call, ReplicatedKind.POLICY, name);
         return write(call, AclTables.POLICIES.put(name, policy, Command.ANY_INDEX))
                 .thenCompose(commit -> revocations.ofChange(call, ReplicatedKind.POLICY, name, commit))

@@ -15,6 +15,8 @@ import java.util.stream.Stream;
  * what its author meant to withhold.
  */
 record AclPolicyText(List<AclRule> rules, List<String> problems) {
+    private static final String WORKER = "worker";
+
     static AclPolicyText parse(String source) {
         HclDocument document = HclDocument.parse("Rules", source.getBytes(StandardCharsets.UTF_8));
         HclSection root = document.root();
@@ -31,6 +33,12 @@ record AclPolicyText(List<AclRule> rules, List<String> problems) {
                 }
             }
         }
+        for (HclSection block : root.has(WORKER) ? root.labelled(WORKER) : List.<HclSection>of()) {
+            if (labelOf(block).isEmpty()) { // Without a label, the rule would be the block of all nodes.
+                root.problem(WORKER, "has an empty name");
+            }
+            rules.add(new AclRule(Scope.NODE, labelOf(block), "", block.text("policy", ""), List.of()));
+        }
         List<String> problems =
                 document.problems().stream().map(HclProblem::text).toList();
         return new AclPolicyText(
@@ -42,9 +50,10 @@ record AclPolicyText(List<AclRule> rules, List<String> problems) {
 
     /** The parser takes the fields of such a block for labels, as in JSON, and so reports something else. */
     private static Stream<String> missingLabels(HclSection root) {
-        return Stream.of(Scope.values())
+        Stream<String> words = Stream.of(Scope.values())
                 .filter(scope -> scope != Scope.VARIABLES && scope.hasLabel())
-                .map(Scope::word)
+                .map(Scope::word);
+        return Stream.concat(words, Stream.of(WORKER))
                 .filter(word -> root.sections(word).stream()
                         .anyMatch(block ->
                                 block.labels().isEmpty() && (block.has("policy") || block.has("capabilities"))))

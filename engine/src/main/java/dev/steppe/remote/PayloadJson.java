@@ -1,0 +1,63 @@
+package dev.steppe.remote;
+
+import dev.steppe.model.job.Opaque;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Base64;
+
+/**
+ * Bytes in JSON: a string if they are text in UTF-8, and otherwise <code>{"base64": "…"}</code>. Either takes at most
+ * twice the bytes, apart from the frame. Stateless.
+ */
+final class PayloadJson {
+    private PayloadJson() {}
+
+    static Object write(Opaque payload) {
+        byte[] bytes = payload.bytes();
+        String text = payload.text();
+        return isPlain(text) && Arrays.equals(text.getBytes(StandardCharsets.UTF_8), bytes) ? text : base64(bytes);
+    }
+
+    /** JSON spells the other control characters with six bytes each. */
+    private static boolean isPlain(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (c < ' ' && c != '\t' && c != '\n' && c != '\r') {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static JsonOutput base64(byte[] bytes) {
+        return new JsonOutput().put("base64", Base64.getEncoder().encodeToString(bytes));
+    }
+
+    /** No bytes if it is absent. */
+    static Opaque read(JsonInput payload) {
+        if (!payload.isPresent()) {
+            return Opaque.NONE;
+        } else if (payload.isText()) {
+            Opaque bytes = Opaque.of(payload.text());
+            if (!bytes.text().equals(payload.text())) {
+                throw payload.malformed("has half of a surrogate pair; send such bytes as {\"base64\": \"...\"}");
+            }
+            return bytes;
+        } else if (!payload.isObject()) {
+            throw payload.malformed("must be a string, or {\"base64\": \"...\"}");
+        }
+        return payload.object(PayloadJson::readBase64);
+    }
+
+    private static Opaque readBase64(JsonInput payload) {
+        JsonInput encoded = payload.field("base64");
+        if (!encoded.isText()) {
+            throw payload.malformed("must be a string, or {\"base64\": \"...\"}; write JSON into a string first");
+        }
+        try {
+            return Opaque.of(Base64.getDecoder().decode(encoded.text()));
+        } catch (IllegalArgumentException other) {
+            throw encoded.malformed("must be Base64 in the standard alphabet, without line breaks");
+        }
+    }
+}
