@@ -27,6 +27,9 @@ public record TaskShape(
     /** The value of that attribute. */
     public static final String ATTRIBUTE_VALUE = "1";
 
+    /** The driver of all tasks. A node that names no driver is taken to have it. */
+    public static final String DRIVER = "handler";
+
     static final Resources DEFAULT_RESOURCES = Resources.cores(1).memoryMib(64);
 
     static TaskShape of(String handler) {

@@ -1,6 +1,7 @@
 package dev.steppe.api;
 
 import dev.steppe.base.Required;
+import dev.steppe.model.job.AmountRules;
 import dev.steppe.model.job.JobRules;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Opaque;
@@ -89,8 +90,9 @@ public final class TaskType<I extends @Nullable Object, O extends @Nullable Obje
     }
 
     private static NamedAmounts changed(NamedAmounts amounts, String name, long amount) {
+        AmountRules.check(name, amount);
         SortedMap<String, Long> all = new TreeMap<>(amounts.toMap());
-        all.put(Required.value("name", name), amount);
+        all.put(name, amount);
         return NamedAmounts.of(all);
     }
 

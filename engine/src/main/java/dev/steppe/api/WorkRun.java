@@ -16,6 +16,8 @@ final class WorkRun implements WorkContext, Runnable {
     private static final System.Logger LOG = System.getLogger("dev.steppe");
     private static final ThreadLocal<Worker> CURRENT = new ThreadLocal<>();
 
+    private static final String SHUT_DOWN = "the executor of its worker was shut down";
+
     private final Worker worker;
     private final Work work;
     private final Worker.Handler handler;
@@ -47,8 +49,7 @@ final class WorkRun implements WorkContext, Runnable {
     @Override
     public void run() {
         if (worker.isOwnThread()) {
-            reject(new IllegalStateException("the executor runs tasks on the calling thread, which must keep the lease;"
-                    + " give the worker an executor with threads of its own"));
+            worker.launcher().onCalledBack();
         } else if (take(Thread.currentThread())) {
             Throwable failure = null;
             try {
@@ -83,10 +84,17 @@ final class WorkRun implements WorkContext, Runnable {
         }
     }
 
-    /** The executor has not taken it. */
-    void reject(Throwable reason) {
+    /** Whether it has begun, or never will. */
+    boolean isTaken() {
+        synchronized (lock) {
+            return isTaken;
+        }
+    }
+
+    /** Lets another worker have it, unless it has begun. */
+    void giveBack() {
         if (take(null)) {
-            end(reason);
+            worker.onEnd(WorkReport.ended(work.id(), Outcome.LOST, SHUT_DOWN));
         }
     }
 
@@ -109,6 +117,9 @@ final class WorkRun implements WorkContext, Runnable {
         try {
             if (failure == null) {
                 end.outcome(Outcome.SUCCEEDED).result(result);
+            } else if (failure instanceof InterruptedException
+                    && worker.launcher().isShutDown()) {
+                end.outcome(Outcome.LOST).message(SHUT_DOWN);
             } else {
                 end.outcome(Outcome.FAILED).permanent(isPermanent);
                 FailureText text = new FailureText(failure);

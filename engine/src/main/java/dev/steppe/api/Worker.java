@@ -7,7 +7,7 @@ import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.AllocationId;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
@@ -17,6 +17,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -37,13 +38,13 @@ public final class Worker implements AutoCloseable {
 
     private final Transport transport;
     private final Handler handler;
-    private final @Nullable Executor executor;
+    private final RunLauncher launcher;
     private final LongSupplier clockMs;
     private final WorkerSession session;
     /** Bounded by the runs and the calls, which have at most three events each. */
     private final BlockingQueue<Runnable> events = new LinkedBlockingQueue<>();
 
-    private final Map<AllocationId, WorkRun> runs = new HashMap<>(); // look-up only
+    private final Map<AllocationId, WorkRun> runs = new LinkedHashMap<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     /** Null if the worker is {@linkplain #step stepped}. */
     private final @Nullable Thread loop;
@@ -82,11 +83,11 @@ public final class Worker implements AutoCloseable {
         CompletableFuture<WorkerResponse> sync(WorkerRequest request) throws Exception;
     }
 
-    private Worker(Builder builder, Handler handler) {
+    private Worker(Builder builder, Node node, Handler handler) {
         this.handler = handler;
         transport = builder.transport;
-        executor = builder.executor;
-        session = new WorkerSession(builder.node, UUID.randomUUID().toString(), new Effects());
+        launcher = new RunLauncher(node.id(), builder.executor);
+        session = new WorkerSession(node, UUID.randomUUID().toString(), new Effects());
         LongSupplier steppedClockMs = builder.steppedClockMs;
         long originNs = System.nanoTime();
         clockMs = steppedClockMs != null
@@ -98,6 +99,22 @@ public final class Worker implements AutoCloseable {
     /** Begins a worker for that node, which reaches an engine through {@code transport}. */
     public static Builder builder(Node node, Transport transport) {
         return new Builder(node, transport);
+    }
+
+    /**
+     * Begins a worker in the process of that engine. If the engine is {@link EngineThreads#INVOKED}, the worker has no
+     * thread: it follows the engine's clock, and it works inside {@link Engine#doWork()}. So do its handlers, unless it
+     * gets an {@linkplain Builder#executor executor}.
+     */
+    public static Builder builder(Node node, Engine engine) {
+        Required.value("engine", engine);
+        WorkerHost.Slot slot = engine instanceof WorkerHost host ? host.newSlot() : null;
+        if (slot == null) {
+            return new Builder(node, engine::exchange);
+        }
+        Builder builder = new Builder(node, slot).stepped(slot.clockMs()).executor(Runnable::run);
+        builder.onStart = slot::drive;
+        return builder;
     }
 
     /** Starts a worker that makes the call {@link Engine#sync}, in which each start has its whole job. */
@@ -184,7 +201,10 @@ public final class Worker implements AutoCloseable {
                 session.fail("a response cannot be used: " + e);
             }
         }
-        dueMs = session.onTime(nowMs());
+        if (launcher.isShutDown()) {
+            giveBackRuns();
+        }
+        dueMs = Math.min(session.onTime(nowMs()), launcher.offerAgain(nowMs()));
         if (session.isOver()) {
             String fault = session.fault();
             if (fault == null) {
@@ -193,6 +213,16 @@ public final class Worker implements AutoCloseable {
                 ended.completeExceptionally(new IllegalStateException(fault));
             }
         }
+    }
+
+    /** No run will begin any more, so the worker leaves, and lets those end that have begun. */
+    private void giveBackRuns() {
+        session.leave(nowMs() + WorkerResponse.UNLIMITED);
+        runs.values().forEach(WorkRun::giveBack);
+    }
+
+    RunLauncher launcher() {
+        return launcher;
     }
 
     private long nowMs() {
@@ -256,15 +286,7 @@ public final class Worker implements AutoCloseable {
         public void start(Work work) {
             WorkRun run = new WorkRun(Worker.this, work, handler);
             runs.put(work.id(), run);
-            try {
-                if (executor == null) {
-                    new Thread(run, "steppe-task-" + work.name()).start();
-                } else {
-                    executor.execute(run);
-                }
-            } catch (Throwable noThread) {
-                run.reject(noThread);
-            }
+            launcher.launch(run);
         }
 
         @Override
@@ -284,15 +306,25 @@ public final class Worker implements AutoCloseable {
         private final Transport transport;
         private @Nullable Executor executor;
         private @Nullable LongSupplier steppedClockMs;
+        private TaskHandlers handlers = TaskHandlers.NONE;
+        private Consumer<Worker> onStart = worker -> {};
 
         private Builder(Node node, Transport transport) {
             this.node = Required.value("node", node);
             this.transport = Required.value("transport", transport);
         }
 
+        /** Runs the tasks of that type with this handler. A task goes only to workers that have its handler. */
+        public <I extends @Nullable Object, O extends @Nullable Object> Builder handle(
+                TaskType<I, O> type, TaskHandler<I, O> handler) {
+            handlers = handlers.with(Required.value("type", type), Required.value("handler", handler));
+            return this;
+        }
+
         /**
-         * Runs the handlers on that executor; by default each gets a new thread. It should have a thread for all that
-         * fits on the node. Work that it rejects has failed. The worker does not shut it down.
+         * Runs the handlers on that executor, such as one of virtual threads; by default each gets a new thread. It
+         * should have a thread for all that fits on the node. Work that it rejects waits, and is offered again. The
+         * worker does not shut it down, and leaves if somebody else does.
          */
         public Builder executor(Executor value) {
             executor = Required.value("executor", value);
@@ -306,9 +338,28 @@ public final class Worker implements AutoCloseable {
             return this;
         }
 
-        /** Opens a new session of the node. What an earlier worker of the node had started is lost, and runs again. */
+        /**
+         * Opens a new session of the node, which gets only tasks for the handlers of {@link #handle}. What an earlier
+         * worker of the node had started is lost, and runs again.
+         */
+        public Worker start() {
+            if (handlers.isEmpty()) {
+                throw new IllegalStateException(
+                        "the worker of node " + node.id() + " has no handler: call handle first");
+            }
+            return start(handlers.announcedBy(node, /* runsJobs= */ false), context -> {
+                throw new IllegalStateException("the worker of node " + node.id() + " runs only tasks with a handler");
+            });
+        }
+
+        /** The same for a worker that also runs the allocations of jobs, with {@code handler}. */
         public Worker start(Handler handler) {
-            Worker worker = new Worker(this, Required.value("handler", handler));
+            return start(handlers.announcedBy(node, /* runsJobs= */ true), Required.value("handler", handler));
+        }
+
+        private Worker start(Node announced, Handler ofJobs) {
+            Worker worker = new Worker(this, announced, handlers.before(ofJobs));
+            onStart.accept(worker);
             if (worker.loop != null) {
                 worker.loop.setDaemon(false);
                 worker.loop.start();

@@ -13,6 +13,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -128,6 +129,17 @@ final class ChangeFeed implements ServerWorld.ViewListener, AutoCloseable {
         driver = Thread.currentThread();
         try {
             dispatch();
+        } finally {
+            driver = outer;
+        }
+    }
+
+    /** Runs other code of the embedder on that thread, which like a listener cannot wait for the engine. */
+    int driving(IntSupplier work) {
+        Thread outer = driver;
+        driver = Thread.currentThread();
+        try {
+            return work.getAsInt();
         } finally {
             driver = outer;
         }

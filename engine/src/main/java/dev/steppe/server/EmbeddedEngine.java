@@ -21,6 +21,7 @@ import dev.steppe.api.SessionResponse;
 import dev.steppe.api.StateChange;
 import dev.steppe.api.Subscription;
 import dev.steppe.api.TaskQueue;
+import dev.steppe.api.WorkerHost;
 import dev.steppe.api.WorkerRequest;
 import dev.steppe.api.WorkerResponse;
 import dev.steppe.base.Required;
@@ -104,7 +105,7 @@ import org.jspecify.annotations.Nullable;
  * {@link Engine}. Requests go to the leader ({@link RegionServer#request}); what depends on the state waits for a view
  * with everything that was committed before.
  */
-final class EmbeddedEngine implements Engine, Metered {
+final class EmbeddedEngine implements Engine, Metered, WorkerHost {
     /** Nodes that are registered by one entry of the log. */
     private static final int NODES_TOGETHER = 256;
 
@@ -120,6 +121,7 @@ final class EmbeddedEngine implements Engine, Metered {
     private final JobEnds ends;
     private final TaskJobs taskJobs = new TaskJobs();
     private final WorkerWaits waits;
+    private final InvokedWorkers invokedWorkers;
     private final PendingRegistrations pendingRegistrations;
     private final ChangeFeed changes;
     private final AmountCheck amounts = new AmountCheck();
@@ -151,6 +153,7 @@ final class EmbeddedEngine implements Engine, Metered {
         sender = new EngineSender(server, leader, wallClock);
         ends = new JobEnds(server, requests, changes);
         waits = new WorkerWaits(server, requests, changes);
+        invokedWorkers = new InvokedWorkers(wallClock::time, () -> server.view().index());
         pendingRegistrations = server.pendingRegistrations();
     }
 
@@ -169,6 +172,7 @@ final class EmbeddedEngine implements Engine, Metered {
         sender = new EngineSender(engine.sender, secret);
         ends = engine.ends;
         waits = engine.waits;
+        invokedWorkers = engine.invokedWorkers;
         pendingRegistrations = engine.pendingRegistrations;
     }
 
@@ -946,7 +950,14 @@ final class EmbeddedEngine implements Engine, Metered {
         sender.requireNoToken();
         int workCount = recovery.doWork();
         changes.drive();
-        return workCount;
+        return invokedWorkers.isEmpty() || !server.isRunning()
+                ? workCount
+                : workCount + changes.driving(invokedWorkers::doWork);
+    }
+
+    @Override
+    public @Nullable Slot newSlot() {
+        return server.isInvoked() ? invokedWorkers.newSlot(this::exchange) : null;
     }
 
     @Override

@@ -8,6 +8,7 @@ import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Outcome;
 import dev.steppe.state.StateView;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** Translates the reports of an embedder into those of a command. */
@@ -31,7 +32,20 @@ final class Reports {
                 ? ReportItem.ended(report.id(), outcome)
                 : new ReportItem(report.id(), ClientStatus.RUNNING, report.health())
                         .withFailing(report.isFailing() && view.follows(ApplyRule.ALLOCATIONS_HAVE_FIELDS));
-        return item.withMessage(cut(report.message()));
+        item = item.withMessage(cut(report.message()));
+        return view.follows(ApplyRule.ALLOCATIONS_HAVE_FIELDS)
+                ? item.with(ReportItem.PROGRESS, progressOf(report))
+                        .with(ReportItem.RESULT, report.result())
+                        .with(ReportItem.PERMANENT, report.isPermanent())
+                : item;
+    }
+
+    /** The part of the progress that is stored. */
+    static String progressOf(WorkReport report) {
+        String text = report.hasEnded() ? "" : report.progress();
+        int end = Math.min(text.length(), ReportItem.PROGRESS_MAX_CHARS);
+        // The log has UTF-8, in which half of a pair would come back as another character, and so stay news.
+        return new String(text.substring(0, end).getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
     }
 
     /** The part of a message that is stored. */

@@ -8,6 +8,7 @@ import dev.steppe.api.TaskShape;
 import dev.steppe.api.TaskStatus;
 import dev.steppe.api.TaskStatus.State;
 import dev.steppe.api.Work;
+import dev.steppe.api.WorkReport;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.Job;
@@ -23,13 +24,16 @@ import dev.steppe.model.job.need.DeviceAsk;
 import dev.steppe.model.job.need.TaskNeeds;
 import dev.steppe.model.job.policy.Reschedule;
 import dev.steppe.model.keyvalue.KeyValue;
+import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Allocation.Outcome;
 import dev.steppe.model.placement.AllocationFields;
 import dev.steppe.model.placement.Progress;
 import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.pipeline.RunOutcomes;
 import dev.steppe.pipeline.TaskEnd;
 import dev.steppe.state.StateView;
+import dev.steppe.worker.NodeWork;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TaskJobs {
     /** Bounds what one start carries. */
-    static final int AWAITED_MAX_BYTES = 8 << 20;
+    private static final int AWAITED_MAX_BYTES = 8 << 20;
 
     /** What a region below its level cannot do. */
     static final String ACTION = SpecSettings.HANDLER.field().action();
@@ -64,7 +68,7 @@ final class TaskJobs {
     }
 
     /** The text of the task's id. */
-    static String nameOf(String jobId) {
+    private static String nameOf(String jobId) {
         return jobId.startsWith(PREFIX) ? jobId.substring(PREFIX.length()) : jobId;
     }
 
@@ -93,7 +97,7 @@ final class TaskJobs {
     private static Job templateOf(TaskShape shape) {
         Task task = Task.of(
                         shape.handler(),
-                        "",
+                        TaskShape.DRIVER,
                         shape.resources().cpuMhz(),
                         shape.resources().memoryMb())
                 .withAmounts(shape.amounts())
@@ -123,8 +127,8 @@ final class TaskJobs {
                 : new Reschedule(retries.count(), JobRules.TIME_MAX_MS, firstMs, growth, maxMs, false);
     }
 
-    /** Adds what the handler gets. {@link #obstacleOf} has found nothing against it. */
-    static Work.Builder describe(Work.Builder start, Job job, StateView view) {
+    /** The start of an attempt, with what its handler gets. */
+    static Work startOf(Allocation row, Job job, StateView view) {
         Map<String, Opaque> results = new LinkedHashMap<>();
         for (String id : Dependency.SUCCESS.of(job)) {
             TaskEnd end = TaskEnd.of(awaitedRow(job, id, view));
@@ -132,23 +136,60 @@ final class TaskJobs {
                 results.put(nameOf(id), end.result());
             }
         }
-        return start.handler(job.settings().valueOf(SpecSettings.HANDLER))
+        return Work.builder(row.id(), nameOf(job.key().id()))
+                .namespace(job.key().namespace())
+                .fence(row.createIndex())
+                .attempt(attemptOf(row))
+                .held(row.held())
+                .handler(job.settings().valueOf(SpecSettings.HANDLER))
                 .input(job.settings().valueOf(SpecSettings.INPUT))
-                .awaited(results);
+                .awaited(results)
+                .build();
     }
 
-    /** Why no attempt of the task can ever start; empty if it can. */
-    static String obstacleOf(Job job, StateView view) {
-        List<String> ids = Dependency.SUCCESS.of(job);
+    private static int attemptOf(Allocation row) {
+        return 1 + row.history().tracker().attempts().size();
+    }
+
+    /** How an attempt ends that must not start on its node; null if it may, or is of another job. */
+    static @Nullable WorkReport endInsteadOfStart(Allocation row, Node node, StateView view) {
+        JobVersion version = NodeWork.versionOf(row, view);
+        if (version == null || !version.spec().hasHandler()) {
+            return null;
+        }
+        String handler = version.spec().settings().valueOf(SpecSettings.HANDLER);
+        // The node may have got another worker since the attempt was placed.
+        if (!TaskShape.ATTRIBUTE_VALUE.equals(node.attributes().get(TaskShape.ATTRIBUTE_PREFIX + handler))) {
+            return WorkReport.ended(row.id(), Outcome.LOST, "its worker has no handler " + handler);
+        }
+        List<String> ids = Dependency.SUCCESS.of(version.spec());
         long bytes = 0;
-        for (int i = ids.size() > AWAITED_MAX_BYTES / PayloadCodec.MAX_BYTES ? 0 : ids.size(); i < ids.size(); i++) {
-            TaskEnd end = TaskEnd.of(awaitedRow(job, ids.get(i), view));
+        for (int i = 0; ids.size() > AWAITED_MAX_BYTES / PayloadCodec.MAX_BYTES && i < ids.size(); i++) {
+            TaskEnd end = TaskEnd.of(awaitedRow(version.spec(), ids.get(i), view));
             bytes += end == null ? 0 : end.result().lengthBytes();
         }
         return bytes <= AWAITED_MAX_BYTES
-                ? ""
-                : "the results that it awaited have " + bytes + " bytes together, and may have " + AWAITED_MAX_BYTES
-                        + ": join them in several steps";
+                ? null
+                : failedForGood(
+                        row,
+                        "the results that it awaited have " + bytes + " bytes together, and may have "
+                                + AWAITED_MAX_BYTES + ": join them in several steps");
+    }
+
+    /** The end as it is stored. A worker in another language may have sent a longer result than a task may have. */
+    static WorkReport bounded(WorkReport end, Allocation row) {
+        int bytes = end.result().lengthBytes();
+        return bytes <= PayloadCodec.MAX_BYTES
+                ? end
+                : failedForGood(row, "its result has " + bytes + " bytes, and may have " + PayloadCodec.MAX_BYTES);
+    }
+
+    private static WorkReport failedForGood(Allocation row, String message) {
+        return WorkReport.builder(row.id())
+                .outcome(Outcome.FAILED)
+                .message(message)
+                .permanent(true)
+                .build();
     }
 
     private static @Nullable KeyValue awaitedRow(Job job, String id, StateView view) {
@@ -213,7 +254,7 @@ final class TaskJobs {
                         message.isEmpty() ? endedAs(row.outcome().orElseThrow().text()) : message;
             }
             running = client == Allocation.ClientStatus.RUNNING ? row : running;
-            attempt = row.isReported() ? 1 + row.history().tracker().attempts().size() : attempt;
+            attempt = row.isReported() ? attemptOf(row) : attempt;
         }
         String progress =
                 running == null ? "" : view.allocationFields(running.id()).get(AllocationFields.PROGRESS);

@@ -50,7 +50,7 @@ final class WorkStarts {
             Work work = withJobs
                     ? ReleasedCalls.current(
                             new Start(row.id(), row.slot(), row.createIndex(), version.spec(), row.held()))
-                    : of(row, version);
+                    : version.spec().hasHandler() ? TaskJobs.startOf(row, version.spec(), view) : of(row, version);
             bytes += withJobs ? START_BYTES + jobBytes + bytesOf(row.held()) : bytesOf(work);
             if (bytes > SessionResponse.STARTS_MAX_BYTES && !starts.isEmpty()) {
                 break;

@@ -10,6 +10,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.Allocation.Outcome;
+import dev.steppe.model.placement.AllocationFields;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.ReportMessages;
 import dev.steppe.state.StateView;
@@ -41,6 +42,7 @@ final class WorkerDifference {
     private boolean hasOutdatedReport;
     private boolean awaitsPredecessor;
     private boolean namesEndedWork;
+    private boolean endsUnstartedWork;
 
     WorkerDifference(SessionRequest request, StateView view) {
         this.request = request;
@@ -67,7 +69,7 @@ final class WorkerDifference {
         }
         if (report.hasEnded()) {
             if (row != null && !row.status().client().isTerminal()) {
-                news.add(toStore(report, row));
+                news.add(toStore(TaskJobs.bounded(report, row), row));
             }
         } else if (row == null || row.isTerminal()) {
             stops.add(report.id());
@@ -102,7 +104,15 @@ final class WorkerDifference {
                         && running.health() != row.status().health())
                 || (view.follows(ApplyRule.ALLOCATIONS_HAVE_FIELDS)
                         && running.isFailing() != (view.hasAllocationFields() && view.isFailing(row.id())))
+                || hasProgressed(running, row)
                 || (!running.message().isEmpty() && !isStored(running.message(), view.reportMessage(row.id())));
+    }
+
+    private boolean hasProgressed(WorkReport running, Allocation row) {
+        return !running.progress().isEmpty()
+                && view.follows(ApplyRule.ALLOCATIONS_HAVE_FIELDS)
+                && !Reports.progressOf(running)
+                        .equals(view.allocationFields(row.id()).get(AllocationFields.PROGRESS));
     }
 
     /** A message for which the state had no room is not sent to the log again and again. */
@@ -135,7 +145,11 @@ final class WorkerDifference {
         for (Allocation row : unnamed) {
             if (starts.size() + claimable.size() < room && !row.isReported()) {
                 NodeWork.Verdict verdict = work.verdictOn(row);
-                if (verdict.mayRun()) {
+                WorkReport end = verdict.mayRun() ? TaskJobs.endInsteadOfStart(row, node.node(), view) : null;
+                if (end != null) {
+                    news.add(end);
+                    endsUnstartedWork = true;
+                } else if (verdict.mayRun()) {
                     claimable.add(row.id());
                 }
                 awaitsPredecessor |= !verdict.awaited().isEmpty();
@@ -216,6 +230,11 @@ final class WorkerDifference {
 
     /** Whether the worker has nothing to learn. An outdated report is taken once the worker has learned the index. */
     boolean isIdle() {
-        return isOpen && claimable.isEmpty() && starts.isEmpty() && stops.isEmpty() && !hasOutdatedReport;
+        return isOpen
+                && claimable.isEmpty()
+                && starts.isEmpty()
+                && stops.isEmpty()
+                && !hasOutdatedReport
+                && !endsUnstartedWork;
     }
 }

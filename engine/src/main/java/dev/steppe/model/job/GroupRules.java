@@ -23,11 +23,13 @@ final class GroupRules {
     private final JobProblems problems;
     private final ConditionRules conditions;
     private final PolicyRules policies;
+    private final int diskMinMb;
 
     GroupRules(Job job, JobProblems findings, ConditionRules conditions) {
         this.problems = findings;
         this.conditions = conditions;
         policies = new PolicyRules(job, findings);
+        diskMinMb = job.hasHandler() ? 0 : DISK_MIN_MB; // A handler has no directory.
     }
 
     void check(FieldPath at, TaskGroup group) {
@@ -35,7 +37,7 @@ final class GroupRules {
         conditions.constraints(at.field("Constraints"), group.constraints());
         conditions.preferences(at, group.preferences());
         problems.texts(at.field("Meta"), group.settings().spelledOut());
-        problems.range(at.field("EphemeralDisk.SizeMB"), group.diskMb(), DISK_MIN_MB, Integer.MAX_VALUE);
+        problems.range(at.field("EphemeralDisk.SizeMB"), group.diskMb(), diskMinMb, Integer.MAX_VALUE);
         policies.check(at, group);
         network(at.field("Networks[0]"), group.needs().network());
         volumes(at.field("Volumes"), group.needs().volumes());
