@@ -133,8 +133,8 @@ public interface Engine extends WorkControl, AutoCloseable {
     EngineAnswer heartbeat(String nodeId);
 
     /**
-     * The longest time between two heartbeats of a node at present: {@link EngineConfig#heartbeatMs()}, or more if
-     * there are many nodes. 0 if nodes never time out.
+     * The longest time between two heartbeats of a node at present: {@link EngineConfig#heartbeatMs()}, or more for
+     * many nodes until every member is upgraded. 0 if nodes never time out.
      */
     default long heartbeatTtlMs() {
         return 0;

@@ -28,9 +28,8 @@ import org.jspecify.annotations.Nullable;
  * @param threads which threads run the engine
  * @param planners the most planners in parallel, 1..64; one works alone unless there is a backlog
  * @param heartbeatMs the longest time between two heartbeats of a node; after twice this time without one the node is
- *     down. Both are longer with more than 50 nodes for each second of it ({@link Engine#heartbeatTtlMs}), and after a
- *     restart or the loss of many nodes at once the engine waits longer. 0 = no time-out: only {@link Engine#down}
- *     marks nodes as down
+ *     down. That holds for any number of nodes. After an election or the loss of many nodes at once, the engine waits
+ *     longer for nodes that have no {@link Worker}. 0 = no time-out: only {@link Engine#down} marks nodes as down
  * @param retention how long jobs, nodes and allocations are kept after their end
  * @param history how many allocations {@link Engine#findCollected} still finds after that; anything but none needs
  *     {@code net.openhft:chronicle-map} on the class path, a JDK, and the flags in

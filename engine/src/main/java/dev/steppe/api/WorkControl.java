@@ -27,9 +27,8 @@ public interface WorkControl {
 
     /**
      * The one call of a worker: its heartbeat, its report, and its claim of new work ({@link Worker} makes it for you).
-     * Every member answers it. It writes an entry only if it changes something. It waits for at most a quarter of
-     * {@link Engine#heartbeatTtlMs()} and at most a minute, by the platform's clock. The future never completes
-     * exceptionally.
+     * Every member answers it. It writes an entry only if it changes something. It waits for at most a quarter of the
+     * interval of heartbeats and at most a minute, by the platform's clock. The future never completes exceptionally.
      */
     default CompletableFuture<SessionResponse> exchange(SessionRequest request) {
         throw notSupported();

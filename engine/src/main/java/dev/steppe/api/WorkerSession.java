@@ -29,6 +29,7 @@ public final class WorkerSession {
 
     private static final long RETRY_MIN_MS = 20;
     private static final long RETRY_MAX_MS = 1_000;
+    private static final long SLACK_MAX_MS = 4_000;
     /** Progress alone replaces a waiting call only this long after that call was sent. */
     private static final long PROGRESS_PERIOD_MS = 1_000;
     /** How long a worker without tasks tries to report that it leaves. */
@@ -57,6 +58,8 @@ public final class WorkerSession {
 
     private long waitMs = 1_000;
     private long retryMs;
+    /** Added to the time of a call after others had no response, or a slow engine would never be heard. */
+    private long slackMs;
     /** What has changed since the last request. */
     private boolean hasNews;
 
@@ -164,14 +167,14 @@ public final class WorkerSession {
 
     private void send(long nowMs) {
         if (call != null && nowMs >= dueMs) {
+            slackMs = Math.min(SLACK_MAX_MS, Math.max(4 * RETRY_MIN_MS, 2 * slackMs));
             backOff("reaches no engine, and tries again: no response within " + (nowMs - call.sentMs()) + " ms", nowMs);
         }
         Call sent = new Call(++callCount, request(), nowMs);
         call = sent;
         hasNews = false;
         hasProgress = false;
-        // After a failure the call gets longer, or a slow engine would never be heard.
-        dueMs = nowMs + sent.request().waitMs() + waitMs + 4 * retryMs;
+        dueMs = nowMs + sent.request().waitMs() + waitMs + slackMs;
         effects.send(sent.number(), sent.request());
     }
 
@@ -205,6 +208,7 @@ public final class WorkerSession {
         }
         call = null;
         dueMs = nowMs;
+        slackMs = 0;
         switch (response.status()) {
             case ACCEPTED -> onAccepted(sent, response, nowMs);
             case NO_SESSION -> onNoSession(response);

@@ -32,8 +32,8 @@ final class ApplierAgent implements WakeableAgent {
     private static final int OPEN_MAX = 64;
     private static final int DRAIN_MAX = 256;
 
-    /** Half of what an allocation id has room for. */
-    private static final long SEQUENCE_BASE_MAX = 1L << 42;
+    /** Keeps the ids of a term's first four billion plans below 2^53, which every reader of JSON holds exactly. */
+    private static final long SEQUENCE_BASE_MAX = 1L << 32;
 
     private final WakeupSignal signal = new WakeupSignal();
     private final Mailbox<ApplierMessage> inbox = new Mailbox<>(4_096, signal);

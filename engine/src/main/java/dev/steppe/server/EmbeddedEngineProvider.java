@@ -81,7 +81,7 @@ public final class EmbeddedEngineProvider implements EngineProvider {
             requests.onEnd(fault, isDirectoryFree);
         };
         ServerWorld connected = loops == null ? world.withViews(changes) : world.with(loops.network(), changes);
-        ServerTuning tuning = ServerTuning.NONE.with(config.environment());
+        ServerTuning tuning = ServerTuning.of(config);
         RegionServer server = RegionServer.open(serverOf(config), tuning, connected, faults);
         EmbeddedEngine engine = new EmbeddedEngine(server, requests, world.wallClock(), changes, loops);
         if (loops == null) { // A member may need others that this thread is yet to open.

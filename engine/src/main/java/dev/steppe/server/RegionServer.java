@@ -327,7 +327,7 @@ public final class RegionServer implements AutoCloseable {
     /** The longest time between two heartbeats of a node at present; 0 if nodes never time out. */
     public long heartbeatTtlMs() {
         HeartbeatConfig heartbeats = tuning.heartbeatConfig(work);
-        return heartbeats == null ? 0 : heartbeats.ttlMs(view().nodes().nodeCount());
+        return heartbeats == null ? 0 : heartbeats.ttlMs(view());
     }
 
     /** Null if nodes never time out. */

@@ -1,5 +1,6 @@
 package dev.steppe.server;
 
+import dev.steppe.api.EngineConfig;
 import dev.steppe.api.EngineEnvironment;
 import dev.steppe.base.Internal;
 import dev.steppe.keyvalue.AclTables;
@@ -39,11 +40,19 @@ public record ServerTuning(
      * How long nodes may be silent ({@code engine/docs/operate/nodes.md#heartbeats}).
      *
      * @param ttlMinMs the time between two heartbeats of a node in a small fleet
-     * @param perSecondMax in a larger fleet, that time is the number of nodes divided by this rate
+     * @param perSecondMax in a larger fleet, that time is the number of nodes divided by this rate. If it is infinite,
+     *     the time never grows, and the other two times follow from it
      * @param graceMs how much later a heartbeat is still accepted
      * @param failoverTtlMs how long a new leader waits at least for the first heartbeat of each node
      */
     public record Heartbeats(long ttlMinMs, double perSecondMax, long graceMs, long failoverTtlMs) {}
+
+    /** For an embedder, whose interval holds on a fleet of any size. */
+    static ServerTuning of(EngineConfig config) {
+        Heartbeats fixed =
+                config.heartbeatMs() == 0 ? null : new Heartbeats(config.heartbeatMs(), Double.POSITIVE_INFINITY, 0, 0);
+        return new ServerTuning(fixed, 0, AclTables.EXPIRED_TOKEN_AGE_MS).with(config.environment());
+    }
 
     /** With the budget of an embedded server, which holds two states while it installs a snapshot or rolls back. */
     public ServerTuning(@Nullable Heartbeats heartbeats, long archiveMaxBytes, long expiredTokenMs) {
@@ -99,6 +108,8 @@ public record ServerTuning(
     HeartbeatConfig heartbeatConfig(ServerConfig.Work work) {
         if (heartbeats == null) {
             return work.heartbeatMs() == 0 ? null : HeartbeatConfig.every(work.heartbeatMs());
+        } else if (Double.isInfinite(heartbeats.perSecondMax())) {
+            return HeartbeatConfig.every(heartbeats.ttlMinMs()).fixed();
         }
         long spacingNs = Math.round(1e9 / heartbeats.perSecondMax());
         return new HeartbeatConfig(heartbeats.ttlMinMs(), spacingNs, heartbeats.graceMs(), heartbeats.failoverTtlMs());

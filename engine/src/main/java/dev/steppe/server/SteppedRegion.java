@@ -188,8 +188,7 @@ public final class SteppedRegion implements AutoCloseable {
                 false,
                 level);
         UnaryOperator<PlannerConfig> planning = builder.planning;
-        tuning = ServerTuning.NONE
-                .with(engine.environment())
+        tuning = ServerTuning.of(engine)
                 .with(
                         new MemoryDisk(),
                         builder.usesAllPlanners ? each -> planning.apply(each).withBacklogMs(0) : planning)

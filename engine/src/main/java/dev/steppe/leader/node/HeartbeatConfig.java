@@ -1,5 +1,8 @@
 package dev.steppe.leader.node;
 
+import dev.steppe.model.config.ApplyRule;
+import dev.steppe.state.StateView;
+
 /**
  * How long nodes may be silent. The times that are not set are multiples of the interval, so that a region with short
  * heartbeats is quick in everything ({@code engine/docs/operate/nodes.md#heartbeats}).
@@ -8,8 +11,9 @@ package dev.steppe.leader.node;
  * @param spacingNs with many nodes the time between heartbeats grows to this much for each node
  * @param graceMs how much later a heartbeat is still accepted
  * @param failoverMinMs how long a new leader waits at least for the first heartbeat of each node
+ * @param isFixed whether the interval holds for any number of nodes, as it always does for the sessions of workers
  */
-public record HeartbeatConfig(long intervalMs, long spacingNs, long graceMs, long failoverMinMs) {
+public record HeartbeatConfig(long intervalMs, long spacingNs, long graceMs, long failoverMinMs, boolean isFixed) {
     private static final int BEATS_PER_SECOND = 50;
     /** A hundred years: longer intervals mean the same, and would overflow. */
     private static final long INTERVAL_MAX_MS = 100L * 365 * 24 * 3_600_000;
@@ -31,6 +35,11 @@ public record HeartbeatConfig(long intervalMs, long spacingNs, long graceMs, lon
         graceMs = Math.min(graceMs, INTERVAL_MAX_MS);
     }
 
+    /** With an interval that grows with the number of nodes. */
+    public HeartbeatConfig(long intervalMs, long spacingNs, long graceMs, long failoverMinMs) {
+        this(intervalMs, spacingNs, graceMs, failoverMinMs, false);
+    }
+
     /** With a grace of one interval, and 30 intervals after a failover. */
     public HeartbeatConfig(long intervalMs, int beatsPerSecond) {
         this(
@@ -43,6 +52,23 @@ public record HeartbeatConfig(long intervalMs, long spacingNs, long graceMs, lon
     /** With at most 50 heartbeats a second. */
     public static HeartbeatConfig every(long intervalMs) {
         return new HeartbeatConfig(intervalMs, BEATS_PER_SECOND);
+    }
+
+    /** The same with an interval that holds for any number of nodes. */
+    public HeartbeatConfig fixed() {
+        return new HeartbeatConfig(intervalMs, spacingNs, graceMs, failoverMinMs, true);
+    }
+
+    /** The longest time between two heartbeats of a node in that state. */
+    public long ttlMs(StateView view) {
+        return isFixed ? sessionTtlMs(view) : ttlMs(view.nodes().nodeCount());
+    }
+
+    /** The same for a worker's session. Below level 5, a member of an earlier release may have promised it more. */
+    long sessionTtlMs(StateView view) {
+        return view.follows(ApplyRule.SESSIONS_CLOSE)
+                ? intervalMs
+                : ttlMs(view.nodes().nodeCount());
     }
 
     /** The longest time between two heartbeats of a node in a region of {@code nodeCount} nodes. */

@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * embedders and senders of {@code Beat} use the minimum. Queued heartbeats are honoured, and a pause of the leader
  * extends every lease. A new leader does not know which nodes were held or lost before. A silent node without
  * allocations is ready with its next heartbeat.
+ *
+ * <p>A node with a worker's session always has the configured interval and the grace: also on a large fleet, under a
+ * new leader, and when many nodes fall silent together. Its tasks have stopped by then, so waiting would save none.
  */
 public final class HeartbeatMonitor {
     /** Nodes in one proposal. */
@@ -53,6 +56,7 @@ public final class HeartbeatMonitor {
     private final Map<NodeStatus, List<NodeLease>> changes = new EnumMap<>(NodeStatus.class);
     private @Nullable StateView view;
     private long ttlMs;
+    private long sessionTtlMs;
     /** A lower bound of the time at which a node needs attention; exact after {@link #onTime}. */
     private long nextMs = NodeLease.NEVER;
 
@@ -72,7 +76,8 @@ public final class HeartbeatMonitor {
         startedMs = nowMs;
         ranMs = nowMs;
         int nodeCount = newView.nodes().nodeCount();
-        ttlMs = config.ttlMs(nodeCount);
+        ttlMs = config.ttlMs(newView);
+        sessionTtlMs = config.sessionTtlMs(newView);
         for (int ordinal = 0; ordinal < nodeCount; ordinal++) {
             follow(newView.nodeAt(ordinal), nowMs, failoverTtlMs(nodeCount));
         }
@@ -99,7 +104,8 @@ public final class HeartbeatMonitor {
         }
         view = newView;
         int nodeCount = newView.nodes().nodeCount();
-        ttlMs = config.ttlMs(nodeCount);
+        ttlMs = config.ttlMs(newView);
+        sessionTtlMs = config.sessionTtlMs(newView);
         while (leases.size() > nodeCount) {
             forgetRemoved(leases.remove(leases.size() - 1), newView);
         }
@@ -133,6 +139,10 @@ public final class HeartbeatMonitor {
                     row.node().id(),
                     id -> new NodeLease(id, silence.enter(row.node().datacenter()), row.status(), nowMs, newTtlMs));
             place(lease, ordinal);
+            if (!lease.hasSession && hasSession(lease)) {
+                lease.hasSession = true;
+                lease.ttlMs = sessionTtlMs;
+            }
             if (replaced != null && view != null) {
                 forgetRemoved(replaced, view);
             }
@@ -145,6 +155,10 @@ public final class HeartbeatMonitor {
             lease.zone = silence.enter(row.node().datacenter());
         }
         nextMs = Math.min(nextMs, dueMs(lease));
+    }
+
+    private boolean hasSession(NodeLease lease) {
+        return view != null && WorkerSessions.openIndex(view, lease.nodeId) > 0;
     }
 
     private void place(NodeLease lease, int ordinal) {
@@ -185,7 +199,7 @@ public final class HeartbeatMonitor {
      * ready that are not; unregistered nodes are ignored.
      */
     public void onHeartbeats(List<String> nodeIds, long nowMs, Consumer<Command> proposals) {
-        onHeartbeats(nodeIds, nowMs, ttlMs, proposals);
+        onHeartbeats(nodeIds, nowMs, ttlMs, false, proposals);
     }
 
     /**
@@ -194,18 +208,20 @@ public final class HeartbeatMonitor {
      */
     public long onRenewal(List<String> nodeIds, long nowMs, Consumer<Command> proposals) {
         long grantedMs = ttlMs + spread(ttlMs);
-        onHeartbeats(nodeIds, nowMs, grantedMs, proposals);
+        onHeartbeats(nodeIds, nowMs, grantedMs, true, proposals);
         return grantedMs;
     }
 
-    private void onHeartbeats(List<String> nodeIds, long nowMs, long grantedMs, Consumer<Command> proposals) {
+    private void onHeartbeats(
+            List<String> nodeIds, long nowMs, long grantedMs, boolean isClient, Consumer<Command> proposals) {
         for (String nodeId : nodeIds) {
             NodeLease lease = byId.get(nodeId);
             if (lease == null) {
                 continue;
             }
             lease.heardMs = nowMs;
-            lease.ttlMs = grantedMs;
+            lease.hasSession = !isClient && (lease.hasSession || hasSession(lease));
+            lease.ttlMs = lease.hasSession ? sessionTtlMs : grantedMs;
             lease.heldUntilMs = 0;
             if (lease.declaredMs != NodeLease.NEVER && lease.declaredMs + REPEAT_MS < nowMs) {
                 lease.declaredMs = NodeLease.NEVER; // That proposal was lost: the next loss is another one.
@@ -246,7 +262,7 @@ public final class HeartbeatMonitor {
                 && report.items().stream().anyMatch(row -> row.client() == ClientStatus.RUNNING)) {
             // The response to a report grants no new time, so the client still has what was left of the old one.
             long leftMs = lease.heardMs + lease.ttlMs - nowMs;
-            onHeartbeats(List.of(report.nodeId()), nowMs, Math.max(ttlMs, leftMs), proposals);
+            onHeartbeats(List.of(report.nodeId()), nowMs, Math.max(ttlMs, leftMs), !lease.hasSession, proposals);
         }
     }
 
@@ -331,7 +347,8 @@ public final class HeartbeatMonitor {
 
     /** When silence has a consequence. Nodes that were registered since the last heartbeat may have made it later. */
     private long endMs(NodeLease lease) {
-        return Math.max(lease.heardMs + Math.max(lease.ttlMs, ttlMs) + config.graceMs(), lease.heldUntilMs);
+        long allowedMs = Math.max(lease.ttlMs, lease.hasSession ? sessionTtlMs : ttlMs);
+        return Math.max(lease.heardMs + allowedMs + config.graceMs(), lease.heldUntilMs);
     }
 
     private void expire(NodeLease lease, long nowMs, StateView current) {
@@ -346,7 +363,7 @@ public final class HeartbeatMonitor {
                 lease.declaredMs = nowMs;
                 propose(NodeStatus.DOWN, lease);
             }
-        } else if (lease.heldUntilMs == 0 && silence.isLarge(lease.zone, nowMs)) {
+        } else if (lease.heldUntilMs == 0 && !lease.hasSession && silence.isLarge(lease.zone, nowMs)) {
             hold(lease, nowMs);
         } else {
             lease.heldUntilMs = nowMs + REPEAT_MS;

@@ -14,6 +14,8 @@ final class NodeLease {
     long heardMs;
     /** The next heartbeat is expected within this time. */
     long ttlMs;
+    /** Whether a worker serves the node. Such a worker stops its tasks when its own lease ends. */
+    boolean hasSession;
     /** Silence has no consequence before this time; 0 = none but the grace. */
     long heldUntilMs;
     /** Since when a node that is not ready is heard of again; {@link #NEVER} = it is silent, or ready. */

@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.steppe.command.Command;
 import dev.steppe.command.NodeReport;
 import dev.steppe.command.ReportItem;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.Disconnect;
@@ -19,6 +21,7 @@ import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.History;
 import dev.steppe.state.StateSamples;
 import dev.steppe.state.StateStore;
+import dev.steppe.worker.WorkerSessions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -538,6 +541,35 @@ final class HeartbeatMonitorTest {
             }
             tested.published(states.commit(step, step), nowMs);
         }
+    }
+
+    private void putWorkers(int count) {
+        index++;
+        store.tx().putLevel(ApplyRule.NEWEST_LEVEL);
+        for (int i = 0; i < count; i++) {
+            store.tx().putNode(node("w" + i), NodeStatus.READY, index);
+            store.tx().putKeyValue(WorkerSessions.TABLE.storedKey("w" + i), Opaque.of("session"), index);
+        }
+        store.commit(index, index);
+    }
+
+    /** So many nodes would get a longer interval, and would be held if they fell silent together. */
+    @Test
+    void aNewLeaderGivesSessionsTheIntervalAndTheGraceHoweverManyThereAre() {
+        putWorkers(1_000);
+        put("client", NodeStatus.READY);
+        monitor.start(store.view(), 0);
+        monitor.onHeartbeats(List.of("w0"), 1, proposals::add);
+        monitor.onTime(SILENCE_MS - 1, proposals::add);
+        assertEquals(List.of(), taken());
+
+        monitor.onTime(SILENCE_MS + 1, proposals::add);
+        assertEquals(
+                1_000,
+                taken().stream()
+                        .mapToInt(
+                                down -> ((Command.SetNodeStatus) down).nodeIds().size())
+                        .sum());
     }
 
     private void put(String id, NodeStatus status) {

@@ -10,6 +10,7 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
+import dev.steppe.worker.WorkerSessions;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 final class LeadershipChecker {
-    /** A new leader waits 30 intervals for the first heartbeat; the last one is the grace. */
+    /** A new leader waits 30 intervals for the first heartbeat; the last one is the grace. A session gets a lease. */
     private static final int FAILOVER_INTERVALS = 29;
     /** Far more than are committed before the applier responds. */
     private static final int PLAN_ENTRIES_MAX = 512;
@@ -180,8 +181,12 @@ final class LeadershipChecker {
                 findings.violate("LD3", "is given up by the leader of an earlier term: " + nodeId);
                 return;
             }
-            long earlyMs = keptUntilMs(term, nodeId) - entry.after().logTimeMs();
-            boolean hasExpired = keptUntilMs(term, nodeId) == EXPIRED || earlyMs <= 0;
+            boolean hasSession = WorkerSessions.openIndex(entry.before(), nodeId) > 0;
+            long keptUntilMs = hasSession
+                    ? term.keptUntilMs().getOrDefault(nodeId, term.beganMs() + heartbeatMs * 3 / 2)
+                    : keptUntilMs(term, nodeId);
+            long earlyMs = keptUntilMs - entry.after().logTimeMs();
+            boolean hasExpired = keptUntilMs == EXPIRED || earlyMs <= 0;
             findings.check(hasExpired, "LD3", "is given up " + earlyMs + " ms early", nodeId);
         }
     }

@@ -76,11 +76,19 @@ sealed interface PipelineAction {
         }
     }
 
-    /** A worker ends in order, and the next one starts at once. */
-    record CloseWorker(String node) implements PipelineAction {
+    /** A worker leaves within {@code graceMs}, and the next one starts {@code afterMs} after that; 0 = never. */
+    record LeaveWorker(String node, long graceMs, long afterMs) implements PipelineAction {
         @Override
         public void applyTo(PipelineRun run) {
-            run.fleet().worker(node).ifPresent(SimWorker::close);
+            run.fleet().worker(node).ifPresent(worker -> worker.leave(graceMs, afterMs));
+        }
+    }
+
+    /** The news of all workers cannot be stored for a while: their entries wait, or are refused. */
+    record BlockNews(long durationMs, boolean isRefused) implements PipelineAction {
+        @Override
+        public void applyTo(PipelineRun run) {
+            run.world().faults().blockNews(durationMs, isRefused);
         }
     }
 

@@ -193,14 +193,20 @@ final class PipelineGenerator {
     }
 
     private void strikeWorker() {
-        String node = random.of(nodes);
+        List<String> busy = nodes.stream().filter(fleet::isBusy).toList();
+        String node = random.of(busy.isEmpty() || random.hits(300) ? nodes : busy);
         long durationMs = 1 + random.skewed(8 * world.setup().scheduling().heartbeatMs());
         script.act(
-                switch (random.below(10)) {
+                switch (random.below(13)) {
                     case 0 -> new PipelineAction.KillWorker(node, random.hits(300) ? 0 : durationMs);
                     case 1, 2 -> new PipelineAction.KillWorker(node, 1 + random.skewed(300));
-                    case 3 -> new PipelineAction.CloseWorker(node);
-                    case 4, 5, 6 -> new PipelineAction.FreezeWorker(node, durationMs);
+                    case 3, 4 -> {
+                        long graceMs = random.hits(250) ? 0 : random.between(1, 6_000);
+                        yield new PipelineAction.LeaveWorker(
+                                node, graceMs, random.hits(150) ? 0 : 1 + random.skewed(3_000));
+                    }
+                    case 5, 6 -> new PipelineAction.BlockNews(random.between(1, 10_000), random.hits(500));
+                    case 7, 8, 9 -> new PipelineAction.FreezeWorker(node, durationMs);
                     default -> new PipelineAction.SilenceWorker(node, durationMs);
                 });
     }

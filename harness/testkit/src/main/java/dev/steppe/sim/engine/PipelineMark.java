@@ -6,6 +6,11 @@ enum PipelineMark {
     CALL_LATE,
     CALL_REPEATED,
     WORKER_RESTARTED,
+    WORKER_LEFT,
+    /** A task was done while its worker was leaving. */
+    TASK_COMPLETED_IN_GRACE,
+    /** A response renewed the lease of running tasks, and stored nothing. */
+    LEASE_WITHOUT_ENTRY,
     TASK_COMPLETED,
     TASK_INTERRUPTED,
     TASK_TIMED_OUT,

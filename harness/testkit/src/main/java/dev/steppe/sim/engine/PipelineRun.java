@@ -36,6 +36,7 @@ final class PipelineRun {
 
     private final EngineWorld world;
     private final PipelineChecker checker;
+    private final SessionChecker sessions;
     private final PipelineOperator operator;
     private final WorkerFleet fleet = new WorkerFleet(this);
     private final Script script;
@@ -44,6 +45,7 @@ final class PipelineRun {
     PipelineRun(PipelineSetup setup, Course course, @Nullable PrintWriter lines) {
         world = new EngineWorld(setup.servers(), course, new Trace(lines), true);
         checker = new PipelineChecker(world);
+        sessions = new SessionChecker(world);
         operator = new PipelineOperator(world, checker, fleet);
         script = new Script(course, this::execute);
     }
@@ -83,7 +85,10 @@ final class PipelineRun {
         if (fleet.isEmpty()) {
             fleet.start("spare");
         }
+        long calmMs = world.nowMs() + LAST_FAULTS_MS;
         operator.finishAll();
+        world.run(Math.max(0, calmMs - world.nowMs()) + 1);
+        new FailoverProbe(this).play();
     }
 
     /** Executes a {@link PipelineAction}, a {@link Fault} or a {@link Command}. */
@@ -109,6 +114,10 @@ final class PipelineRun {
 
     PipelineChecker checker() {
         return checker;
+    }
+
+    SessionChecker sessions() {
+        return sessions;
     }
 
     PipelineOperator operator() {

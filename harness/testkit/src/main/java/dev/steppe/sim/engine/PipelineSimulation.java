@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * The world of pipelines, for {@link Simulation}: workers call any of three servers, and run jobs that await each
  * other. The production classes are those of {@link EngineSimulation}, and the worker's session, its call, joint
  * submissions and the forwarding to the leader. Beside the rules of that world, it checks those of
- * {@code PipelineChecker}.
+ * {@code PipelineChecker} and {@code SessionChecker}.
  */
 public final class PipelineSimulation implements World<PipelineSetup> {
     static final PipelineSimulation WORLD = new PipelineSimulation();

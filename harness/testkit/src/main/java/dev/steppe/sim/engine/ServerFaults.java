@@ -40,6 +40,8 @@ final class ServerFaults {
     private final EngineWorld world;
     private int leaderPermille;
     private int callPermille;
+    private long newsBlockedUntilMs;
+    private boolean isNewsRefused;
 
     ServerFaults(EngineWorld world) {
         this.world = world;
@@ -57,6 +59,21 @@ final class ServerFaults {
 
     int callPermille() {
         return callPermille;
+    }
+
+    /** Delays or refuses the entries with the news of workers for that long. */
+    void blockNews(long durationMs, boolean isRefused) {
+        newsBlockedUntilMs = world.nowMs() + durationMs;
+        isNewsRefused = isRefused;
+    }
+
+    /** For how much longer; 0 if they pass. */
+    long newsBlockedMs() {
+        return Math.max(0, newsBlockedUntilMs - world.nowMs());
+    }
+
+    boolean isNewsRefused() {
+        return isNewsRefused;
     }
 
     /** The roles of the agents that schedule, with one of the planners. */

@@ -4,10 +4,13 @@ import dev.steppe.api.EngineAnswer;
 import dev.steppe.api.SessionRequest;
 import dev.steppe.api.SessionResponse;
 import dev.steppe.api.WorkerResponse;
+import dev.steppe.command.Command;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.leader.node.HeartbeatConfig;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.server.WorkerCall;
 import dev.steppe.state.StateView;
 import java.util.List;
@@ -26,9 +29,14 @@ final class SimCallHost implements WorkerCall.Host {
     /** A call has several steps. */
     private static final int RARER = 5;
 
+    private static final int PROMPT_STEPS_IN_INTERVAL = 20;
+
     private final EngineWorld world;
     private final EngineServer server;
     private boolean hasFailed;
+    private boolean hasMissedLeader;
+    /** When the open read or heartbeat was sent. */
+    private long askedMs = Long.MAX_VALUE;
 
     SimCallHost(EngineWorld world, int memberId) {
         this.world = world;
@@ -49,6 +57,12 @@ final class SimCallHost implements WorkerCall.Host {
                 });
     }
 
+    /** Whether a leader has promptly answered each read and heartbeat so far. Entries do not count. */
+    boolean reachesLeader() {
+        long promptMs = world.setup().scheduling().heartbeatMs() / PROMPT_STEPS_IN_INTERVAL;
+        return !hasMissedLeader && server.isAlive() && world.nowMs() - promptMs <= askedMs;
+    }
+
     @Override
     public StateView view() {
         return server.view();
@@ -66,6 +80,30 @@ final class SimCallHost implements WorkerCall.Host {
 
     @Override
     public CompletableFuture<EngineAnswer> send(LongFunction<Ask> message) {
+        Ask kind = message.apply(0);
+        if (!(kind instanceof GatewayMessage.Propose propose)) {
+            askedMs = world.nowMs();
+            return ask(message).thenApply(answer -> {
+                hasMissedLeader = !reachesLeader() || !(answer instanceof EngineAnswer.Accepted);
+                askedMs = Long.MAX_VALUE;
+                return answer;
+            });
+        }
+        long blockedMs = propose.command() instanceof Command.SyncSession
+                ? world.faults().newsBlockedMs()
+                : 0;
+        if (blockedMs == 0) {
+            return ask(message);
+        } else if (world.faults().isNewsRefused()) {
+            return CompletableFuture.completedFuture(
+                    EngineAnswer.Refused.of(Refusal.of(RefusalCode.DISK_FULL, server.memberId())));
+        }
+        CompletableFuture<Boolean> unblocked = new CompletableFuture<>();
+        world.after(blockedMs, () -> unblocked.complete(true));
+        return unblocked.thenCompose(unused -> ask(message));
+    }
+
+    private CompletableFuture<EngineAnswer> ask(LongFunction<Ask> message) {
         CompletableFuture<EngineAnswer> future = new CompletableFuture<>();
         world.requestAt(server, message, response -> {
             hasFailed |= !(response instanceof GatewayMessage.Accepted);

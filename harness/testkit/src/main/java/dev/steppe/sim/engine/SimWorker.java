@@ -10,6 +10,7 @@ import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation.Outcome;
 import dev.steppe.model.placement.AllocationId;
 import java.lang.System.Logger.Level;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class SimWorker implements WorkerSession.Effects {
     private static final long LATENCY_MS = 1;
+    /** As the manual states it. */
+    private static final long FAREWELL_MS = 10_000;
+
     private static final long TASK_MAX_MS = 4_000;
     private static final long REPEAT_MAX_MS = 30_000;
     private static final long REBOOT_MS = 300;
@@ -52,28 +56,40 @@ final class SimWorker implements WorkerSession.Effects {
         static final List<TaskFate> ALL = List.of(values());
     }
 
-    private record Call(long number, SessionRequest request, long sentMs) {}
+    private record Call(long number, SessionRequest request, long sentMs, CallFate fate, SimCallHost host) {}
 
     private final EngineWorld world;
     private final WorkerFleet fleet;
     private final PipelineChecker checker;
+    private final SessionChecker sessions;
     private final String nodeId;
     private final SeededRandom random;
     private final WorkerSession session;
     private final long intervalMs;
     private final SortedMap<AllocationId, TaskRecord> tasks = new TreeMap<>();
+    private final List<AllocationId> completed = new ArrayList<>();
+    /** The newest call, and whether it is answered. */
     private @Nullable Call call;
+
+    private boolean isAnswered;
     private int memberId;
     private long timerMs;
     private long leaseEndMs;
     private long frozenUntilMs;
     private long silentUntilMs;
+    /** Since when its calls have reached a leader without a fault. */
+    private long heardSinceMs;
+
+    private long leaveMs = Long.MAX_VALUE;
+    private long returnAfterMs;
+    private long lastEndMs;
     private boolean isDead;
 
     SimWorker(PipelineRun run, Node node, String sessionId) {
         world = run.world();
         fleet = run.fleet();
         checker = run.checker();
+        sessions = run.sessions();
         nodeId = node.id();
         random = new SeededRandom(world.setup().seed() * 31 + sessionId.hashCode()).split();
         session = new WorkerSession(node, sessionId, this);
@@ -88,9 +104,38 @@ final class SimWorker implements WorkerSession.Effects {
         tasks.clear();
     }
 
-    /** Interrupts its tasks and reports them. The fleet then starts the next worker. */
-    void close() {
-        later(0, () -> session.leave(world.nowMs()));
+    boolean hasTasks() {
+        return !tasks.isEmpty();
+    }
+
+    /** The next worker starts {@code afterMs} after it has left; 0 = never, unless the faults have ended by then. */
+    void leave(long graceMs, long afterMs) {
+        later(0, () -> {
+            returnAfterMs = afterMs;
+            lastEndMs = leaveMs == Long.MAX_VALUE ? world.nowMs() : lastEndMs;
+            leaveMs = Math.min(leaveMs, world.nowMs() + graceMs);
+            session.leave(leaveMs);
+        });
+    }
+
+    private void onLeft() {
+        checker.metIf(true, PipelineMark.WORKER_LEFT);
+        if (world.nowMs() < Math.max(leaveMs, lastEndMs + FAREWELL_MS)) {
+            sessions.leftEarly(completed);
+        }
+        if (returnAfterMs == 0 && !world.isResting()) {
+            fleet.kill(nodeId);
+        } else {
+            fleet.restart(nodeId, returnAfterMs);
+        }
+    }
+
+    /** Whether its newest call has met a fault other than one of its entries. */
+    private boolean isCallDisturbed() {
+        return call != null
+                && (call.fate() != CallFate.PROMPT
+                        || !call.host().reachesLeader()
+                        || call.sentMs() <= Math.max(frozenUntilMs, silentUntilMs));
     }
 
     void freeze(long durationMs) {
@@ -121,7 +166,7 @@ final class SimWorker implements WorkerSession.Effects {
         }
         long wakeMs = session.onTime(nowMs);
         if (session.isOver()) {
-            fleet.restart(nodeId, 0);
+            onLeft();
         } else if (wakeMs != timerMs && wakeMs != Long.MAX_VALUE) {
             timerMs = wakeMs;
             later(wakeMs - nowMs, () -> {});
@@ -131,22 +176,25 @@ final class SimWorker implements WorkerSession.Effects {
     @Override
     public void send(long callNumber, SessionRequest request) {
         long nowMs = world.nowMs();
-        if (call != null || random.hits(SWITCH_PERMILLE)) {
+        if (!isAnswered || random.hits(SWITCH_PERMILLE)) {
             memberId = memberId % Setup.SERVER_COUNT + 1;
         }
-        Call sent = new Call(callNumber, request, nowMs);
-        call = sent;
+        heardSinceMs = isCallDisturbed() ? nowMs : heardSinceMs;
         CallFate fate = nowMs < silentUntilMs
                 ? CallFate.LOST
                 : world.course().choose("call of " + nodeId, world.faults().callPermille(), CallFate.ALL);
+        Call sent = new Call(callNumber, request, nowMs, fate, new SimCallHost(world, memberId));
+        call = sent;
+        isAnswered = false;
         checker.metIf(fate == CallFate.LOST || fate == CallFate.RESPONSE_LOST, PipelineMark.CALL_LOST);
         checker.metIf(fate == CallFate.LATE || fate == CallFate.RESPONSE_LATE, PipelineMark.CALL_LATE);
         checker.metIf(fate == CallFate.REPEATED, PipelineMark.CALL_REPEATED);
         if (fate != CallFate.LOST) {
-            deliver(sent, memberId, delayMs(fate == CallFate.LATE), fate);
+            deliver(sent, sent.host(), delayMs(fate == CallFate.LATE));
         }
         if (fate == CallFate.REPEATED) {
-            deliver(sent, anyMember(), random.skewed(REPEAT_MAX_MS), fate);
+            int targetId = anyMember();
+            world.after(random.skewed(REPEAT_MAX_MS), () -> deliver(sent, new SimCallHost(world, targetId), 0));
         }
     }
 
@@ -159,10 +207,11 @@ final class SimWorker implements WorkerSession.Effects {
     }
 
     /** A request arrives also if its sender has died. */
-    private void deliver(Call sent, int targetId, long delayMs, CallFate fate) {
+    private void deliver(Call sent, SimCallHost host, long delayMs) {
+        CallFate fate = sent.fate();
         world.after(
                 delayMs,
-                () -> new SimCallHost(world, targetId).serve(sent.request(), response -> {
+                () -> host.serve(sent.request(), response -> {
                     if (fate != CallFate.RESPONSE_LOST && world.nowMs() >= silentUntilMs) {
                         later(delayMs(fate == CallFate.RESPONSE_LATE), () -> receive(sent, response));
                     }
@@ -171,8 +220,8 @@ final class SimWorker implements WorkerSession.Effects {
 
     private void receive(Call sent, SessionResponse response) {
         long nowMs = world.nowMs();
-        if (call != null && call.number() == sent.number()) {
-            call = null;
+        if (call != null && call.number() == sent.number() && !isAnswered) {
+            isAnswered = true;
             observe(sent, response, nowMs);
         }
         session.onResponse(sent.number(), response, nowMs);
@@ -183,6 +232,10 @@ final class SimWorker implements WorkerSession.Effects {
             case ACCEPTED -> {
                 leaseEndMs = sent.sentMs() + intervalMs * 3 / 2; // As the manual states it.
                 tasks.values().forEach(task -> task.renew(leaseEndMs, nowMs));
+                checker.metIf(!response.isStored() && hasTasks(), PipelineMark.LEASE_WITHOUT_ENTRY);
+                if (response.isStored() && sent.request().isLeaving()) {
+                    sessions.closed(nodeId);
+                }
             }
             case NO_SESSION -> {}
             case BUSY -> memberId = memberId % Setup.SERVER_COUNT + 1;
@@ -204,7 +257,7 @@ final class SimWorker implements WorkerSession.Effects {
         tasks.put(work.id(), task);
         long limitMs = task.job().groups().get(0).policies().maxRunDurationMs();
         TaskFate fate = world.course().choose("task of " + task.slot().job().id(), fleet.taskPermille(), TaskFate.ALL);
-        if (fate == TaskFate.HANGS && limitMs > 0) {
+        if ((fate == TaskFate.HANGS && limitMs > 0) || task.slot().job().equals(FailoverProbe.JOB.key())) {
             return;
         }
         long durationMs = random.hits(LONG_PERMILLE) ? random.between(0, 4 * intervalMs) : random.skewed(TASK_MAX_MS);
@@ -222,13 +275,23 @@ final class SimWorker implements WorkerSession.Effects {
     @Override
     public void stop(AllocationId id) {
         TaskRecord task = Objects.requireNonNull(tasks.get(id));
+        if (world.nowMs() < leaveMs) {
+            sessions.interrupted(task, !isCallDisturbed() && heardSinceMs + intervalMs <= world.nowMs());
+        }
         task.interrupt();
         later(random.between(0, intervalMs * 2 / 5), () -> end(task, null));
     }
 
     private void end(TaskRecord task, @Nullable String failure) {
         tasks.remove(task.work().id());
-        checker.ended(task, failure == null && !task.isInterrupted());
+        boolean isComplete = failure == null && !task.isInterrupted();
+        checker.ended(task, isComplete);
+        lastEndMs = world.nowMs();
+        if (isComplete) {
+            completed.add(task.work().id());
+            sessions.completed(task.work().id());
+            checker.metIf(leaveMs != Long.MAX_VALUE, PipelineMark.TASK_COMPLETED_IN_GRACE);
+        }
         Outcome outcome = failure == null ? Outcome.SUCCEEDED : Outcome.FAILED;
         session.onEnd(WorkReport.ended(task.work().id(), outcome, failure == null ? "" : failure), world.nowMs());
     }

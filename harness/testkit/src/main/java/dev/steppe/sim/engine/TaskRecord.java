@@ -40,6 +40,10 @@ final class TaskRecord {
         }
     }
 
+    boolean hasLostLease(long nowMs) {
+        return nowMs >= leaseEndMs;
+    }
+
     void freeze(long untilMs) {
         isFrozenBeyondLease |= untilMs > leaseEndMs;
     }

@@ -33,8 +33,14 @@ final class WorkerFleet {
 
     /** Starts a worker with a new session, unless the node has one. */
     void start(String nodeId) {
+        start(nodeId, "dc1");
+    }
+
+    void start(String nodeId, String datacenter) {
         if (!running.containsKey(nodeId)) {
-            running.put(nodeId, new SimWorker(run, Node.of(nodeId, "dc1", CAPACITY), nodeId + "-" + ++sessionCount));
+            run.sessions().workerStarted(nodeId);
+            running.put(
+                    nodeId, new SimWorker(run, Node.of(nodeId, datacenter, CAPACITY), nodeId + "-" + ++sessionCount));
         }
     }
 
@@ -54,6 +60,11 @@ final class WorkerFleet {
 
     Optional<SimWorker> worker(String nodeId) {
         return Optional.ofNullable(running.get(nodeId));
+    }
+
+    /** Whether the node has a worker that runs a task. */
+    boolean isBusy(String nodeId) {
+        return worker(nodeId).filter(SimWorker::hasTasks).isPresent();
     }
 
     /** Whether the node of each worker is ready. */
