@@ -147,6 +147,8 @@ class Worker:
 
     def __init__(self, node_id, node, client, handlers, run_job=None, leave_seconds=30):
         attributes = {"handler." + name: "1" for name in handlers}
+        if not run_job:
+            attributes["driver.handler"] = "1"  # A node that names no driver would get every job.
         self._node = {**node, "attributes": {**node.get("attributes", {}), **attributes}}
         self._identity = {"version": 1, "nodeId": node_id, "session": str(uuid.uuid4())}
         self._client = client

@@ -13,7 +13,7 @@ final class ArchitectureTest extends ArchitectureContract {
             model.reason model.refusal model.retention model.rollout model.time model.timetable model.volume pattern planner queue raft.api
             raft.log raft.node raft.quorum raft.recovery raft.storage raft.storage.file rebalance reconcile region
             replication runtime server state state.page text transport transport.tcp transport.tls
-            claim move pipeline
+            claim move pipeline remote
             """).packages("""
             agent.object     | IO |
             agent.api        | IO | agent.object

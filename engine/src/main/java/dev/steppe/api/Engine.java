@@ -21,6 +21,7 @@ import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.volume.Volume;
 import dev.steppe.raft.api.Member;
+import dev.steppe.transport.tls.TlsCredentials;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -99,12 +100,30 @@ public interface Engine extends WorkControl, AutoCloseable {
      * still come from the authoritative region.
      *
      * <p>Speaking for nodes, {@link #view}, {@link #queue}, {@link #metrics}, {@link #collect} and the methods for
-     * members need a management token. {@link #watch} and {@link #doWork} are always forbidden, and {@link #close} does
+     * members need a management token; for {@link #exchange}, a {@linkplain Acls#createWorkerToken worker's token} does
+     * too. {@link #watch}, {@link #serveWorkers} and {@link #doWork} are always forbidden, and {@link #close} does
      * nothing.
      *
      * @param secret empty for the rights of the policy {@code anonymous}
      */
     default Engine withToken(String secret) {
+        throw new UnsupportedOperationException(NOT_SUPPORTED);
+    }
+
+    /**
+     * Serves workers in other processes over HTTP ({@code engine/docs/embed/protocol.md}), until the result or this
+     * engine is closed. A member of a cluster uses the cluster's TLS. Workers need a {@linkplain Acls#createWorkerToken
+     * token}, except without TLS in a region without ACLs.
+     *
+     * @param address {@code HOST:PORT}, where port 0 is any free one
+     * @throws OperatingFault if the address is taken, or is beyond loopback although there is no TLS
+     */
+    default WorkerServer serveWorkers(String address) throws OperatingFault {
+        throw new UnsupportedOperationException(NOT_SUPPORTED);
+    }
+
+    /** The same over TLS with these credentials, whose certificate must name a server. */
+    default WorkerServer serveWorkers(String address, TlsCredentials credentials) throws OperatingFault {
         throw new UnsupportedOperationException(NOT_SUPPORTED);
     }
 

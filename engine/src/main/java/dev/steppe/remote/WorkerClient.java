@@ -45,7 +45,6 @@ public final class WorkerClient implements Worker.Transport {
     /** Frees the connection of a call that its worker has given up long ago. */
     private static final long ABANDON_MS = 30_000;
 
-    private static final long WAIT_MAX_MS = 60_000;
     private static final int QUOTED_MAX_CHARS = 200;
 
     private final List<URI> targets;
@@ -131,7 +130,7 @@ public final class WorkerClient implements Worker.Transport {
         if (earlier != null && nowMs > earlier.overdueMs()) {
             moveOn(earlier);
         }
-        long waitMs = Math.min(request.waitMs(), WAIT_MAX_MS);
+        long waitMs = Math.min(request.waitMs(), WorkerProtocol.WAIT_MAX_MS);
         Call call = new Call(turn.get(), nowMs + waitMs + OVERDUE_MARGIN_MS);
         unanswered.put(request.nodeId(), call);
         URI target = targets.get((int) (call.turn() % targets.size()));

@@ -6,6 +6,7 @@ import dev.steppe.api.WorkerServer;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.runtime.HaltSwitch;
 import dev.steppe.runtime.NamedThreads;
+import dev.steppe.transport.PeerRole;
 import dev.steppe.transport.tls.TlsCredentials;
 import dev.steppe.transport.tls.TlsMaterial;
 import io.netty.bootstrap.ServerBootstrap;
@@ -63,6 +64,9 @@ public final class WorkerListener implements WorkerServer {
         if (credentials == null && !wanted.isLoopback()) {
             throw new OperatingFault("workers are to be served at " + address
                     + ", and connections beyond this machine need TLS: give serveWorkers credentials");
+        } else if (credentials != null && credentials.current().ownName().role() != PeerRole.SERVER) {
+            throw new OperatingFault("the certificate names "
+                    + credentials.current().ownName().uri() + ", and workers accept only that of a server");
         }
         ThreadFactory threads = new NamedThreads("workers", HaltSwitch.log());
         loop = new MultiThreadIoEventLoopGroup(1, threads, NioIoHandler.newFactory());

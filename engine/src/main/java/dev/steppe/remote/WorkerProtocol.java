@@ -15,6 +15,9 @@ public final class WorkerProtocol {
     /** The type of both bodies. */
     public static final String CONTENT_TYPE = "application/json";
 
+    /** No response waits longer for work. */
+    public static final long WAIT_MAX_MS = 60_000;
+
     static final int VERSION = 1;
     static final int REQUEST_MAX_BYTES = 8 << 20;
     static final int RESPONSE_MAX_BYTES = 64 << 20;

@@ -4,6 +4,7 @@ import static dev.steppe.server.EngineSender.refused;
 
 import dev.steppe.api.Acls;
 import dev.steppe.api.AllocationReport;
+import dev.steppe.api.Cluster;
 import dev.steppe.api.ClusterMember;
 import dev.steppe.api.DryRun;
 import dev.steppe.api.Engine;
@@ -24,6 +25,8 @@ import dev.steppe.api.TaskQueue;
 import dev.steppe.api.WorkerHost;
 import dev.steppe.api.WorkerRequest;
 import dev.steppe.api.WorkerResponse;
+import dev.steppe.api.WorkerServer;
+import dev.steppe.base.OperatingFault;
 import dev.steppe.base.Required;
 import dev.steppe.claim.QueueSettings;
 import dev.steppe.command.ChildRequest;
@@ -82,6 +85,7 @@ import dev.steppe.rebalance.MoveRequests;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import dev.steppe.transport.tcp.NettyTraces;
+import dev.steppe.transport.tls.TlsCredentials;
 import java.util.Arrays;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -152,7 +156,8 @@ final class EmbeddedEngine implements Engine, Metered, WorkerHost {
         heartbeats = new HeartbeatSender(server, leader, settings.cluster() == null);
         sender = new EngineSender(server, leader, wallClock);
         ends = new JobEnds(server, requests, changes);
-        waits = new WorkerWaits(server, requests, changes);
+        waits = new WorkerWaits(server, callbacks, changes);
+        long unused = requests.open(reason -> waits.close());
         invokedWorkers = new InvokedWorkers(wallClock::time, () -> server.view().index());
         pendingRegistrations = server.pendingRegistrations();
     }
@@ -480,7 +485,33 @@ final class EmbeddedEngine implements Engine, Metered, WorkerHost {
     @Override
     public CompletableFuture<SessionResponse> exchange(SessionRequest request) {
         check(Required.value("request", request).node());
-        return new WorkerCall(new EmbeddedCallHost(server, leader, waits), request).run(this::mayServeNodes);
+        WorkerCall.Host host = new EmbeddedCallHost(server, leader, waits);
+        if (!sender.hasToken()) {
+            return new WorkerCall(host, request).run(view -> true);
+        }
+        return WorkerAccess.serve(host, request, sender::rights)
+                .exceptionally(denial -> SessionResponse.builder(WorkerResponse.Status.REFUSED)
+                        .message(String.valueOf(Objects.requireNonNullElse(denial.getCause(), denial)
+                                .getMessage()))
+                        .build());
+    }
+
+    @Override
+    public WorkerServer serveWorkers(String address) throws OperatingFault {
+        Cluster cluster = settings.cluster();
+        return listen(address, cluster == null ? null : cluster.credentials());
+    }
+
+    @Override
+    public WorkerServer serveWorkers(String address, TlsCredentials credentials) throws OperatingFault {
+        sender.requireNoToken();
+        return listen(address, Required.value("credentials", credentials));
+    }
+
+    private WorkerServer listen(String address, @Nullable TlsCredentials credentials) throws OperatingFault {
+        sender.requireNoToken();
+        return new RemoteWorkers(new EmbeddedCallHost(server, leader, waits), sender, credentials, this::check)
+                .listen(Required.value("address", address), server, requests);
     }
 
     @Override

@@ -276,6 +276,10 @@ final class LeaderClient {
         if (server.fault() != null) {
             return new EngineAnswer.Unknown(endReason()); // A response given after a fault is not reliable.
         }
+        return answerOf(response);
+    }
+
+    static EngineAnswer answerOf(Answer response) {
         if (response instanceof GatewayMessage.Accepted accepted) {
             return new EngineAnswer.Accepted(accepted.index(), accepted.version());
         }

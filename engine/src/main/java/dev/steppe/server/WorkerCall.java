@@ -21,6 +21,7 @@ import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.remote.WorkerProtocol;
 import dev.steppe.state.StateView;
 import dev.steppe.worker.WorkerSessions;
 import java.util.List;
@@ -41,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * From then on the lease is the worker's: if an entry is refused or slow, the response comes from that second view.
  */
 public final class WorkerCall {
-    private static final long WAIT_MAX_MS = 60_000;
+    private static final long WAIT_MAX_MS = WorkerProtocol.WAIT_MAX_MS;
     /** A lease counts from the sending of a call, so it has to cover two waits, and an election besides. */
     private static final int WAITS_IN_INTERVAL = 4;
     /** An entry is awaited for half as long as a worker awaits a response that does not wait. */

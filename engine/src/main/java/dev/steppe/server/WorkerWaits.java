@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -19,21 +20,20 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 final class WorkerWaits {
     private final RegionServer server;
-    private final OpenRequests requests;
+    private final Executor completions;
     private final ChangeFeed changes;
     private final Map<String, Wait> byNode = new ConcurrentHashMap<>();
     private final Set<Wait> awaitingPredecessors = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean isFollowing = new AtomicBoolean();
+    private volatile boolean isClosed;
 
     private final class Wait {
         private final SessionRequest request;
         private final CompletableFuture<Boolean> hasNews = new CompletableFuture<>();
         private final AtomicBoolean isOver = new AtomicBoolean();
-        private final long requestId;
 
         Wait(SessionRequest request) {
             this.request = request;
-            requestId = requests.open(reason -> end(false));
         }
 
         void check(StateView view) {
@@ -50,15 +50,14 @@ final class WorkerWaits {
             awaitingPredecessors.remove(this);
             if (isOver.compareAndSet(false, true)) {
                 byNode.remove(request.nodeId(), this);
-                requests.close(requestId);
-                requests.call(() -> hasNews.complete(isForNews));
+                completions.execute(() -> hasNews.complete(isForNews));
             }
         }
     }
 
-    WorkerWaits(RegionServer server, OpenRequests requests, ChangeFeed changes) {
+    WorkerWaits(RegionServer server, Executor completions, ChangeFeed changes) {
         this.server = server;
-        this.requests = requests;
+        this.completions = completions;
         this.changes = changes;
     }
 
@@ -78,10 +77,16 @@ final class WorkerWaits {
         }
         Future<?> timer = Delays.schedule(waitMs, () -> wait.end(false));
         wait.check(changes.newest(server.view()));
-        if (!server.isRunning()) {
+        if (isClosed || !server.isRunning()) {
             wait.end(false);
         }
         return wait.hasNews.whenComplete((hasNews, fault) -> timer.cancel(false));
+    }
+
+    /** Ends all waits, also later ones. */
+    void close() {
+        isClosed = true;
+        byNode.values().forEach(wait -> wait.end(false));
     }
 
     private void onChange(StateChange change) {

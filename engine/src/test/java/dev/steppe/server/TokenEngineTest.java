@@ -14,6 +14,8 @@ import dev.steppe.api.EngineConfig;
 import dev.steppe.api.EngineThreads;
 import dev.steppe.api.Launch;
 import dev.steppe.api.Resumption;
+import dev.steppe.api.SessionRequest;
+import dev.steppe.api.SessionResponse;
 import dev.steppe.api.WorkerRequest;
 import dev.steppe.api.WorkerResponse;
 import dev.steppe.codec.AnyRecords;
@@ -214,9 +216,9 @@ final class TokenEngineTest {
             assertTrue(denied.remove(method.getName()) || HARMLESS.contains(method.getName()), method.toString());
         }
         assertEquals(
-                "addMember adopt assignQuota cancelMoves collect currentView deleteVolume doWork down heartbeat members"
-                        + " metrics planMoves promoteMember queue rebalance register removeMember report runUntilIdle setWeight"
-                        + " sync transferLeadership view watch",
+                "addMember adopt assignQuota cancelMoves collect currentView deleteVolume doWork down exchange heartbeat"
+                        + " members metrics planMoves promoteMember queue rebalance register removeMember report runUntilIdle"
+                        + " serveWorkers setWeight sync transferLeadership view watch",
                 String.join(" ", denied));
     }
 
@@ -234,6 +236,7 @@ final class TokenEngineTest {
                         ServerFixture.node("n2"),
                         new MovePlan(List.of(), true, ""),
                         WorkerRequest.first(ServerFixture.node("n2"), "first"),
+                        SessionRequest.builder("n2", "first").build(),
                         new String[0],
                         new byte[0],
                         Duration.ofHours(1),
@@ -307,6 +310,7 @@ final class TokenEngineTest {
                 || (result instanceof Resumption resumption && DENIED.equals(resumption.answer()))
                 || (result instanceof WorkerResponse response
                         && response.message().equals(EngineSender.DENIED))
+                || (result instanceof SessionResponse call && call.message().startsWith(EngineSender.DENIED))
                 || (result instanceof Launch launch && DENIED.equals(launch.answer()))
                 || (result instanceof Acls.Issued issued && DENIED.equals(issued.response()));
     }

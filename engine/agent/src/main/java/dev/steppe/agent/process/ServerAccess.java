@@ -9,12 +9,15 @@ import dev.steppe.agent.state.RegionAccess.Places;
 import dev.steppe.agent.variable.VariableCipher;
 import dev.steppe.agent.variable.VariableKeys;
 import dev.steppe.api.DryRun;
+import dev.steppe.api.SessionRequest;
+import dev.steppe.api.SessionResponse;
 import dev.steppe.archive.Archive;
 import dev.steppe.gateway.CatalogReader;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.gateway.IdentityIssuer;
 import dev.steppe.metrics.ServerMeter;
+import dev.steppe.model.acl.Rights;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.JobState;
@@ -23,6 +26,7 @@ import dev.steppe.raft.api.RaftStatus;
 import dev.steppe.raft.node.MemberBuild;
 import dev.steppe.rebalance.Rebalancer;
 import dev.steppe.replication.Authority;
+import dev.steppe.server.AgentWorkers;
 import dev.steppe.server.RegionServer;
 import dev.steppe.state.StateView;
 import java.nio.file.Path;
@@ -30,6 +34,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -44,6 +49,7 @@ public final class ServerAccess implements RegionAccess {
     private final Supplier<Places> places;
     private final VariableCipher variables;
     private final Authority authority;
+    private final AgentWorkers workers;
 
     /**
      * Access through {@code server}.
@@ -79,6 +85,7 @@ public final class ServerAccess implements RegionAccess {
         server.limitState(RestoreRoom.ownBudgetBytes());
         variables = new VariableCipher(variableKeys);
         authority = new Authority(region, server.authoritativeRegion());
+        workers = new AgentWorkers(region, server);
     }
 
     @Override
@@ -128,7 +135,18 @@ public final class ServerAccess implements RegionAccess {
 
     @Override
     public void onViews(Consumer<StateView> listener) {
-        views.follow(listener);
+        views.follow(listener.andThen(workers::onView));
+    }
+
+    @Override
+    public CompletableFuture<SessionResponse> exchange(
+            SessionRequest request, Supplier<Rights> rights, Executor executor) {
+        return workers.exchange(request, rights, executor);
+    }
+
+    @Override
+    public void releaseWorkers() {
+        workers.close();
     }
 
     @Override

@@ -29,7 +29,6 @@ import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.RouteTable;
 import dev.steppe.agent.state.Regions;
 import dev.steppe.agent.state.StatePoller;
-import dev.steppe.agent.tls.CertificateWatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -68,7 +67,6 @@ public final class ApiRoutes {
             IdentityServices identities) {
         HealthSources health = monitoring.health();
         ScheduledExecutorService executor = threads.feeds();
-        CertificateWatch certificates = options.certificates();
         List<Route> routes = new ArrayList<>();
         routes.addAll(JobReads.routes());
         routes.addAll(new ConditionRoutes(wallClock).routes());
@@ -88,6 +86,7 @@ public final class ApiRoutes {
         routes.addAll(new ExecRoute().routes());
         routes.addAll(NodeRoutes.routes());
         routes.addAll(NodeMetaRoutes.routes());
+        routes.add(WorkerRoute.route());
         routes.addAll(UsageRoutes.routes());
         routes.addAll(NodePoolRoutes.routes());
         routes.addAll(NamespaceRoutes.routes());
@@ -118,7 +117,7 @@ public final class ApiRoutes {
         routes.addAll(ScalingPolicyRoutes.routes());
         routes.add(SubmissionRoutes.route());
         routes.addAll(new SnapshotRoutes(wallClock, new StatePoller(executor)).routes());
-        routes.add(new MetricsRoute(wallClock, certificates, monitoring).route());
+        routes.add(new MetricsRoute(wallClock, options.certificates(), monitoring).route());
         routes.add(events(streams));
         OpenApi openApi = new OpenApi(routes);
         routes.add(openApi.route());

@@ -64,7 +64,8 @@ public final class InputCheck {
     public static Passed of(Route route, Map<String, String> path, Query query, Content body) {
         InputCheck check = new InputCheck(route, path, query);
         check.parameters();
-        if (body.bytes().length > 0 && !(route.endpoint() instanceof Route.Bulk)) { // Its parts are checked one by one.
+        // The parts of a bulk request are checked one by one.
+        if (body.bytes().length > 0 && !(route.endpoint() instanceof Route.Bulk) && !route.isOfWorkers()) {
             check.body(body);
         }
         return new Passed(check.query, List.copyOf(check.warnings), check.options);

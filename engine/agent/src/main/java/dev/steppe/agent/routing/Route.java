@@ -7,6 +7,7 @@ import dev.steppe.agent.state.Found;
 import dev.steppe.agent.state.RegionState;
 import dev.steppe.agent.state.RegionState.Table;
 import dev.steppe.model.acl.Capability;
+import dev.steppe.remote.WorkerProtocol;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -153,9 +154,17 @@ public record Route(
                 : this;
     }
 
-    /** Whether a request may change something. The method alone does not tell. */
+    /**
+     * Whether a request may change something. The method alone does not tell. The call of a worker does not count: like
+     * a client's heartbeat, it is frequent, and may be repeated.
+     */
     public boolean isChange() {
-        return method.equals("GET") ? endpoint instanceof Write : !READS_WITH_BODY.contains(path);
+        return method.equals("GET") ? endpoint instanceof Write : !READS_WITH_BODY.contains(path) && !isOfWorkers();
+    }
+
+    /** Whether it is the call of a worker, which checks its own body, and may wait for work. */
+    public boolean isOfWorkers() {
+        return path.equals(WorkerProtocol.PATH);
     }
 
     /** The same route for requests that {@code newRule} admits. */

@@ -13,6 +13,10 @@ public final class RouteNotes {
     /** Rules, formats and limits of a route, by its method and path. */
     public static final Map<String, String> DETAILS = Map.ofEntries(
             entry(
+                    "PUT /v1/worker/exchange",
+                    "Both bodies are those of the protocol of workers, whose page in the manual has their schema."
+                            + " No token can use it for the node of a client."),
+            entry(
                     "PUT /v1/rollout/{job}/retry",
                     "With `RolloutID`, this and the other verbs are refused unless that rollout is still"
                             + " the newest. `DeferredRegions` lists regions without which the rollout goes on, as"
@@ -344,7 +348,7 @@ public final class RouteNotes {
             new Topic(
                     "Deployments and rollouts", List.of("deployment", "deployments", "rollout", "stops", "rehearsal")),
             new Topic("Evaluations and allocations", List.of("evaluation", "evaluations", "allocation", "allocations")),
-            new Topic("Nodes", List.of("node", "nodes", "fleet")),
+            new Topic("Nodes", List.of("node", "nodes", "fleet", "worker")),
             new Topic("Clients and tasks", List.of("client")),
             new Topic("Services", List.of("service", "services")),
             new Topic("Variables", List.of("var", "vars")),

@@ -299,6 +299,7 @@ public final class ApiServer implements AutoCloseable {
     /** Finishes the writes that have begun, and ends every connection, blocking query and thread. */
     @Override
     public void close() {
+        regions.names().forEach(name -> regions.named(name).access().releaseWorkers());
         connections.drain().await(STOP_WAIT_MAX_MS, STREAM_WAIT_MAX_MS);
         servers.values().forEach(HttpServer::close);
         VertxHttpServer.close(loops);

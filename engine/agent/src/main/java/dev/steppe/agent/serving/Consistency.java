@@ -45,6 +45,8 @@ enum Consistency {
             return NONE;
         } else if (path.startsWith(ApiPaths.CLIENT) || path.equals(ExecRoute.ACTION_PATH)) {
             return OF_NODE;
+        } else if (route.isOfWorkers()) {
+            return DECIDED_BY_LEADER;
         } else if (route.isChange()) {
             boolean isFrequent = route.method().equals("PUT") && FREQUENT_WRITES.contains(path);
             return isFrequent || path.startsWith(RAFT) ? DECIDED_BY_LEADER : CURRENT;

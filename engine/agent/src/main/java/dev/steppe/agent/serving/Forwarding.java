@@ -23,6 +23,7 @@ import dev.steppe.agent.routing.RouteTable;
 import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.Regions;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.remote.WorkerProtocol;
 import java.util.StringJoiner;
 
 /** Decides which requests another agent serves, and on what terms they are forwarded. Any thread. */
@@ -142,6 +143,8 @@ final class Forwarding {
     private static Terms terms(Route route, Query query, Exchange exchange) {
         if (exchange.isUpgrade() || exchange.upload() != null) {
             return new Terms(Terms.UNBOUNDED, Effect.UNREPEATABLE);
+        } else if (route.isOfWorkers()) {
+            return new Terms(WorkerProtocol.WAIT_MAX_MS, Effect.NONE);
         } else if (!route.method().equals("GET")) {
             return new Terms(0, route.isChange() ? Effect.RECEIPTED : Effect.NONE);
         } else if (route.endpoint() instanceof Route.Streaming) {

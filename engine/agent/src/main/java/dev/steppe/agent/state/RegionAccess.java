@@ -7,6 +7,8 @@ import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.object.AgentSelf;
 import dev.steppe.agent.variable.VariableCipher;
 import dev.steppe.api.DryRun;
+import dev.steppe.api.SessionRequest;
+import dev.steppe.api.SessionResponse;
 import dev.steppe.archive.Archive;
 import dev.steppe.feasible.PluginChecks;
 import dev.steppe.gateway.CatalogReader;
@@ -14,6 +16,7 @@ import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.gateway.IdentityIssuer;
 import dev.steppe.metrics.ServerMeter;
+import dev.steppe.model.acl.Rights;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -38,8 +41,10 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** One region as the API uses it. Any thread; no method waits for the log. */
@@ -71,6 +76,17 @@ public interface RegionAccess {
      * was not taken, on a thread that must not wait.
      */
     void request(LongFunction<Ask> request, Consumer<Answer> onResponse);
+
+    /** See {@link dev.steppe.server.AgentWorkers#exchange}. */
+    default CompletableFuture<SessionResponse> exchange(
+            SessionRequest request, Supplier<Rights> rights, Executor executor) {
+        throw new IllegalStateException("only a server serves workers");
+    }
+
+    /** Lets the waiting calls of workers respond; no call waits from then on. */
+    default void releaseWorkers() {
+        // Only a server has such calls.
+    }
 
     /** Whether a service has only the instances whose checks pass. */
     default boolean listsOnlyPassing() {
