@@ -151,9 +151,10 @@ public interface WorkControl {
     /**
      * Carries out up to 10,000 moves within the budgets of their jobs, whichever server leads
      * ({@code engine/docs/operate/rebalancing.md}). It allows the {@linkplain MovePlan#outages() outages} that the plan
-     * names, and keeps the freed room for the job that the plan is {@linkplain MovePlan#roomFor() for}. The answer
-     * comes when the moves are stored; {@link EngineView#moves()} shows how far they are. Refused while earlier moves
-     * wait for their turn; earlier moves that have stalled are given up.
+     * names, and keeps the freed room for the job that the plan is {@linkplain MovePlan#roomFor() for}, also the room
+     * that {@linkplain MovePlan#keptFor() batch work frees}. The answer comes when the moves are stored;
+     * {@link EngineView#moves()} shows how far they are. Refused while earlier moves wait for their turn; earlier moves
+     * that have stalled are given up.
      */
     default CompletableFuture<EngineAnswer> rebalance(MovePlan plan) {
         throw notSupported();

@@ -9,26 +9,30 @@ import dev.steppe.keyvalue.UnreadableRow;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.OrderedCopy;
 import dev.steppe.state.StateReads;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What operators have set about the queue of waiting jobs ({@code engine/docs/jobs/queue.md}).
  *
  * @param pools the reservation settings of node pools that have their own
  * @param weights of the namespaces that have one; empty = namespaces have no shares
+ * @param roomFor the job of the {@link KeptRoom}; null if there is none
  */
 public record QueueSettings(
         ReservationConfig region,
         SortedMap<String, ReservationConfig> pools,
         SortedMap<String, Integer> weights,
-        QueuePolicy policy) {
+        QueuePolicy policy,
+        @Nullable JobKey roomFor) {
     /** Nothing is set. */
     public static final QueueSettings NONE =
-            new QueueSettings(ReservationConfig.OFF, new TreeMap<>(), new TreeMap<>(), QueuePolicy.NONE);
+            new QueueSettings(ReservationConfig.OFF, new TreeMap<>(), new TreeMap<>(), QueuePolicy.NONE, null);
 
     /** Of a namespace without a weight, once another one has a weight. */
     public static final int DEFAULT_WEIGHT = 1;
@@ -36,7 +40,9 @@ public record QueueSettings(
     /** The highest weight. */
     public static final int WEIGHT_MAX = 10_000;
 
-    private static final String PREFIX = "queue/";
+    static final String PREFIX = "queue/";
+
+    private static final ReservationConfig AT_ONCE = new ReservationConfig(0, true);
     private static final RowCodec<ReservationConfig> RESERVATION = RowCodec.json(
             1,
             config -> new JsonFields().put("AfterMs", config.afterMs()).put("ByPriority", config.byPriority()),
@@ -83,13 +89,15 @@ public record QueueSettings(
         if (!state.follows(ApplyRule.QUEUE_HAS_SETTINGS)) {
             return NONE;
         }
+        KeptRoom kept = KeptRoom.of(state);
         return new QueueSettings(
                 readable(OF_REGION, state).getOrDefault("", ReservationConfig.OFF),
                 readable(OF_POOLS, state),
                 readable(WEIGHTS, state),
                 state.follows(ApplyRule.QUEUE_HAS_A_POLICY)
                         ? readable(POLICY, state).getOrDefault("", QueuePolicy.NONE)
-                        : QueuePolicy.NONE);
+                        : QueuePolicy.NONE,
+                kept == null ? null : kept.job());
     }
 
     /** Whether the row under {@code key} is one of these settings. */
@@ -105,9 +113,12 @@ public record QueueSettings(
         return weight;
     }
 
-    /** The setting for jobs of this node pool. */
-    public ReservationConfig reservationIn(String pool) {
-        return pools.getOrDefault(pool, region);
+    /**
+     * The setting for a job of this node pool. A job for which room is kept also needs its accounts, so it reserves at
+     * once.
+     */
+    public ReservationConfig reservationOf(JobKey job, String pool) {
+        return job.equals(roomFor) ? AT_ONCE : pools.getOrDefault(pool, region);
     }
 
     private static <V> SortedMap<String, V> readable(KeyValueTable<String, V> table, StateReads state) {

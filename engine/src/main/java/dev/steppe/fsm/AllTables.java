@@ -1,5 +1,6 @@
 package dev.steppe.fsm;
 
+import dev.steppe.claim.KeptRoom;
 import dev.steppe.claim.QueueSettings;
 import dev.steppe.claim.StoredUse;
 import dev.steppe.keyvalue.AclTables;
@@ -29,6 +30,7 @@ import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.move.FailedSuccessors;
 import dev.steppe.move.MovesUnderWay;
 import dev.steppe.move.StoredMove;
+import dev.steppe.move.WatchedSuccessor;
 import dev.steppe.pipeline.BatchRun;
 import dev.steppe.pipeline.DependencyRows;
 import dev.steppe.pipeline.JobGate;
@@ -76,6 +78,8 @@ import java.util.TreeMap;
  *   <li>{@code move/ALLOCATION}: {@code StoredMove}. Owned by the allocation.
  *   <li>{@code moving/NAMESPACE/JOB/}: see {@code MovesUnderWay}. Deleted by apply.
  *   <li>{@code failed-successors/NODE}: {@code FailedSuccessors}. Owned by the node.
+ *   <li>{@code watched-successor/ALLOCATION}: {@code WatchedSuccessor}. Owned by the allocation.
+ *   <li>{@code queue/kept-room}: {@code KeptRoom}. Deleted by the leader.
  *   <li>{@code report-message/ALLOCATION}: the message of a report. Owned by the allocation. Written below level 5.
  *   <li>{@code worker-session/NODE}: the id of its worker's session. Owned by the node.
  *   <li>{@code worker-removed}: empty; has the index of the last removal of a node with a session.
@@ -125,6 +129,8 @@ public final class AllTables {
             StoredMove.TABLE,
             MovesUnderWay.TABLE,
             FailedSuccessors.TABLE,
+            WatchedSuccessor.TABLE,
+            KeptRoom.TABLE,
             KnownAmounts.TABLE,
             RegionLimits.TABLE,
             Tables.REPORT_MESSAGES,

@@ -18,6 +18,7 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.retention.Retention;
 import dev.steppe.rebalance.DrainSearch;
+import dev.steppe.rebalance.KeptRoomWatcher;
 import dev.steppe.rebalance.MoveRunner;
 import dev.steppe.rebalance.SuccessorWatcher;
 import dev.steppe.state.StateView;
@@ -42,6 +43,7 @@ final class LeaderTasks {
     private final TimeLimitWatcher timeLimits = new TimeLimitWatcher();
     private final MoveRunner moves;
     private final SuccessorWatcher successors = new SuccessorWatcher();
+    private final KeptRoomWatcher keptRoom = new KeptRoomWatcher();
     private final @Nullable HeartbeatMonitor heartbeats;
     private final PeriodicJobs periodic;
     private final StartTimeWatcher startTimes;
@@ -116,6 +118,7 @@ final class LeaderTasks {
         pipelines.follow();
         moves.stop();
         successors.stop();
+        keptRoom.stop();
         timeLimits.stop();
         periodic.stop();
         startTimes.stop();
@@ -258,6 +261,7 @@ final class LeaderTasks {
             dependencies.doWork(view, nowMs, proposer);
             timeLimits.doWork(view, nowMs, proposer);
             successors.doWork(view, nowMs, proposer);
+            keptRoom.doWork(view, nowMs, proposer);
         }
         periodic.doWork(launcher);
         startTimes.doWork(proposer);

@@ -11,6 +11,7 @@ import dev.steppe.rank.AccountScope;
 import dev.steppe.rank.Charge;
 import dev.steppe.state.StateView;
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -50,6 +51,11 @@ public final class AccountTrial {
     /** Gives back what a live allocation of the job has, as its replacement would. */
     public void stop(Allocation live) {
         budget.stop(live, /* isLost= */ false);
+    }
+
+    /** Gives back what these live allocations of any jobs have. */
+    public void end(List<Allocation> others) {
+        budget.release(budget.freedBy(others));
     }
 
     /** The accounts that have refused an allocation, such as {@code limit licence}. */

@@ -228,7 +228,7 @@ final class ForecastReservations {
     }
 
     private boolean isDue(ForecastJob job) {
-        long afterMs = settings.reservationIn(job.entry.pool()).afterMs();
+        long afterMs = settings.reservationOf(job.entry.key(), job.entry.pool()).afterMs();
         return afterMs != ReservationConfig.NEVER && nowMs - job.entry.sinceMs >= afterMs;
     }
 
@@ -237,7 +237,9 @@ final class ForecastReservations {
     }
 
     private boolean mayReserve(ForecastJob job) {
-        return (isDue(job) || settings.reservationIn(job.entry.pool()).byPriority())
+        return (isDue(job)
+                        || settings.reservationOf(job.entry.key(), job.entry.pool())
+                                .byPriority())
                 && (outranks(job) || rivals.hasTurn(job, holdsAnything(job)));
     }
 

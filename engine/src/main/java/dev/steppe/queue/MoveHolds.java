@@ -1,6 +1,7 @@
 package dev.steppe.queue;
 
 import dev.steppe.claim.Claims;
+import dev.steppe.claim.KeptRoom;
 import dev.steppe.claim.MoveHold;
 import dev.steppe.claim.NodeAmounts;
 import dev.steppe.model.job.Job;
@@ -29,8 +30,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The room that the stored moves hold, by node ({@code engine/docs/internals/moves.md#room}). It follows their rows
- * whether or not jobs wait, so the view that frees room for a later move also holds it. Owned by {@link JobQueue}.
+ * The room that the stored moves and the {@link KeptRoom} hold, by node ({@code engine/docs/internals/moves.md#room}).
+ * It follows their rows whether or not jobs wait, so the view that frees room for a later move also holds it. Owned by
+ * {@link JobQueue}.
  *
  * <p>A node keeps free the peak of what its moves need in their order. For example, 2 GB arrive, 3 GB leave and 4 GB
  * arrive: the sums are 2, -1 and 3, so 3 GB are held at first, and 4 GB once the departure has freed its part.
@@ -39,6 +41,7 @@ final class MoveHolds {
     /** The peak is exact for so many next moves of a node; the later ones count by their sum. */
     private static final int PEAK_MOVES_MAX = 64;
 
+    private static final String KEPT_ROOM_KEY = KeptRoom.TABLE.storedKey("");
     private static final MoveHold[] NO_HOLDS = new MoveHold[0];
 
     private final Map<AllocationId, Item> items = new HashMap<>(); // look-up only
@@ -51,6 +54,9 @@ final class MoveHolds {
     private final BitSet changed = new BitSet();
     private final BitSet held = new BitSet();
     private @Nullable MoveHold[] byOrdinal = NO_HOLDS;
+    /** The job of the kept room, by node. */
+    private final Map<String, JobKey> kept = new HashMap<>(); // its order has no effect
+
     private @Nullable StateView view;
     private @Nullable QueueView ownView;
     private int lowestPriority = Integer.MAX_VALUE;
@@ -90,7 +96,9 @@ final class MoveHolds {
         held.clear();
         byOrdinal = NO_HOLDS;
         ownView = null;
+        kept.clear();
         if (newView != null) {
+            readKeptRoom(newView);
             StoredMove.TABLE.keys(newView).forEach(id -> read(id, newView));
             publish(newView);
         }
@@ -105,15 +113,19 @@ final class MoveHolds {
             AllocationId id = StoredMove.TABLE.keyOf(keys.get(i));
             if (id != null) {
                 read(id, after);
+            } else if (keys.get(i).equals(KEPT_ROOM_KEY)) {
+                readKeptRoom(after);
             }
         }
         if (!held.isEmpty() && FreedNodes.isRenumbered(before, after)) {
             held.clear();
             byOrdinal = NO_HOLDS;
             changedNodeIds.addAll(nodes.keySet());
+            changedNodeIds.addAll(kept.keySet());
         }
         if (!ranked.isEmpty() && after.journal().hasJobs() && hasPriorityChanged(before, after)) {
             changedNodeIds.addAll(nodes.keySet());
+            changedNodeIds.addAll(kept.keySet());
         }
         if (!changedNodeIds.isEmpty()) {
             publish(after);
@@ -129,6 +141,16 @@ final class MoveHolds {
     private static int priorityOf(JobKey key, StateView current, int ifAbsent) {
         Job job = specOf(key, current);
         return job == null ? ifAbsent : job.priority();
+    }
+
+    private void readKeptRoom(StateView current) {
+        changedNodeIds.addAll(kept.keySet());
+        kept.clear();
+        KeptRoom room = KeptRoom.of(current);
+        if (room != null) {
+            room.nodeIds().forEach(nodeId -> kept.put(nodeId, room.job()));
+            changedNodeIds.addAll(room.nodeIds());
+        }
     }
 
     private void read(AllocationId id, StateView current) {
@@ -197,7 +219,10 @@ final class MoveHolds {
         for (String nodeId : changedNodeIds) {
             NodeRow row = current.node(nodeId);
             NodeMoves node = nodes.get(nodeId);
-            MoveHold hold = row == null || node == null ? null : holdOf(node, row, current);
+            JobKey keptFor = kept.get(nodeId);
+            MoveHold hold = row == null || (node == null && keptFor == null)
+                    ? null
+                    : holdOf(Objects.requireNonNullElseGet(node, NodeMoves::new), keptFor, row, current);
             // The job that gets the room has to look at each step, also if the hold stays the same.
             if (row != null
                     && (!Objects.equals(hold, next[row.ordinal()]) || (hold != null && hold.roomFor() != null))) {
@@ -213,7 +238,7 @@ final class MoveHolds {
         }
     }
 
-    private @Nullable MoveHold holdOf(NodeMoves node, NodeRow row, StateView current) {
+    private @Nullable MoveHold holdOf(NodeMoves node, @Nullable JobKey keptFor, NodeRow row, StateView current) {
         NodeAmounts sum = NodeAmounts.NONE;
         NodeAmounts peak = node.comingSum.max(NodeAmounts.NONE);
         SortedSet<Integer> ports = new TreeSet<>();
@@ -231,7 +256,8 @@ final class MoveHolds {
         NodeAmounts claimedPorts = new NodeAmounts(0, 0, 0, 0, 0, 0, List.copyOf(ports), NamedAmounts.NONE);
         Item departure =
                 node.holding.isEmpty() ? null : node.holding.lastEntry().getValue();
-        JobKey roomFor = departure == null ? null : departure.move.terms().roomFor();
+        JobKey movedFor = departure == null ? null : departure.move.terms().roomFor();
+        JobKey roomFor = movedFor == null ? keptFor : movedFor;
         NodeAmounts all = departure == null ? peak : peak.max(node.freedSum);
         if (roomFor != null) {
             all = NodeAmounts.capacityOf(row.node()); // The job also needs what was free before.

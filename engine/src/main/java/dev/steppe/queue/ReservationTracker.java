@@ -99,7 +99,7 @@ final class ReservationTracker {
         if (known == null || !known.lane.equals(first.lane) || !known.line.accounts.equals(waiter.accounts)) {
             remove(waiter);
             Job job = first.needs == null ? null : first.needs.job();
-            add(waiter, job == null ? OFF : settings.reservationIn(job.nodePool()));
+            add(waiter, job == null ? OFF : settings.reservationOf(waiter.job, job.nodePool()));
         } else if (known.isHolder) {
             boolean hasProgressed = known.plannedFor != waiter.allocationCount();
             if (waiter.allocationCount() < known.reservation.count()

@@ -11,6 +11,7 @@ import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * The live batch allocations on whose ends the room for a job may count
@@ -63,11 +64,23 @@ final class EndingWork {
         for (AllocationCursor row = view.liveCursorOn(ordinal); row.next(); ) {
             JobVersion job = view.job(row.job());
             if (job != null && job.spec().type().runsToCompletion() && !roomFor.equals(row.job())) {
-                long limitMs = TimeLimits.limitMs(view, row);
-                long leftMs = limitMs == 0 ? NO_END : TimeLimits.dueMs(view, row, limitMs) - view.logTimeMs();
-                endings.add(new Ending(row.record(), leftMs));
+                endings.add(new Ending(row.record(), leftMs(row, view)));
             }
         }
+    }
+
+    /** The time until the last of these allocations reaches its limit; 0 if none has one. */
+    static long lastEndInMs(List<Allocation> rows, StateView view) {
+        return rows.stream()
+                .mapToLong(row -> leftMs(Objects.requireNonNull(view.cursorAt(row.id())), view))
+                .filter(leftMs -> leftMs > 0 && leftMs != NO_END)
+                .max()
+                .orElse(0);
+    }
+
+    private static long leftMs(AllocationCursor row, StateView view) {
+        long limitMs = TimeLimits.limitMs(view, row);
+        return limitMs == 0 ? NO_END : TimeLimits.dueMs(view, row, limitMs) - view.logTimeMs();
     }
 
     List<Allocation> all() {

@@ -1,5 +1,6 @@
 package dev.steppe.rebalance;
 
+import dev.steppe.claim.KeptRoom;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ChangeMoves;
 import dev.steppe.feasible.PluginChecks;
@@ -9,6 +10,7 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Move;
+import dev.steppe.model.placement.MovePlan;
 import dev.steppe.model.placement.MoveStatus;
 import dev.steppe.model.reason.CodedReason;
 import dev.steppe.model.reason.ReasonCode;
@@ -27,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Turns what an operator requests of moves into commands, by the scorers and checks of the planners. Any thread. */
@@ -65,6 +68,52 @@ public record MoveRequests(List<Scorer> scorers, PluginChecks checks) {
                 : trial.refusal(PlacementTrial.Work.of(row, view), node.ordinal());
         trial.keep(row);
         return reason == null ? null : ReasonCode.TARGET_REFUSES.with(toNodeId, reason);
+    }
+
+    /**
+     * The commands that carry out a plan, each to be proposed once the one before is accepted.
+     *
+     * @throws IllegalArgumentException like {@link #queue}, or if the plan keeps room that cannot be kept
+     */
+    public static List<Command> carryOut(StateView view, MovePlan plan) {
+        JobKey roomFor = plan.roomFor().orElse(null);
+        KeptRoom kept = plan.keptFor().isZero() ? null : keptRoomOf(plan, view);
+        List<Command> commands = new ArrayList<>();
+        if (kept == null || !plan.moves().isEmpty()) {
+            Command queue = queue(view, plan.moves(), plan.outages(), roomFor);
+            Command skip = skipStalled(view, roomFor);
+            commands.addAll(skip == null ? List.of(queue) : List.of(skip, queue));
+        }
+        commands.addAll(kept == null ? release(view) : write(KeptRoom.TABLE.put("", kept, Command.ANY_INDEX)));
+        return commands;
+    }
+
+    private static KeptRoom keptRoomOf(MovePlan plan, StateView view) {
+        if (!view.follows(ApplyRule.REPLICAS_SHARE_ONE_BUDGET)) {
+            throw RefusedArgument.of(RefusalCode.LEVEL_TOO_LOW, "keep room for a job");
+        } else if (plan.keptNodeIds().size() > KeptRoom.NODES_MAX) {
+            throw RefusedArgument.of(
+                    RefusalCode.TOO_MANY_ROWS, plan.keptNodeIds().size(), "nodes", KeptRoom.NODES_MAX);
+        }
+        for (String nodeId : plan.keptNodeIds()) {
+            if (view.node(nodeId) == null) {
+                throw RefusedArgument.of(RefusalCode.NODE_UNKNOWN, nodeId);
+            }
+        }
+        JobKey job = plan.roomFor()
+                .orElseThrow(
+                        () -> new IllegalArgumentException("the plan keeps room for no job; send it as it was shown"));
+        return new KeptRoom(job, plan.keptNodeIds(), plan.keptFor().toMillis());
+    }
+
+    private static List<Command> release(StateView view) {
+        return KeptRoom.TABLE.stored(view, "") == null
+                ? List.of()
+                : write(KeptRoom.TABLE.delete("", Command.ANY_INDEX));
+    }
+
+    private static List<Command> write(Command.WriteKeyValues.Write write) {
+        return List.of(new Command.WriteKeyValues(List.of(write)));
     }
 
     /**
@@ -143,7 +192,12 @@ public record MoveRequests(List<Scorer> scorers, PluginChecks checks) {
         return changes.isEmpty() ? null : new ChangeMoves(ChangeMoves.Step.SKIP, changes);
     }
 
-    /** The command that gives up the moves that have not begun, and the room that was made for a job. */
+    /** The commands that give up the moves that have not begun, and all room that is kept for a job. */
+    public static List<Command> giveUp(StateView view) {
+        return Stream.concat(Stream.of(cancel(view)), release(view).stream()).toList();
+    }
+
+    /** The command that gives up the moves that have not begun, and the room that moves have made for a job. */
     public static Command cancel(StateView view) {
         return new ChangeMoves(
                 ChangeMoves.Step.SKIP,

@@ -295,6 +295,10 @@ public final class MoveRunner {
         return examinedCount;
     }
 
+    static boolean isBeingPlanned(JobKey job, StateView view, long nowMs) {
+        return view.evaluationsOfJob(job).stream().anyMatch(row -> row.isDueAt(Math.max(nowMs, view.logTimeMs())));
+    }
+
     private void repeat(StateView view, long nowMs) {
         while (!proposedMs.isEmpty()) {
             Map.Entry<Item, Long> first = proposedMs.entrySet().iterator().next();
@@ -568,7 +572,7 @@ public final class MoveRunner {
         }
 
         private boolean isBeingPlanned(JobKey job) {
-            return view.evaluationsOfJob(job).stream().anyMatch(row -> row.isDueAt(Math.max(nowMs, view.logTimeMs())));
+            return MoveRunner.isBeingPlanned(job, view, nowMs);
         }
 
         private MoveBudget budgetOf(JobVersion job) {
@@ -617,26 +621,11 @@ public final class MoveRunner {
                 if (roomFor == null
                         || (isIdle(item.source) && !EndingWork.delays(roomFor, item.source.id, view))
                         || served.computeIfAbsent(
-                                roomFor, key -> isServed(key, item.move().requestIndex()))) {
+                                roomFor,
+                                key -> KeptRoomWatcher.isServed(key, item.move().requestIndex(), view, nowMs))) {
                     propose(Step.RELEASE, item, NO_REASON, item.move().holdingRoom(false));
                 }
             }
-        }
-
-        private boolean isServed(JobKey key, long sinceIndex) {
-            JobVersion job = view.job(key);
-            if (job == null || job.stopped()) {
-                return job != null && job.indexes().modifyIndex() > sinceIndex; // A stop need not write a version.
-            }
-            return view.cursorOfJob(key).hasLive(row -> row.createIndex() > sinceIndex && !isSuccessorOfMove(row))
-                    && !view.cursorOfJob(key).hasLive(row -> !row.origin().isOf(job))
-                    && view.blockedEvaluationOf(key) == null
-                    && !isBeingPlanned(key);
-        }
-
-        private boolean isSuccessorOfMove(AllocationCursor row) {
-            AllocationId previous = row.previous();
-            return previous != null && moves.item(previous) != null;
         }
 
         private void skip(Item item, CodedReason reason) {

@@ -1,8 +1,10 @@
 package dev.steppe.rebalance;
 
 import dev.steppe.claim.Claims;
+import dev.steppe.claim.KeptRoom;
 import dev.steppe.claim.NodeClaim;
 import dev.steppe.feasible.PluginChecks;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Allocation;
@@ -22,11 +24,16 @@ import dev.steppe.search.fleet.FleetSearch;
 import dev.steppe.search.fleet.FleetSearch.Mode;
 import dev.steppe.search.fleet.OwnTerms;
 import dev.steppe.state.StateView;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +53,8 @@ public record Rebalancer(
         boolean isOfEngine) {
     /** The summary names so many obstacles that hold allocations back. */
     private static final int SUMMARIZED_MAX = 3;
+    /** As long as a move waits for batch work without a time limit. */
+    private static final long KEPT_BEYOND_ENDS_MS = 1_800_000;
 
     /** With the built-in terms alone. */
     public Rebalancer(PluginChecks checks, Function<StateView, Claims> claims) {
@@ -70,14 +79,51 @@ public record Rebalancer(
      */
     public MovePlan plan(StateView view, RebalanceGoal goal, int movesMax) {
         RoomRequest room = roomOf(goal, view);
-        FleetSearch search = search(view, Mode.MOVES, goal, room, List.of(), movesMax);
-        boolean awaitsBatchWork = false;
-        if (room != null && isOfEngine && search.placements().size() < room.wanted.size()) {
-            FleetSearch patient = searchAwaitingBatchWork(view, goal, room, movesMax);
-            awaitsBatchWork = patient != null
-                    && patient.placements().size() > search.placements().size();
-            search = patient != null && awaitsBatchWork ? patient : search;
+        FleetSearch search = search(view, Mode.MOVES, goal, room, movesMax);
+        if (room == null || !isOfEngine || search.placements().size() == room.missingCount()) {
+            return planOf(search, room);
         }
+        RoomRequest present = room;
+        // Of the searches that make the most room, the best one awaits the earliest ends.
+        for (List<Allocation> awaited : EndingWork.of(view, present.job.key()).byHorizon()) {
+            RoomRequest later = new RoomRequest(present.job.spec(), view, checks, awaited);
+            if (later.wanted.size() > search.placements().size()) {
+                FleetSearch patient = search(view, Mode.MOVES, goal, later, movesMax);
+                if (patient.placements().size() > search.placements().size()) {
+                    search = patient;
+                    room = later;
+                }
+            }
+        }
+        MovePlan plan = planOf(search, room);
+        return room.awaited.isEmpty() || !view.follows(ApplyRule.REPLICAS_SHARE_ONE_BUDGET)
+                ? plan
+                : keepingRoom(plan, search.placements(), room, room.wanted.size() > present.wanted.size(), view);
+    }
+
+    /**
+     * Moves keep their sources while batch work runs there, so the plan keeps those only while it awaits an account.
+     */
+    private static MovePlan keepingRoom(
+            MovePlan plan, List<Allocation> placements, RoomRequest room, boolean awaitsAccount, StateView view) {
+        SortedSet<String> nodeIds = new TreeSet<>();
+        placements.forEach(row -> nodeIds.add(row.nodeId()));
+        Set<String> usedNodeIds = new HashSet<>(nodeIds); // look-up only
+        for (Move move : plan.moves()) {
+            usedNodeIds.add(move.toNodeId());
+            if (!awaitsAccount) {
+                nodeIds.remove(move.fromNodeId());
+            }
+        }
+        List<Allocation> inTheWay = room.awaited.stream()
+                .filter(row -> usedNodeIds.contains(row.nodeId()) || (awaitsAccount && room.sharesAccountWith(row)))
+                .toList();
+        return plan.keepingRoom(
+                nodeIds.stream().limit(KeptRoom.NODES_MAX).toList(),
+                Duration.ofMillis(EndingWork.lastEndInMs(inTheWay, view) + KEPT_BEYOND_ENDS_MS));
+    }
+
+    private static MovePlan planOf(FleetSearch search, @Nullable RoomRequest room) {
         FleetSearch.Outcome outcome = search.outcome();
         List<Move> moves = search.moves();
         List<Move> outages = search.outages();
@@ -88,7 +134,8 @@ public record Rebalancer(
             parts.add(
                     0,
                     "room for " + placedCount + " of the " + room.missingCount() + " allocations that job "
-                            + room.job.key() + " lacks" + (awaitsBatchWork ? ", once batch work has ended" : ""));
+                            + room.job.key() + " lacks"
+                            + (room.awaited.isEmpty() ? "" : ", once batch work has ended"));
         }
         if (room != null && !room.lackingAccounts().isEmpty()) {
             String reason = "no move makes room in " + String.join(" or ", room.lackingAccounts());
@@ -112,21 +159,6 @@ public record Rebalancer(
                 obstacles);
     }
 
-    /** The search that makes the most room, and of those awaits the earliest ends; null if no batch work runs. */
-    private @Nullable FleetSearch searchAwaitingBatchWork(
-            StateView view, RebalanceGoal goal, RoomRequest room, int movesMax) {
-        FleetSearch best = null;
-        for (List<Allocation> awaited : EndingWork.of(view, room.job.key()).byHorizon()) {
-            FleetSearch search = search(view, Mode.MOVES, goal, room, awaited, movesMax);
-            int placedCount = search.placements().size();
-            best = best == null || placedCount > best.placements().size() ? search : best;
-            if (placedCount == room.wanted.size()) {
-                break;
-            }
-        }
-        return best;
-    }
-
     /** Gains below the threshold are left by nearly every plan, and explain only an empty one. */
     private static List<String> summarized(List<MoveObstacle> obstacles, boolean isEmptyPlan) {
         Stream<String> ofAllocations = obstacles.stream()
@@ -141,29 +173,26 @@ public record Rebalancer(
 
     /** The same for moves that are made all at once, so that only the final arrangement is valid. */
     public List<Move> arrange(StateView view, RebalanceGoal goal, int movesMax) {
-        return search(view, Mode.ARRANGEMENT, goal, roomOf(goal, view), List.of(), movesMax)
+        return search(view, Mode.ARRANGEMENT, goal, roomOf(goal, view), movesMax)
                 .moves();
     }
 
     private @Nullable RoomRequest roomOf(RebalanceGoal goal, StateView view) {
-        return goal.job().map(job -> new RoomRequest(job, view, checks)).orElse(null);
+        return goal.job()
+                .map(job -> new RoomRequest(job, view, checks, List.of()))
+                .orElse(null);
     }
 
     private FleetSearch search(
-            StateView view,
-            Mode mode,
-            RebalanceGoal goal,
-            @Nullable RoomRequest room,
-            List<Allocation> awaited,
-            int movesMax) {
+            StateView view, Mode mode, RebalanceGoal goal, @Nullable RoomRequest room, int movesMax) {
         if (movesMax < 0) {
             throw new IllegalArgumentException("the greatest number of moves is " + movesMax + "; give 0 or more");
         }
         Claims claimed = claims.apply(view);
         Job waiting = goal.job().orElse(null);
         List<Allocation> gone = room == null
-                ? awaited
-                : Stream.concat(leavingIn(view), awaited.stream()).toList();
+                ? List.of()
+                : Stream.concat(leavingIn(view), room.awaited.stream()).toList();
         FleetSearch.Request request = new FleetSearch.Request(
                 view,
                 mode,

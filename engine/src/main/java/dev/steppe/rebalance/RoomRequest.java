@@ -32,6 +32,8 @@ import java.util.SortedSet;
 final class RoomRequest {
     final JobVersion job;
     final List<Wanted> wanted = new ArrayList<>();
+    /** The batch work that counts as ended, on the nodes and in the accounts. */
+    final List<Allocation> awaited;
 
     private final StateView view;
     private final AccountTrial accounts;
@@ -39,10 +41,12 @@ final class RoomRequest {
     private int missingCount;
 
     /** Throws IllegalArgumentException if no moves could make room for the job. */
-    RoomRequest(Job spec, StateView view, PluginChecks checks) {
+    RoomRequest(Job spec, StateView view, PluginChecks checks, List<Allocation> awaited) {
         this.view = view;
+        this.awaited = awaited;
         job = versionOf(spec, view);
         accounts = new AccountTrial(job, view);
+        accounts.end(awaited);
         trial = new PlacementTrial(view, List.of(), checks);
         spec.groups().forEach(this::addMissing);
         if (wanted.size() < missingCount && spec.allAtOnce()) {
@@ -124,6 +128,14 @@ final class RoomRequest {
                 || !NodeAmounts.of(row.resources(), row.held()).covers(need)
                 || !need.staticPorts().stream().allMatch(row.held()::hasPort)
                 || !trial.feasibilityOf(new Work(job, group, 0)).meetsRequirements(node);
+    }
+
+    /** Whether an allocation of another job draws on the job's quota, or on a limit that the job needs. */
+    boolean sharesAccountWith(Allocation other) {
+        String quota = view.quotaOf(job.key().namespace());
+        return (quota != null && quota.equals(view.quotaOf(other.slot().job().namespace())))
+                || job.spec().groups().stream()
+                        .anyMatch(group -> group.limits().overlaps(other.held().limits()));
     }
 
     int missingCount() {

@@ -2,6 +2,7 @@ package dev.steppe.rebalance;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
@@ -17,24 +18,28 @@ import dev.steppe.move.FailedSuccessors;
 import dev.steppe.move.FailedSuccessors.Failure;
 import dev.steppe.move.FailedSuccessors.Kind;
 import dev.steppe.move.StoredMove;
+import dev.steppe.move.WatchedSuccessor;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the {@link FailedSuccessors} of the nodes. It follows the ends of moves, and watches each healthy successor for
- * a while longer. A new leader reads the stored moves again, and skips what the rows contain already. Time is log time.
- * Owned by the leader agent.
+ * a while longer. A new leader reads the stored moves and {@link WatchedSuccessor}s again, and skips what the rows
+ * contain already. Time is log time. Owned by the leader agent.
  */
 public final class SuccessorWatcher {
     /** A successor is watched for so long after its healthy deadline: enough for the default restarts of a task. */
@@ -46,6 +51,12 @@ public final class SuccessorWatcher {
     private static final long SWEEP_MS = 5_000;
     /** Rows in one entry. */
     private static final int WRITES_MAX = 64;
+
+    private static final int WATCH_WRITES_MAX = 1_024;
+    /**
+     * Watches are written together, but soon: the next plan drops the moves from which a new leader could read them.
+     */
+    private static final long STORE_PAUSE_MS = 1_000;
     /** A successor that is lost, evicted or stopped says nothing about how its node runs tasks. */
     private static final Set<ReasonCode> FAULTS = Set.of(
             ReasonCode.SUCCESSOR_FAILED,
@@ -58,12 +69,13 @@ public final class SuccessorWatcher {
     /** By node, what its row is to be. A node leaves once its stored row is that, and has no failure. */
     private final SortedMap<String, FailedSuccessors> rows = new TreeMap<>();
 
-    private final Map<AllocationId, Watch> watched = new HashMap<>(); // its order has no effect
+    private final Map<AllocationId, WatchedSuccessor> watched = new HashMap<>(); // its order has no effect
+    /** The successors whose rows may differ from {@link #watched}. */
+    private final SortedSet<AllocationId> unstored = new TreeSet<>();
+
     private final List<Event> events = new ArrayList<>();
     private long sweepMs;
-
-    /** A healthy successor of this version, whose failure until {@code endMs} counts. */
-    private record Watch(long jobVersion, long endMs) {}
+    private long storeMs;
 
     /** What the entry {@code index} has shown of a node; {@code failure} is null for a success. */
     private record Event(
@@ -73,15 +85,28 @@ public final class SuccessorWatcher {
     public void start(StateView view) {
         stop();
         FailedSuccessors.TABLE.keys(view).forEach(nodeId -> rows.put(nodeId, FailedSuccessors.on(view, nodeId)));
+        WatchedSuccessor.TABLE.keys(view).forEach(id -> resume(id, view));
         StoredMove.TABLE.keys(view).forEach(id -> onMove(id, view));
         events.removeIf(event -> event.index <= rowOf(event.nodeId, view).seenIndex());
         recordEvents(view);
+    }
+
+    private void resume(AllocationId id, StateView view) {
+        WatchedSuccessor watch = WatchedSuccessor.of(view, id);
+        Allocation successor = view.allocation(id);
+        unstored.add(id);
+        if (watch != null && successor != null) {
+            watched.put(id, watch);
+            examine(successor, watch);
+        }
     }
 
     /** Forgets everything. */
     public void stop() {
         rows.clear();
         watched.clear();
+        unstored.clear();
+        storeMs = 0;
         sweepMs = 0;
     }
 
@@ -89,7 +114,7 @@ public final class SuccessorWatcher {
     public void published(StateView view) {
         if (!watched.isEmpty()) {
             for (AllocationCursor row = view.journal().allocationCursor(); row.next(); ) {
-                Watch watch = watched.get(row.id());
+                WatchedSuccessor watch = watched.get(row.id());
                 if (watch != null) {
                     examine(row.record(), watch);
                 }
@@ -135,25 +160,27 @@ public final class SuccessorWatcher {
         if (successor != null && group != null) {
             long deadlineMs =
                     group.policies().migrate().healthRules(group.update()).healthyDeadlineMs();
-            Watch watch =
-                    new Watch(row.origin().jobVersion(), successor.history().createTimeMs() + deadlineMs + WATCH_MS);
+            WatchedSuccessor watch = new WatchedSuccessor(
+                    row.origin().jobVersion(), successor.history().createTimeMs() + deadlineMs + WATCH_MS);
             watched.put(successor.id(), watch);
+            unstored.add(successor.id());
             examine(successor, watch);
         }
     }
 
     /** An update in place judges the health anew, by checks that may be at fault themselves. */
-    private void examine(Allocation successor, Watch watch) {
+    private void examine(Allocation successor, WatchedSuccessor watch) {
         Allocation.Status status = successor.status();
         boolean isUnhealthy = !successor.isTerminal()
                 && status.health() == Health.UNHEALTHY
-                && successor.origin().jobVersion() == watch.jobVersion;
+                && successor.origin().jobVersion() == watch.jobVersion();
         boolean hasFailed = isUnhealthy || status.endedAs(Outcome.FAILED) || status.endedAs(Outcome.SUCCEEDED);
-        if (hasFailed && successor.history().modifyTimeMs() <= watch.endMs) {
+        if (hasFailed && successor.history().modifyTimeMs() <= watch.endMs()) {
             events.add(new Event(successor.nodeId(), successor.slot().job(), successor.modifyIndex(), Kind.LATE));
         }
         if (hasFailed || successor.isTerminal()) {
             watched.remove(successor.id());
+            unstored.add(successor.id());
         }
     }
 
@@ -192,10 +219,50 @@ public final class SuccessorWatcher {
 
     /** Proposes the rows that the newest committed view lacks. */
     public void doWork(StateView view, long nowMs, Consumer<Command> proposals) {
-        if (nowMs < sweepMs || (rows.isEmpty() && watched.isEmpty())) {
+        if (nowMs >= sweepMs && !(rows.isEmpty() && watched.isEmpty())) {
+            sweep(view, nowMs, proposals);
+        }
+        if (nowMs >= storeMs && !unstored.isEmpty()) {
+            storeWatches(view, nowMs, proposals);
+        }
+    }
+
+    /** A watch stays stored until the row of its node has its failure, so that no election loses that. */
+    private void storeWatches(StateView view, long nowMs, Consumer<Command> proposals) {
+        if (!view.follows(ApplyRule.REPLICAS_SHARE_ONE_BUDGET)) {
+            unstored.clear();
             return;
         }
-        watched.values().removeIf(watch -> watch.endMs < nowMs);
+        List<Write> writes = new ArrayList<>();
+        for (Iterator<AllocationId> ids = unstored.iterator(); ids.hasNext() && writes.size() < WATCH_WRITES_MAX; ) {
+            AllocationId id = ids.next();
+            WatchedSuccessor watch = watched.get(id);
+            if ((watch == null) == (WatchedSuccessor.TABLE.stored(view, id) == null)) {
+                ids.remove();
+            } else if (watch != null) {
+                writes.add(WatchedSuccessor.TABLE.put(id, watch, Command.ANY_INDEX));
+            } else if (isNodeRowStored(view.cursorAt(id), view)) {
+                writes.add(WatchedSuccessor.TABLE.delete(id, Command.ANY_INDEX));
+            }
+        }
+        storeMs = unstored.isEmpty() ? 0 : nowMs + STORE_PAUSE_MS;
+        if (!writes.isEmpty()) {
+            proposals.accept(new Command.WriteKeyValues(writes));
+        }
+    }
+
+    private boolean isNodeRowStored(@Nullable AllocationCursor successor, StateView view) {
+        return successor == null
+                || rowOf(successor.nodeId(), view).equals(FailedSuccessors.on(view, successor.nodeId()));
+    }
+
+    private void sweep(StateView view, long nowMs, Consumer<Command> proposals) {
+        List<AllocationId> expired = watched.entrySet().stream()
+                .filter(entry -> entry.getValue().endMs() < nowMs)
+                .map(Map.Entry::getKey)
+                .toList();
+        expired.forEach(watched::remove);
+        unstored.addAll(expired);
         List<Write> writes = new ArrayList<>();
         for (String nodeId : List.copyOf(rows.keySet())) {
             NodeRow node = view.node(nodeId);

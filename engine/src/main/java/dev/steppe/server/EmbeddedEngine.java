@@ -705,26 +705,23 @@ final class EmbeddedEngine implements Engine, Metered, WorkerHost {
 
     @Override
     public CompletableFuture<EngineAnswer> rebalance(List<Move> moves) {
-        return queueMoves(Required.list("moves", moves), List.of(), null);
+        return rebalance(new MovePlan(Required.list("moves", moves), true, ""));
     }
 
     @Override
     public CompletableFuture<EngineAnswer> rebalance(MovePlan plan) {
-        JobKey roomFor = Required.value("plan", plan).roomFor().orElse(null);
-        return queueMoves(plan.moves(), plan.outages(), roomFor);
-    }
-
-    private CompletableFuture<EngineAnswer> queueMoves(List<Move> moves, List<Move> outages, @Nullable JobKey roomFor) {
-        return asOperator(view -> {
-            Command queue = MoveRequests.queue(view, moves, outages, roomFor);
-            Command skip = MoveRequests.skipStalled(view, roomFor);
-            return skip == null ? proposeChecked(queue) : then(proposeChecked(skip), () -> proposeChecked(queue));
-        });
+        Required.value("plan", plan);
+        return asOperator(view -> proposeInTurn(MoveRequests.carryOut(view, plan)));
     }
 
     @Override
     public CompletableFuture<EngineAnswer> cancelMoves() {
-        return asOperator(view -> proposeChecked(MoveRequests.cancel(view)));
+        return asOperator(view -> proposeInTurn(MoveRequests.giveUp(view)));
+    }
+
+    private CompletableFuture<EngineAnswer> proposeInTurn(List<Command> commands) {
+        CompletableFuture<EngineAnswer> answer = proposeChecked(commands.get(0));
+        return commands.size() == 1 ? answer : then(answer, () -> proposeInTurn(commands.subList(1, commands.size())));
     }
 
     @Override

@@ -16,6 +16,7 @@ import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.placement.History;
+import dev.steppe.move.MovesUnderWay;
 import dev.steppe.server.SteppedRegion;
 import java.io.IOException;
 import java.util.Collections;
@@ -50,6 +51,9 @@ final class DrainCasesTest {
                     Long.toString(liveOf(line).stream()
                             .filter(row -> row.history().transition().migrate())
                             .count());
+                case "moving" ->
+                    Integer.toString(MovesUnderWay.idsOf(region.view(), JobKey.of(line.word(1)))
+                            .size());
                 case "runs" -> runs(line);
                 case "state" -> state("n" + line.word(1));
                 default -> "";

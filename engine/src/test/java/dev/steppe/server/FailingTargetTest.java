@@ -89,17 +89,18 @@ final class FailingTargetTest extends MoveScene {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"election", "plan", "nothing"})
+    @ValueSource(strings = {"election", "plan", "plan and election", "nothing"})
     void countsSuccessorsThatFailAMinuteAfterTheyWereHealthy(String meanwhile, @TempDir Path directory) {
         open(EngineConfig.builder().directory(directory));
         adoptSingles();
         moveToD(0, 1, 2);
         startOn("d");
         assertEquals("done done done", states());
-        if (meanwhile.equals("election")) {
-            manual.restart();
-        } else if (meanwhile.equals("plan")) {
+        if (meanwhile.startsWith("plan")) {
             rebalance(move("s3", 0, "b"));
+        }
+        if (meanwhile.endsWith("election")) {
+            manual.restart();
         }
         idle(Duration.ofMinutes(1));
 
@@ -152,6 +153,22 @@ final class FailingTargetTest extends MoveScene {
 
         assertFalse(plan().summary().contains("node d"), plan()::summary);
         manual.restart();
+        assertFalse(plan().summary().contains("node d"), plan()::summary);
+    }
+
+    @Test
+    void blamesTheNodeForNoFailureThatComesMuchLaterThanAnElection(@TempDir Path directory) {
+        open(EngineConfig.builder().directory(directory));
+        adoptSingles();
+        moveToD(0, 1, 2);
+        startOn("d");
+        assertEquals("done done done", states());
+        rebalance(move("s3", 0, "b"));
+        manual.restart();
+        idle(Duration.ofMinutes(16));
+
+        failOn("d");
+
         assertFalse(plan().summary().contains("node d"), plan()::summary);
     }
 

@@ -5,17 +5,22 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.api.EngineConfig;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.NodeRow.Eligibility;
 import dev.steppe.model.placement.Assignment;
 import dev.steppe.model.placement.Move;
 import dev.steppe.model.placement.MovePlan;
 import dev.steppe.model.placement.RebalanceGoal;
+import dev.steppe.model.quota.QuotaLimit;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -135,6 +140,81 @@ final class RoomBesideBatchTest extends MoveScene {
         manual.complete("on-b");
 
         assertEquals(endsInTime ? "moving" : "skipped", states());
+    }
+
+    /** Only batch work is in the way on node b, and a job that is ahead in the queue waits for that node too. */
+    private Job keepNodeB(Duration limit) {
+        run("b", 8_000, limit);
+        manual.submit(only("b", service("rival", 1, sized(3_000))));
+        Job db = only("b", service("db", 1, sized(7_000)));
+        manual.submit(db);
+        MovePlan plan = manual.done(engine().planMoves(RebalanceGoal.roomFor(db), 100));
+        assertEquals(List.of(), plan.moves());
+        manual.must(engine().rebalance(plan));
+        return db;
+    }
+
+    @Test
+    void keepsTheRoomWithoutAnyMoveAlsoOverAnElection(@TempDir Path directory) {
+        open(EngineConfig.builder().directory(directory));
+        keepNodeB(TWO_HOURS);
+        idle(Duration.ofMinutes(45));
+        manual.restart();
+
+        manual.complete("on-b");
+
+        assertEquals(List.of("b"), manual.nodesOf("db"));
+        manual.pass(1_000);
+        manual.submit(only("b", service("rest", 1, sized(500))));
+        assertEquals(List.of("b"), manual.nodesOf("rest"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"half an hour", "cancellation", "next plan", "stop"})
+    void givesKeptRoomBack(String cause) {
+        Job db = keepNodeB(NO_LIMIT);
+        switch (cause) {
+            case "half an hour" -> idle(Duration.ofMinutes(31));
+            case "cancellation" -> manual.must(engine().cancelMoves());
+            case "next plan" -> rebalance(move("web", 0, "c"));
+            default -> manual.must(engine().stop(db.key()));
+        }
+        manual.pass(1_000);
+
+        manual.complete("on-b");
+
+        assertEquals(List.of("b"), manual.nodesOf("rival"));
+    }
+
+    @Test
+    void countsOnAQuotaThatBatchWorkFillsAndKeepsItFromLaterJobs() {
+        manual.must(engine().putQuota("team", QuotaLimit.of(12_000, 100_000)));
+        manual.must(engine().assignQuota("default", "team"));
+        run("a", 4_000, TWO_HOURS);
+        run("c", 4_000, TWO_HOURS);
+        Job db = only("b", service("db", 1, sized(7_000)));
+        manual.submit(db);
+        MovePlan plan = manual.done(engine().planMoves(RebalanceGoal.roomFor(db), 100));
+        assertTrue(plan.isComplete() && plan.summary().contains("once batch work has ended"), plan::summary);
+
+        manual.must(engine().rebalance(plan));
+        manual.submit(work("next", 4_000, TWO_HOURS));
+        idle(Duration.ofMinutes(45));
+        manual.complete("on-a");
+        idle(Duration.ofMinutes(1));
+        manual.complete("on-c");
+
+        assertEquals(List.of("b"), manual.nodesOf("db"));
+    }
+
+    @Test
+    void countsOnNoBatchWorkOfAnotherQuota() {
+        manual.must(engine().putQuota("team", QuotaLimit.of(10_000, 100_000)));
+        manual.must(engine().assignQuota("default", "team"));
+        manual.submit(work("other", 4_000, TWO_HOURS).withKey(new JobKey("guests", "other")));
+
+        assertFalse(plan().isComplete());
+        assertTrue(plan().summary().contains("no move makes room in quota team"), plan()::summary);
     }
 
     @Test

@@ -1,9 +1,11 @@
 package dev.steppe.model.placement;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonValue;
 import dev.steppe.base.Internal;
 import dev.steppe.model.job.JobKey;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -19,6 +21,8 @@ public final class MovePlan {
     private final List<Move> outages;
     private final @Nullable JobKey roomFor;
     private final List<MoveObstacle> obstacles;
+    private final List<String> keptNodeIds;
+    private final Duration keptFor;
 
     /** A plan without outages and obstacles, for no job. */
     @Internal
@@ -40,6 +44,25 @@ public final class MovePlan {
         this.outages = List.copyOf(outages);
         this.roomFor = roomFor;
         this.obstacles = List.copyOf(obstacles);
+        keptNodeIds = List.of();
+        keptFor = Duration.ZERO;
+    }
+
+    private MovePlan(MovePlan plan, List<String> keptNodeIds, Duration keptFor) {
+        moves = plan.moves;
+        isComplete = plan.isComplete;
+        summary = plan.summary;
+        outages = plan.outages;
+        roomFor = plan.roomFor;
+        obstacles = plan.obstacles;
+        this.keptNodeIds = List.copyOf(keptNodeIds);
+        this.keptFor = keptFor;
+    }
+
+    /** The same plan with other {@link #keptNodeIds()} and {@link #keptFor()}. */
+    @Internal
+    public MovePlan keepingRoom(List<String> nodeIds, Duration time) {
+        return new MovePlan(this, nodeIds, time);
     }
 
     /** In the order in which they are to be made. */
@@ -67,6 +90,19 @@ public final class MovePlan {
         return Optional.ofNullable(roomFor);
     }
 
+    /**
+     * How long the room is kept for the job at most, while batch work ends; zero if the plan counts on no end. A plan
+     * that keeps room is worth carrying out even if it has no moves.
+     */
+    public Duration keptFor() {
+        return keptFor;
+    }
+
+    /** The nodes that are {@linkplain #keptFor() kept} for the job, beside those that its moves keep. */
+    public List<String> keptNodeIds() {
+        return keptNodeIds;
+    }
+
     /** What prevents a better result, by kind and reason. */
     public List<MoveObstacle> obstacles() {
         return obstacles;
@@ -83,21 +119,28 @@ public final class MovePlan {
             String summary,
             @Nullable List<Move> outages,
             @Nullable JobKey roomFor,
-            @Nullable List<MoveObstacle> obstacles) {}
+            @Nullable List<MoveObstacle> obstacles,
+
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable
+            List<String> keptNodeIds,
+
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) long keptMs) {}
 
     @JsonValue
     Json toJson() {
-        return new Json(moves, isComplete, summary, outages, roomFor, obstacles);
+        return new Json(moves, isComplete, summary, outages, roomFor, obstacles, keptNodeIds, keptFor.toMillis());
     }
 
     @JsonCreator
     static MovePlan fromJson(Json json) {
         return new MovePlan(
-                json.moves(),
-                json.complete(),
-                json.summary(),
-                Objects.requireNonNullElse(json.outages(), List.of()),
-                json.roomFor(),
-                Objects.requireNonNullElse(json.obstacles(), List.of()));
+                        json.moves(),
+                        json.complete(),
+                        json.summary(),
+                        Objects.requireNonNullElse(json.outages(), List.of()),
+                        json.roomFor(),
+                        Objects.requireNonNullElse(json.obstacles(), List.of()))
+                .keepingRoom(
+                        Objects.requireNonNullElse(json.keptNodeIds(), List.of()), Duration.ofMillis(json.keptMs()));
     }
 }

@@ -87,7 +87,7 @@ final class RebalanceCommand extends RemoteCommand {
         }
         if (cancels) {
             if (ApiJson.readList(agent.read(PATH), ApiMove.class).stream().noneMatch(move -> is(move, "waiting"))) {
-                output().inform("no move waits, so there is nothing to cancel");
+                output().inform("no move waits, so there is nothing to cancel, except any room that is kept for a job");
             }
             agent.delete(PATH);
         }
@@ -126,10 +126,14 @@ final class RebalanceCommand extends RemoteCommand {
         boolean isWanted = isConfirmed || shownId != null;
         boolean starts = isWanted && !plan.moves().isEmpty();
         List<ApiMove> moves = starts ? start(agent, json, plan.moves()) : plan.moves();
+        ApiMove.Kept kept = plan.moves().isEmpty() ? plan.keptRoom() : null;
+        if (isWanted && kept != null) {
+            agent.put(PATH, json);
+        }
         boolean isSkipped = starts && moves.stream().allMatch(move -> is(move, "skipped"));
         print(
                 root -> root.put("id", planId)
-                        .put("started", starts && !isSkipped)
+                        .put("started", (starts && !isSkipped) || (isWanted && kept != null))
                         .set("plan", json),
                 text -> {
                     table(text, moves);
@@ -145,6 +149,12 @@ final class RebalanceCommand extends RemoteCommand {
                                         ? "the moves have begun"
                                         : "the moves wait for their groups")
                                 + ": steppe operator rebalance shows how far they are");
+                    } else if (kept != null) {
+                        text.line(
+                                isWanted
+                                        ? "the room is kept: steppe operator rebalance --cancel gives it back"
+                                        : "nothing has to move: to keep the room, repeat the command with --apply "
+                                                + planId);
                     } else {
                         text.line(
                                 plan.moves().isEmpty()
@@ -152,7 +162,7 @@ final class RebalanceCommand extends RemoteCommand {
                                         : "nothing was moved: repeat the command with --apply " + planId);
                     }
                 });
-        return isSkipped || (isWanted && !starts && !plan.complete()) ? Console.ERROR_EXIT_CODE : 0;
+        return isSkipped || (isWanted && !starts && kept == null && !plan.complete()) ? Console.ERROR_EXIT_CODE : 0;
     }
 
     /** Queues the moves, and returns their states once one has begun, all are skipped, or nothing happens. */
@@ -189,6 +199,7 @@ final class RebalanceCommand extends RemoteCommand {
         CRC32C sum = new CRC32C();
         sum.update(plan.path("Moves").toString().getBytes(StandardCharsets.UTF_8));
         plan.path("Outages").forEach(outage -> sum.update(outage.toString().getBytes(StandardCharsets.UTF_8)));
+        plan.at("/KeptRoom/Nodes").forEach(node -> sum.update(node.toString().getBytes(StandardCharsets.UTF_8)));
         return HexFormat.of().toHexDigits((int) sum.getValue());
     }
 

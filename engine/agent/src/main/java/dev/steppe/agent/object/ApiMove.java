@@ -30,6 +30,15 @@ public record ApiMove(
     @Schema("MoveBeneficiary")
     public record Beneficiary(String namespace, String jobId) {}
 
+    /** The room that a plan keeps for its job while batch work ends. */
+    @Schema("MoveKeptRoom")
+    public record Kept(
+            @JsonPropertyDescription("the nodes that are kept beside those that the moves keep")
+            List<String> nodes,
+
+            @JsonPropertyDescription("how long the room is kept at most")
+            long keptMs) {}
+
     /** One reason why a plan achieves no more. */
     @Schema("MoveObstacle")
     public record Obstacle(
@@ -68,6 +77,9 @@ public record ApiMove(
             @JsonPropertyDescription("the job that gets the room which the moves free") @Omitted @Nullable
             Beneficiary roomFor,
 
+            @JsonPropertyDescription("absent unless the plan counts on the end of batch work") @Omitted @Nullable
+            Kept keptRoom,
+
             @JsonPropertyDescription("what prevents a better result")
             List<Obstacle> obstacles) {
         public static Plan of(MovePlan plan, PublicIds ids) {
@@ -83,6 +95,13 @@ public record ApiMove(
                     plan.roomFor()
                             .map(job -> new Beneficiary(job.namespace(), job.id()))
                             .orElse(null),
+                    plan.keptFor().isZero()
+                            ? null
+                            : new Kept(
+                                    plan.keptNodeIds().stream()
+                                            .map(ids::nodeText)
+                                            .toList(),
+                                    plan.keptFor().toMillis()),
                     plan.obstacles().stream().map(Obstacle::of).toList());
         }
     }

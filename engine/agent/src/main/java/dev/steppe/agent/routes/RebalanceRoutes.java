@@ -18,6 +18,7 @@ import dev.steppe.command.Command;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Move;
+import dev.steppe.model.placement.MovePlan;
 import dev.steppe.model.placement.RebalanceGoal;
 import dev.steppe.move.MoveReport;
 import dev.steppe.move.StoredMove;
@@ -26,6 +27,7 @@ import dev.steppe.rebalance.Rebalancer;
 import dev.steppe.runtime.HaltSwitch;
 import dev.steppe.runtime.NamedThreads;
 import dev.steppe.state.StateView;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +46,7 @@ final class RebalanceRoutes {
             moves("Moves"),
             moves("Outages"),
             Field.object("RoomFor", Field.text("Namespace"), Field.text("JobID")),
+            Field.object("KeptRoom", Field.list("Nodes"), Field.number("KeptMs")),
             Field.computed("Complete"),
             Field.computed("Summary"),
             Field.computed("Obstacles"));
@@ -70,7 +73,7 @@ final class RebalanceRoutes {
                                 PATH,
                                 "gives up the moves that have not begun",
                                 void.class,
-                                call -> propose(call, view -> List.of(MoveRequests.cancel(view)))))
+                                call -> propose(call, MoveRequests::giveUp)))
                 .map(route -> route.needs(Rule.MANAGEMENT))
                 .toList();
     }
@@ -103,6 +106,7 @@ final class RebalanceRoutes {
         }
         JsonNode outages = call.json().path("Outages");
         JsonNode roomFor = call.json().path("RoomFor");
+        JsonNode keptRoom = call.json().path("KeptRoom");
         return propose(call, view -> {
             Map<String, String> nodeIds = new HashMap<>(); // by their public text; look-up only
             for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
@@ -115,10 +119,18 @@ final class RebalanceRoutes {
                 throw Description.refusal("Outages has a move that Moves lacks; send the plan as it was shown");
             }
             JobKey owner = roomFor.isObject() ? GoalRequest.jobOf(new Description(roomFor)) : null;
-            Command queue = MoveRequests.queue(view, all, allowed, owner);
-            Command skip = MoveRequests.skipStalled(view, owner);
-            return skip == null ? List.of(queue) : List.of(skip, queue);
+            MovePlan plan = new MovePlan(all, true, "", allowed, owner, List.of());
+            return MoveRequests.carryOut(
+                    view, keptRoom.isObject() ? keeping(plan, new Description(keptRoom), nodeIds) : plan);
         });
+    }
+
+    private static MovePlan keeping(MovePlan plan, Description room, Map<String, String> nodeIds) {
+        return plan.keepingRoom(
+                room.texts("Nodes").stream()
+                        .map(id -> nodeIds.getOrDefault(id, id))
+                        .toList(),
+                Duration.ofMillis(room.whole("KeptMs", 1, Long.MAX_VALUE)));
     }
 
     private static Field moves(String name) {

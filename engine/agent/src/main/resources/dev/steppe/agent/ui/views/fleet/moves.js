@@ -134,9 +134,12 @@ function Plan({ plan, nodes, onStarted }) {
   const { Moves: moves, Summary: summary, Complete: isComplete, atMs } = plan;
   const heldBack = plan.Obstacles.filter((obstacle) => obstacle.Count > 0);
   const title = plural(moves.length, 'move');
-  const body = { Moves: moves, Outages: plan.Outages, RoomFor: plan.RoomFor };
+  const body = { Moves: moves, Outages: plan.Outages, RoomFor: plan.RoomFor, KeptRoom: plan.KeptRoom };
   const run = () => request('PUT', PATH, { body }).then(onStarted);
-  const action = moves.length > 0 && html`
+  const keep = plan.KeptRoom && html`
+    <${Action} label="Keep the room" primary title="Keep the room?" action=${run} done="The room is kept"
+      body="What batch work frees is kept for the job, until the job runs or is stopped." />`;
+  const action = moves.length === 0 ? keep : html`
     <${Action} label="Run" primary title="Run ${title}?" action=${run} done="The moves have begun" body=${html`
       <p>Each allocation is replaced on its target, at the pace of its migrate block. Where its job allows two at once,
         it stops only when its successor is healthy.</p>
