@@ -73,7 +73,7 @@ final class ArchitectureTest extends ArchitectureContract {
                 offline          | DETERMINISTIC | model.* capacity claim command feasible fsm keyvalue planner rank rank.score search.fleet state
                 api              | IO            | model.* feasible offline rank raft.api rebalance runtime search.fleet search.spi transport.tls
                 region.spi       | API           | model.job model.rollout
-                region           | DETERMINISTIC | model.* codec command deadline fsm keyvalue region.spi state
+                region           | DETERMINISTIC | model.* codec command deadline fsm keyvalue reconcile region.spi state
                 replication      | DETERMINISTIC | model.* claim command keyvalue region state
                 metrics          | AGENT         | applier
                 server.planning  | IO            | applier metrics model.job raft.node.flight
@@ -81,7 +81,7 @@ final class ArchitectureTest extends ArchitectureContract {
                 leader.job       | AGENT         | model.* command deadline fsm keyvalue pipeline reconcile state
                 leader.node      | AGENT         | model.* command fsm gateway move reconcile state state.table worker
                 leader.retention | AGENT         | model.* command feasible fsm gateway keyvalue leader.node metrics move pipeline raft.api raft.quorum reconcile state state.table worker
-                leader           | AGENT         | model.* access applier apply claim codec command deadline feasible fsm gateway keyvalue leader.broker leader.job leader.node leader.retention metrics pipeline planner queue raft.api raft.api.machine raft.quorum rank rebalance region region.spi replication runtime server.planning state state.table transport verify worker
+                leader           | AGENT         | model.* access applier apply claim codec command deadline feasible fsm gateway keyvalue leader.broker leader.job leader.node leader.retention metrics pipeline planner queue raft.api raft.api.machine raft.quorum rank rebalance reconcile region region.spi replication runtime server.planning state state.table transport verify worker
                 multiregion      | DETERMINISTIC | model.* deadline region.spi
                 remote           | IO            | model.* api runtime transport transport.tls
                 server           | IO            | *

@@ -18,6 +18,7 @@ import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.keyvalue.ReplicationHistory;
 import dev.steppe.keyvalue.ReplicationStatus;
 import dev.steppe.keyvalue.RolloutGrant;
+import dev.steppe.keyvalue.RolloutObstacle;
 import dev.steppe.keyvalue.ScalingHistory;
 import dev.steppe.keyvalue.ScalingIndexes;
 import dev.steppe.keyvalue.SkippedLaunch;
@@ -89,6 +90,7 @@ import java.util.TreeMap;
  *       {@code Registrations}. Owned by the allocation. Written below level 4.
  *   <li>{@code acl/…}: see {@code AclTables}. Tokens are deleted after expiry.
  *   <li>{@code rollout-grant/NAMESPACE/JOB/VERSION}: {@code RolloutGrant}. Owned by the version's deployment.
+ *   <li>{@code rollout-obstacle/NAMESPACE/JOB/}: {@code RolloutObstacle}. Owned by the job's deployments.
  *   <li>{@code global-stop/NAMESPACE/JOB/REGION:KIND}: {@code StopIntent}. Deleted when that region confirms.
  *   <li>{@code replication/…}: see {@code ReplicationStatus} and {@code ReplicationHistory}.
  *   <li>{@code region/NAME}: {@code FederatedRegion}: its identity and voters, or that it has left.
@@ -156,6 +158,7 @@ public final class AllTables {
             Tables.ARCHIVING_SERVERS,
             Tables.TASK_STATES,
             RolloutGrant.TABLE,
+            RolloutObstacle.TABLE,
             StopIntent.TABLE,
             AclTables.POLICIES,
             AclTables.ROLES,

@@ -3,6 +3,7 @@ package dev.steppe.fsm;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.RolloutStrategy;
@@ -20,6 +21,7 @@ import dev.steppe.model.rollout.StagedSpec;
 import dev.steppe.model.rollout.StatusReason;
 import dev.steppe.pipeline.Binding;
 import dev.steppe.pipeline.Release;
+import dev.steppe.reconcile.FailedVersions;
 import dev.steppe.state.ScaledCounts;
 import java.util.ArrayList;
 import java.util.List;
@@ -189,14 +191,29 @@ final class DeploymentTransitions {
                 : dated;
     }
 
-    /** Marks a deployment as successful and its version as stable. */
+    /** Marks a deployment as successful, and its version as stable unless that would hide a better one. */
     static Deployment succeed(EntryTx entry, Deployment deployment) {
         JobVersion row =
                 entry.state().jobVersion(deployment.job(), deployment.version().jobVersion());
         if (row != null && row.indexes().createIndex() == deployment.version().jobCreateIndex()) {
-            entry.state().putJob(row.withStable(true, entry.index()));
+            boolean isStable = row.stable() || !isUntriedBesideTried(entry, row, deployment);
+            entry.state().putJob(row.withStable(isStable, entry.index()));
         }
         return move(entry, deployment, DeploymentStatus.SUCCESSFUL, StatusReason.NONE);
+    }
+
+    /**
+     * Whether the version has passed at count 0, while the stable one has had replicas here. A region that never had
+     * replicas knows no better version than the newest.
+     */
+    private static boolean isUntriedBesideTried(EntryTx entry, JobVersion row, Deployment deployment) {
+        boolean isUntried = row.spec().multiregion() != null
+                && row.spec().type() == JobType.SERVICE
+                && deployment.hasNoGoal()
+                && entry.state().follows(ApplyRule.REGIONS_RETURN_TO_WHAT_SERVED);
+        JobVersion stable = isUntried ? entry.state().stableVersion(deployment.job()) : null;
+        Deployment ofStable = stable == null ? null : FailedVersions.latestOf(stable, entry.state());
+        return ofStable != null && !ofStable.hasNoGoal();
     }
 
     /** Cancels every deployment of the job that is running, blocked or unblocking. */
@@ -263,7 +280,7 @@ final class DeploymentTransitions {
             return move(entry, deployment, DeploymentStatus.FAILED, reason, cause);
         }
         JobVersion current = entry.state().job(deployment.job());
-        CodedReason outcome = current == null ? cause : revert(entry, deployment, current, cause);
+        CodedReason outcome = current == null ? cause : revert(entry, deployment, reason, current, cause);
         Deployment failed = move(entry, deployment, DeploymentStatus.FAILED, reason, outcome);
         JobVersion now = entry.state().job(deployment.job());
         if (now != null) {
@@ -291,7 +308,7 @@ final class DeploymentTransitions {
         if (latest == null || latest.status() != DeploymentStatus.FAILED) {
             return;
         }
-        CodedReason outcome = revert(entry, latest, current, latest.codedReason());
+        CodedReason outcome = revert(entry, latest, latest.reason(), current, latest.codedReason());
         JobVersion now = entry.state().job(key);
         if (now != null && now.version() != current.version()) {
             move(entry, latest, DeploymentStatus.FAILED, latest.reason(), outcome);
@@ -320,11 +337,15 @@ final class DeploymentTransitions {
     }
 
     /**
-     * Registers the newest stable version again if the deployment has auto-revert; returns {@code cause} with the
-     * outcome.
+     * Registers the newest stable version again if the deployment has auto-revert or was abandoned; returns
+     * {@code cause} with the outcome.
      */
-    private static CodedReason revert(EntryTx entry, Deployment deployment, JobVersion current, CodedReason cause) {
-        boolean isWanted = deployment.groups().stream().anyMatch(Deployment.GroupState::autoRevert);
+    private static CodedReason revert(
+            EntryTx entry, Deployment deployment, StatusReason reason, JobVersion current, CodedReason cause) {
+        // An abandoned version has not failed here, so nothing is left to inspect, and no rollout would ever end it.
+        boolean isAbandoned =
+                reason == StatusReason.SUPERSEDED && entry.state().follows(ApplyRule.REGIONS_RETURN_TO_WHAT_SERVED);
+        boolean isWanted = isAbandoned || deployment.groups().stream().anyMatch(Deployment.GroupState::autoRevert);
         boolean isCurrent = current.version() == deployment.version().jobVersion() && !current.stopped();
         if (!isWanted || !isCurrent) {
             return cause;

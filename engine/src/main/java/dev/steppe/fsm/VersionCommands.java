@@ -7,6 +7,7 @@ import dev.steppe.model.job.Interpolation;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobRules;
+import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Allocation;
@@ -79,6 +80,7 @@ final class VersionCommands {
         refusal = Admission.check(state, current.spec(), requestOf(command, group));
         Deployment active = refusal == null ? state.activeDeployment(current) : null;
         boolean isRollingOut = active != null
+                && !isTriedAfterScaling(state, current)
                 && (active.status() == DeploymentStatus.RUNNING || active.status() == DeploymentStatus.PAUSED);
         return active != null && (current.spec().multiregion() == null || isRollingOut)
                 ? Refusal.of(
@@ -87,6 +89,15 @@ final class VersionCommands {
                         command.job(),
                         active.status().text())
                 : refusal;
+    }
+
+    /** A region that is scaled from 0 may be taking over from another one, so its deployment delays no scaling. */
+    private static boolean isTriedAfterScaling(StateReads state, JobVersion current) {
+        return state.follows(ApplyRule.REGIONS_RETURN_TO_WHAT_SERVED)
+                && state.deploymentsOfJob(current.key()).stream()
+                        .anyMatch(earlier -> earlier.isOf(current)
+                                && earlier.status() == DeploymentStatus.SUCCESSFUL
+                                && earlier.hasNoGoal());
     }
 
     static Admission.Request requestOf(Command.ScaleGroup command, TaskGroup group) {
@@ -130,7 +141,8 @@ final class VersionCommands {
 
     /**
      * Changes the count of the current version of a job of several regions. What its deployment waits for can only
-     * become less: more allocations are no progress of the rollout.
+     * become less: more allocations are no progress of the rollout. But a version that has passed at count 0 must prove
+     * itself with its first allocations.
      */
     private static CommandOutcome scaleInPlace(
             EntryTx entry, JobVersion current, @Nullable Deployment active, TaskGroup group, int count) {
@@ -144,12 +156,19 @@ final class VersionCommands {
                 .build();
         JobRecords.putCurrent(entry, row);
         if (active != null) {
+            boolean isUntried = active.hasNoGoal()
+                    && current.spec().type() == JobType.SERVICE
+                    && entry.state().follows(ApplyRule.REGIONS_RETURN_TO_WHAT_SERVED);
             List<Deployment.GroupState> groups = new ArrayList<>();
             for (Deployment.GroupState state : active.groups()) {
-                boolean isLess = state.group().equals(group.name()) && state.desiredTotal() > count;
-                groups.add(isLess ? state.toBuilder().desiredTotal(count).build() : state);
+                boolean isNewGoal = state.group().equals(group.name()) && (isUntried || state.desiredTotal() > count);
+                groups.add(isNewGoal ? state.toBuilder().desiredTotal(count).build() : state);
             }
-            entry.state().putDeployment(active.withGroups(groups, entry.index()));
+            if (isUntried) {
+                DeploymentTransitions.putGroups(entry, active, groups);
+            } else {
+                entry.state().putDeployment(active.withGroups(groups, entry.index()));
+            }
         }
         return JobCommands.registered(entry, row, entry.createEvaluation(row, Trigger.JOB_SCALING, 0, 0));
     }

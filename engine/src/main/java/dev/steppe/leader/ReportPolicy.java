@@ -17,6 +17,7 @@ import dev.steppe.model.placement.Allocation.Outcome;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.rollout.Deployment;
+import dev.steppe.reconcile.FailedVersions;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateReads;
 import java.util.ArrayList;
@@ -149,7 +150,9 @@ final class ReportPolicy {
         }
         Deployment active = view.activeDeployment(job);
         return !row.origin().isOf(job)
-                || (active != null && (wasFailing || active.id() != row.origin().deploymentId()));
+                || (active == null
+                        ? FailedVersions.goesOn(job, view)
+                        : wasFailing || active.id() != row.origin().deploymentId());
     }
 
     /** The deployment of a system job awaits no allocation on a closed node, where this one ends. */

@@ -1,5 +1,7 @@
 package dev.steppe.reconcile;
 
+import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Allocation;
@@ -7,17 +9,18 @@ import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The deployment state of a job's current version; see {@code engine/docs/jobs/deployments.md}. A pending deployment of
  * another version belongs to a staged version and is ignored.
  *
- * @param current latest deployment of the current version unless it succeeded; null if there is none
+ * @param current latest deployment of the current version unless it succeeded, or the version
+ *     {@linkplain FailedVersions goes on} without it; null if there is none
  * @param others the other deployments of the job, without those of staged versions
  * @param cancelId id of an active deployment that is no longer wanted; 0 if there is none
- * @param isHalted whether the version was given up in a multiregion rollout: it gets no new allocations, and lost or
- *     failed ones are replaced with the newest stable version
+ * @param sequel what follows from the end of that deployment in a job of several regions
  * @param isDeployed whether the version has, or had, a deployment
  * @param isStable whether the version has proven itself, so that a further deployment only catches up with it
  */
@@ -25,12 +28,25 @@ record DeploymentContext(
         @Nullable Deployment current,
         List<Deployment> others,
         long cancelId,
-        boolean isHalted,
+        Sequel sequel,
         boolean isDeployed,
         boolean isStable) {
+    enum Sequel {
+        NONE,
+        /** The version was given up: it gets no new allocations, and the newest stable version replaces what ends. */
+        HALTED,
+        /** The version has passed its rollout at count 0, so its first allocations get a deployment. */
+        UNTRIED,
+        /** The version is the stable one, and {@linkplain FailedVersions goes on} after its deployment has failed. */
+        RETURNING
+    }
 
-    /** {@code job}: null if it was purged. */
-    static DeploymentContext of(@Nullable JobVersion job, List<Deployment> deployments) {
+    /** {@code job}: null if it was purged; {@code stable}: its newest stable version, if it has one. */
+    static DeploymentContext of(
+            @Nullable JobVersion job,
+            @Nullable JobVersion stable,
+            List<Deployment> deployments,
+            Predicate<ApplyRule> rules) {
         Deployment latest = null;
         List<Deployment> others = new ArrayList<>();
         long cancelId = 0;
@@ -42,11 +58,36 @@ record DeploymentContext(
                 cancelId = deployment.status().isActive() ? deployment.id() : cancelId;
             }
         }
-        if (job == null || latest == null || latest.status() == DeploymentStatus.SUCCESSFUL) {
-            return new DeploymentContext(null, others, cancelId, false, latest != null, job != null && job.stable());
+        if (job == null || latest == null) {
+            return new DeploymentContext(null, others, cancelId, Sequel.NONE, false, job != null && job.stable());
+        }
+        if (latest.status() == DeploymentStatus.SUCCESSFUL) {
+            boolean isUntried = job.spec().multiregion() != null
+                    && job.spec().type() == JobType.SERVICE
+                    && latest.hasNoGoal()
+                    && rules.test(ApplyRule.REGIONS_RETURN_TO_WHAT_SERVED);
+            return new DeploymentContext(
+                    null, others, cancelId, isUntried ? Sequel.UNTRIED : Sequel.NONE, true, job.stable());
+        }
+        if (FailedVersions.goesOn(job, latest, stable, rules)) {
+            others.add(latest);
+            return new DeploymentContext(null, others, cancelId, Sequel.RETURNING, true, job.stable());
         }
         boolean isHalted = job.spec().multiregion() != null && latest.status().isAbsorbed();
-        return new DeploymentContext(latest, others, cancelId, isHalted, true, job.stable());
+        return new DeploymentContext(
+                latest, others, cancelId, isHalted ? Sequel.HALTED : Sequel.NONE, true, job.stable());
+    }
+
+    boolean isHalted() {
+        return sequel == Sequel.HALTED;
+    }
+
+    boolean isUntried() {
+        return sequel == Sequel.UNTRIED;
+    }
+
+    boolean isReturning() {
+        return sequel == Sequel.RETURNING;
     }
 
     /** The deployment of the current version if it is active, else null. */
@@ -68,7 +109,7 @@ record DeploymentContext(
 
     /** Whether the deployment of the current version failed. */
     public boolean isFailed() {
-        return current != null && (current.status() == DeploymentStatus.FAILED || isHalted);
+        return current != null && (current.status() == DeploymentStatus.FAILED || isHalted());
     }
 
     /**

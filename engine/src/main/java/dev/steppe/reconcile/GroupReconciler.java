@@ -203,8 +203,16 @@ final class GroupReconciler extends GroupStep {
                     position -> allocations.status(position).health() == Health.UNHEALTHY
                             && !allocations.isServerTerminal(position)
                             && !inPlace.get(position)
-                            && !context.isMember(allocations.origin(position))));
+                            && !context.isMember(allocations.origin(position))
+                            && !awaitsRescheduling(position)));
         }
+    }
+
+    /** Where no deployment can end the update, a version that crashes would otherwise be placed without a delay. */
+    private boolean awaitsRescheduling(int position) {
+        return context.isReturning()
+                && allocations.origin(position).isOf(job)
+                && allocations.status(position).client() == ClientStatus.FAILED;
     }
 
     /**
@@ -570,7 +578,10 @@ final class GroupReconciler extends GroupStep {
                         && members.isCanary(previous));
         boolean isBeside = update.isCanarying() && !isCanary && !context.isHalted();
         JobVersion version = isBeside ? members.serving().versionFor(previous) : update.version();
-        if (previous != null && isMoved && input.rules().test(ApplyRule.REPLICAS_SHARE_ONE_BUDGET)) {
+        if (previous != null
+                && isMoved
+                && !isDownAndGivenUp(previous)
+                && input.rules().test(ApplyRule.REPLICAS_SHARE_ONE_BUDGET)) {
             // A move is no update: it must not put an untried or failed version in the place of one that serves.
             version = Objects.requireNonNullElse(input.versionOf(previous.origin()), version);
         }
@@ -585,6 +596,12 @@ final class GroupReconciler extends GroupStep {
                 item.cause() == Cause.RESCHEDULED,
                 next != null && isMoved ? next.toNodeId() : "",
                 item.count());
+    }
+
+    /** Such a replica is replaced in the stable version, like one that has ended. */
+    private boolean isDownAndGivenUp(Allocation allocation) {
+        return context.isHalted()
+                && DisruptionBudget.isDown(allocation.status(), input.nodes().allocationFields(allocation.id()));
     }
 
     /** Whether nothing is left to update, to migrate or to place, apart from canaries. */

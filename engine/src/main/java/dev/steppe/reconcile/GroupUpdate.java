@@ -79,6 +79,8 @@ public final class GroupUpdate extends GroupStep {
         if (current != null && origin.deploymentId() == current.id()) {
             waitingCount += health == Health.UNKNOWN ? 1 : 0;
             hasUnhealthy |= health == Health.UNHEALTHY;
+        } else if (context.isReturning() && origin.isOf(job)) {
+            waitingCount += health == Health.UNKNOWN ? 1 : 0;
         }
     }
 
@@ -93,11 +95,13 @@ public final class GroupUpdate extends GroupStep {
         return Math.max(0, group.update().maxParallel() - waitingCount);
     }
 
-    /** Whether a deployment may be created. A version of several regions has only that of its rollout. */
+    /**
+     * Whether a deployment may be created. A version of several regions has only that of its rollout, if that tried it.
+     */
     boolean mayBegin() {
         boolean isOver =
                 context.current() != null || (context.isDeployed() && job.spec().multiregion() != null);
-        return !isOver && !group.update().isNone();
+        return (!isOver || context.isUntried()) && !group.update().isNone();
     }
 
     /**
@@ -106,7 +110,8 @@ public final class GroupUpdate extends GroupStep {
      * @param hasCurrent whether there are, or were, allocations of the current version
      */
     boolean needsDeployment(boolean isUpdating, boolean isPlacing, boolean hasCurrent) {
-        return mayBegin() && (isUpdating || (isPlacing && !hasCurrent && !context.isDeployed()));
+        boolean isFirst = context.isUntried() || (!hasCurrent && !context.isDeployed());
+        return mayBegin() && (isUpdating || (isPlacing && isFirst));
     }
 
     /** Includes the group in the deployment that the draft creates. */

@@ -99,7 +99,7 @@ public final class Reconciler {
 
     private ReconcileResult result() {
         JobVersion job = input.job();
-        DeploymentContext context = DeploymentContext.of(job, deployments(job));
+        DeploymentContext context = DeploymentContext.of(job, input.stable(), deployments(job), input.rules());
         Map<String, BitSet> byGroup = allocations.byGroup();
         draft.markStoppedAsLost(input);
         if (job == null || job.stopped()) {

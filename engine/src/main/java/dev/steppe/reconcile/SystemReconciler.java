@@ -38,7 +38,7 @@ public final class SystemReconciler {
         if (job == null || job.stopped()) {
             return new SystemReconcileResult(Reconciler.reconcile(input), Collections.emptySortedMap(), List.of(), "");
         }
-        DeploymentContext context = DeploymentContext.of(job, input.deployments());
+        DeploymentContext context = DeploymentContext.of(job, input.stable(), input.deployments(), input.rules());
         ReconcileDraft draft = new ReconcileDraft();
         draft.markStoppedAsLost(input);
         long requestIndex = Stream.concat(evaluations.stream(), Stream.of(input.evaluation()))

@@ -20,6 +20,9 @@ import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutMembership;
 import dev.steppe.region.PendingRequests.Pending;
 import dev.steppe.region.RegionMessage.CommandRequest;
+import dev.steppe.region.RegionMessage.Denied;
+import dev.steppe.region.RegionMessage.Request;
+import dev.steppe.region.RegionMessage.RequestId;
 import dev.steppe.region.RegionMessage.Response;
 import dev.steppe.region.RegionMessage.ViewRequest;
 import dev.steppe.region.RegionMessage.ViewResponse;
@@ -32,14 +35,15 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Brings a version to the regions that its rollout has deferred. Nothing is stored for that: a region lags if the job
  * lists it, and the rollout of the version that serves here does not. The leader reads such a region until it responds,
  * and stages the version there under the id of that rollout, so any number of regions may do so. The region joins as
- * the last of the list, and its watcher starts it unless the rollout has failed elsewhere. Owned by
- * {@link FederationState}.
+ * the last of the list, and its watcher starts it unless the rollout has failed elsewhere. A region that has a version
+ * of its own is left alone, and recorded as an obstacle. Owned by {@link FederationState}.
  */
 final class CatchUps {
     /** In place of an intent of the watcher, marks the requests of this class. */
@@ -108,13 +112,21 @@ final class CatchUps {
 
     private final RegionDirectory directory;
     private final PendingRequests requests;
+    private final ObstacleRecorder obstacles;
     private final DeadlineQueue<Lag> due = new DeadlineQueue<>();
     /** The jobs whose requests are in flight, by region and sequence number. */
     private final TreeMap<String, TreeMap<Long, JobKey>> inFlight = new TreeMap<>();
 
-    CatchUps(RegionDirectory directory, PendingRequests requests) {
+    CatchUps(RegionDirectory directory, PendingRequests requests, ObstacleRecorder obstacles) {
+        this.obstacles = obstacles;
         this.directory = directory;
         this.requests = requests;
+    }
+
+    /** The deployment of the successful rollout whose version serves here; null if there is none. */
+    static @Nullable Deployment servedBy(StateView view, JobKey job) {
+        Served served = Served.of(view, job);
+        return served == null ? null : served.deployment;
     }
 
     /** Begins anew with all jobs of {@code view}; earlier requests have been forgotten. */
@@ -150,15 +162,7 @@ final class CatchUps {
                 due.set(lag, nowMs + RETRY_MS);
             } else {
                 String token = served.tokenHash(view);
-                track(
-                        lag,
-                        requests.open(
-                                lag.region,
-                                INTENT_ID,
-                                false,
-                                id -> new ViewRequest(id, lag.job, "", token),
-                                nowMs,
-                                output));
+                send(lag, id -> new ViewRequest(id, lag.job, "", token), nowMs, output);
             }
         }
     }
@@ -172,26 +176,47 @@ final class CatchUps {
         }
         Lag lag = new Lag(job, request.region);
         if (!(response instanceof ViewResponse seen)) {
-            due.set(lag, nowMs + RETRY_MS); // Also after a stage: only the next view shows that the region has it.
-        } else if (isBehind(seen.view(), served, view)) {
-            Command stage = stage(served, seen.view(), view);
-            String token = served.tokenHash(view);
-            if (stage == null) {
-                due.set(lag, nowMs + RETRY_MS);
-            } else {
-                track(
-                        lag,
-                        requests.open(
-                                lag.region,
-                                INTENT_ID,
-                                false,
-                                id -> new CommandRequest(id, stage, token),
-                                nowMs,
-                                output));
+            if (response instanceof Denied && request.request instanceof CommandRequest) {
+                obstacles.compared(served.deployment, lag.region, true, view, output);
             }
-        } else if (seen.view().stagedVersion() >= 0) {
-            due.set(lag, nowMs + RETRY_MS); // The staged version may be withdrawn.
+            due.set(lag, nowMs + RETRY_MS); // Also after a stage: only the next view shows that the region has it.
+        } else if (request.request instanceof ViewRequest look
+                && !look.rolloutId().isEmpty()) {
+            boolean hasDiverged = seen.view().deployment() == null;
+            obstacles.compared(served.deployment, lag.region, hasDiverged, view, output);
+            if (hasDiverged) {
+                due.set(lag, nowMs + RETRY_MS);
+            }
+        } else {
+            compare(lag, served, seen.view(), view, nowMs, output);
         }
+    }
+
+    /** {@code other} has the newest rollout of the region that may lag. */
+    private void compare(
+            Lag lag, Served served, RegionView other, StateView view, long nowMs, FederationOutput output) {
+        String token = served.tokenHash(view);
+        boolean isBehind = isBehind(other, served, view);
+        if (!isBehind && !other.stopped() && isSettled(other)) {
+            // It has either caught up at some time, or gone its own way.
+            send(lag, id -> new ViewRequest(id, lag.job, served.rollout.rolloutId(), token), nowMs, output);
+            return;
+        }
+        Command stage = isBehind ? stage(served, other, view) : null;
+        if (stage != null) {
+            send(lag, id -> new CommandRequest(id, stage, token), nowMs, output);
+            return;
+        }
+        obstacles.compared(served.deployment, lag.region, false, view, output);
+        if (isBehind || !isSettled(other)) {
+            due.set(lag, nowMs + RETRY_MS); // The other version may be withdrawn.
+        }
+    }
+
+    /** Whether no rollout is under way in the other region, which could still bring its version here. */
+    private static boolean isSettled(RegionView other) {
+        Deployment theirs = other.deployment();
+        return other.stagedVersion() < 0 && (theirs == null || theirs.status().isTerminal());
     }
 
     /**
@@ -257,7 +282,8 @@ final class CatchUps {
                 other.level());
     }
 
-    private void track(Lag lag, Pending request) {
+    private void send(Lag lag, Function<RequestId, Request> message, long nowMs, FederationOutput output) {
+        Pending request = requests.open(lag.region, INTENT_ID, false, message, nowMs, output);
         inFlightTo(lag.region).put(request.request.id().sequence(), lag.job);
     }
 

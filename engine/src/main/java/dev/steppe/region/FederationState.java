@@ -123,13 +123,13 @@ public final class FederationState {
 
     /** A query in flight: the views received, and the regions that have not answered. */
     private static final class OpenQuery {
-        private final List<String> regions;
+        private final RolloutIntent.Look look;
         private final TreeMap<String, RegionView> views = new TreeMap<>();
         private int missingCount;
 
-        private OpenQuery(List<String> regions) {
-            this.regions = regions;
-            missingCount = regions.size();
+        private OpenQuery(RolloutIntent.Look look) {
+            this.look = look;
+            missingCount = look.regions().size();
         }
     }
 
@@ -140,6 +140,7 @@ public final class FederationState {
     private final PendingSubmissions submissions;
     private final GlobalStops stops;
     private final CatchUps catchUps;
+    private final ObstacleRecorder obstacles;
     private final RegionAuthorizer authorizer = new RegionAuthorizer();
     private final TreeMap<Long, OpenQuery> queries = new TreeMap<>();
     /** The newest view that was passed in while this server leads. */
@@ -159,7 +160,8 @@ public final class FederationState {
         this.watcherAbsence = watcherAbsence;
         requests = new PendingRequests(timing, directory);
         inbound = new InboundRequests(directory.own());
-        catchUps = new CatchUps(directory, requests);
+        obstacles = new ObstacleRecorder(inbound::unansweredToken);
+        catchUps = new CatchUps(directory, requests, obstacles);
         changes = new RolloutChanges(directory, catchUps);
         submissions = new PendingSubmissions(directory);
         stops = new GlobalStops(directory, requests, inbound::unansweredToken, timing.requestMs());
@@ -362,7 +364,7 @@ public final class FederationState {
     }
 
     private void requestViews(RolloutIntent.Look look, long nowMs, FederationOutput output) {
-        OpenQuery open = new OpenQuery(look.regions());
+        OpenQuery open = new OpenQuery(look);
         queries.put(look.requestId(), open);
         boolean isProbe = look.rolloutId().isEmpty();
         String tokenHash = isProbe ? submissions.readerOf(look.job()) : "";
@@ -567,10 +569,14 @@ public final class FederationState {
         if (--query.missingCount == 0) {
             queries.remove(intentId);
             List<RolloutEvent.Looked.Seen> seen = new ArrayList<>();
-            for (String requested : query.regions) {
+            for (String requested : query.look.regions()) {
                 seen.add(new RolloutEvent.Looked.Seen(requested, query.views.get(requested)));
             }
             output.addEvent(new RolloutEvent.Looked(intentId, seen));
+            List<String> silent = query.look.regions().stream()
+                    .filter(name -> !query.views.containsKey(name) && !directory.isOwn(name))
+                    .toList();
+            obstacles.looked(query.look.job(), query.look.rolloutId(), silent, newest(), output);
         }
     }
 

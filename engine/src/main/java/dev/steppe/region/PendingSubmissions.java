@@ -5,9 +5,13 @@ import dev.steppe.command.Command;
 import dev.steppe.model.job.Interpolation;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Multiregion;
 import dev.steppe.model.job.Opaque;
+import dev.steppe.model.rollout.Deployment;
+import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutOptions;
+import dev.steppe.reconcile.FailedVersions;
 import dev.steppe.region.FederationOutput.Effect;
 import dev.steppe.region.FederationState.Submission;
 import dev.steppe.region.spi.RolloutEvent;
@@ -84,7 +88,14 @@ final class PendingSubmissions {
 
     private static boolean isStable(Job job, StateView view) {
         return view.jobVersions(job.key()).stream()
-                .anyMatch(kept -> kept.stable() && job.equals(Interpolation.submissionOf(kept.spec())));
+                .anyMatch(kept -> (kept.stable() || hasPassedEmpty(kept, view))
+                        && job.equals(Interpolation.submissionOf(kept.spec())));
+    }
+
+    /** A region of count 0 may not keep a version as stable, though the other regions have tried it. */
+    private static boolean hasPassedEmpty(JobVersion version, StateView view) {
+        Deployment latest = FailedVersions.latestOf(version, view);
+        return latest != null && latest.status() == DeploymentStatus.SUCCESSFUL && latest.hasNoGoal();
     }
 
     RolloutOptions optionsOf(long ticket) {

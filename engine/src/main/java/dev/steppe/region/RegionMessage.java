@@ -17,6 +17,9 @@ public sealed interface RegionMessage {
         if (this instanceof Pull pull && !ApplyRule.RECORDS_WITHDRAWALS.holdsAt(level)) {
             return new Pull(pull.id(), pull.afterIndex(), pull.afterKey(), pull.hash(), pull.revocations());
         }
+        if (this instanceof ViewResponse response && !ApplyRule.DEFERRED_REGIONS_STOP_BY_TIME.holdsAt(level)) {
+            return new ViewResponse(response.id(), RegionViews.withDeferredRegions(response.view()));
+        }
         if (ApplyRule.KEEPS_ACLS.holdsAt(level)) {
             return this;
         }

@@ -4,11 +4,13 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Multiregion;
 import dev.steppe.model.rollout.Deployment;
+import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutMembership;
 import dev.steppe.model.rollout.StagedSpec;
 import dev.steppe.region.spi.RegionView;
 import dev.steppe.state.StateView;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the views of jobs that a region sends to others. */
@@ -52,6 +54,47 @@ final class RegionViews {
                 : deployment.withMembership(membership.withHistory(List.of()), deployment.modifyIndex());
     }
 
+    /**
+     * The view for a server of release 1.1.0, which shows the regions that the first deployment of the newest version
+     * lists. A successful deployment therefore lists its deferred regions too, as these catch up from then on.
+     */
+    static RegionView withDeferredRegions(RegionView view) {
+        Deployment deployment = view.deployment();
+        RolloutMembership rollout = deployment == null ? null : deployment.membership();
+        if (deployment == null
+                || rollout == null
+                || deployment.status() != DeploymentStatus.SUCCESSFUL
+                || deployment.version().jobVersion() != view.version()) {
+            return view;
+        }
+        RolloutMembership whole = new RolloutMembership(
+                rollout.rolloutId(),
+                rollout.region(),
+                Stream.concat(rollout.regions().stream(), view.regions().stream())
+                        .distinct()
+                        .toList(),
+                rollout.strategy(),
+                rollout.sourceHash(),
+                rollout.stallAfterMs(),
+                rollout.stallByMs(),
+                rollout.formerRegions(),
+                rollout.statusSinceMs());
+        return new RegionView(
+                view.region(),
+                view.index(),
+                view.logTimeMs(),
+                view.job(),
+                view.version(),
+                view.stagedVersion(),
+                view.checkIndex(),
+                view.specHash(),
+                view.sourceHash(),
+                view.stopped(),
+                view.regions(),
+                deployment.withMembership(whole, deployment.modifyIndex()),
+                view.level());
+    }
+
     /** The newest deployment of the rollout, or of any rollout if {@code rolloutId} is empty. */
     static @Nullable Deployment rolloutDeployment(StateView state, JobKey job, String rolloutId) {
         Deployment newest = null;
@@ -77,7 +120,8 @@ final class RegionViews {
             if (deployment.version().jobVersion() == current.version()
                     && deployment.version().jobCreateIndex()
                             == current.indexes().createIndex()) {
-                hash = membership == null || deployment.status().isAbsorbed() ? 0 : membership.sourceHash();
+                // A version that has passed at count 0 gets a later deployment of this region alone.
+                hash = deployment.status().isAbsorbed() ? 0 : membership == null ? hash : membership.sourceHash();
             }
         }
         return hash;

@@ -12,6 +12,7 @@ import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Plan.GroupGoal;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
+import dev.steppe.reconcile.FailedVersions;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.VerifyView;
 import java.util.List;
@@ -50,7 +51,7 @@ final class DeploymentCheck {
             return "version " + job.version() + " of job " + plan.job() + " has an active deployment: "
                     + plan.basis().deploymentId();
         }
-        Deployment latest = PlannedJob.latestOf(job, view);
+        Deployment latest = FailedVersions.latestOf(job, view);
         if (latest != null && latest.status().isAbsorbed()) {
             return "version " + job.version() + " of job " + plan.job() + " is over: deployment " + latest.id() + " is "
                     + latest.status().text();

@@ -20,6 +20,7 @@ import dev.steppe.model.quota.QuotaBudget;
 import dev.steppe.model.reason.CodedReason;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.move.MovesUnderWay;
+import dev.steppe.reconcile.FailedVersions;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.VerifyView;
 import java.util.HashMap;
@@ -212,10 +213,7 @@ final class PlanContext {
      * are replaced with the newest stable version. Jobs of one region keep running a version whose deployment failed.
      */
     boolean isHalted() {
-        Deployment last = planned.latest();
-        return last != null
-                && job().spec().multiregion() != null
-                && last.status().isAbsorbed();
+        return FailedVersions.isHalted(job(), planned.latest(), view);
     }
 
     /** The state of the group in the latest deployment of the current version, or null. */

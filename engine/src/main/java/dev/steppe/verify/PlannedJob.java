@@ -3,6 +3,7 @@ package dev.steppe.verify;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.rollout.Deployment;
+import dev.steppe.reconcile.FailedVersions;
 import dev.steppe.state.VerifyView;
 import org.jspecify.annotations.Nullable;
 
@@ -21,16 +22,7 @@ record PlannedJob(
         JobVersion current = view.job(key);
         return current == null || view.deploymentsOfJob(key).isEmpty()
                 ? new PlannedJob(current, null, null)
-                : new PlannedJob(current, view.activeDeployment(current), latestOf(current, view));
-    }
-
-    /** The latest deployment of this version, or null. */
-    static @Nullable Deployment latestOf(JobVersion job, VerifyView view) {
-        Deployment latest = null;
-        for (Deployment deployment : view.deploymentsOfJob(job.key())) {
-            latest = isOf(job, deployment) ? deployment : latest;
-        }
-        return latest;
+                : new PlannedJob(current, view.activeDeployment(current), FailedVersions.latestOf(current, view));
     }
 
     /** Whether the deployment belongs to this version. */

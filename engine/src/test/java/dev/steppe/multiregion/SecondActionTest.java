@@ -18,7 +18,12 @@ import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutOptions;
 import dev.steppe.model.rollout.RolloutReport.RegionPart;
 import dev.steppe.model.rollout.StatusReason;
+import dev.steppe.region.AwaitedDecision;
 import dev.steppe.region.FederationOutput.Effect;
+import dev.steppe.region.RegionMessage;
+import dev.steppe.region.RegionMessage.RequestId;
+import dev.steppe.region.RegionMessage.ViewResponse;
+import dev.steppe.region.spi.RegionView;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -360,6 +365,108 @@ final class SecondActionTest {
             world.runFor(60_000);
             assertEquals(DeploymentStatus.RUNNING, world.part("a", rollout).status(), wait);
         }
+    }
+
+    @Test
+    void aRolloutNeedsAttentionWhileAnUnreachableRegionBlocksIt() {
+        register();
+        RolloutStrategy patient =
+                new RolloutStrategy(1, OnFailure.DEFAULT, Waiting.HOLD, Waiting.HOLD, 0, Approval.FIRST, Commit.FAST);
+        String rollout = submit(WorldJobs.with(patient, WorldJobs.app("v1", REGIONS, 1, OnFailure.DEFAULT, true)));
+        awaitApproval("a", rollout);
+        world.cutOff.add("b");
+        approve("a", rollout);
+        world.runFor(20_000);
+
+        String wait =
+                "Version 1 waits for b, which cannot be reached: restore the connection, retry with --defer b, or abort.";
+        assertEquals(List.of(wait, wait), List.of(decisionIn("a"), decisionIn("c")));
+
+        world.region("b").worker.isOnHold = true;
+        world.cutOff.clear();
+        world.runFor(12_000);
+
+        assertEquals(DeploymentStatus.BLOCKED, world.part("a", rollout).status());
+        assertEquals(List.of("", ""), List.of(decisionIn("a"), decisionIn("c")));
+    }
+
+    @Test
+    void versionsOfBothSidesOfAPartitionNeedAttentionUntilOneIsChosen() {
+        register();
+        world.cutOff.add("c");
+        submit(app("v1", Approval.NONE, OnFailure.DEFAULT), deferring("c"));
+        world.submit("c", app("v2", Approval.NONE, OnFailure.DEFAULT), deferring("a", "b"));
+        world.runFor(60_000);
+        world.cutOff.clear();
+        world.runFor(60_000);
+
+        String wait =
+                "Version 1 waits for an operator, as another version serves in %s: submit the version that all regions are to run.";
+        assertEquals(List.of(wait.formatted("c"), wait.formatted("c"), wait.formatted("a, b")), decisions());
+
+        submit(app("v2", Approval.NONE, OnFailure.DEFAULT));
+        world.runFor(60_000);
+
+        assertEquals(List.of("v2", "v2", "v2"), releases());
+        assertEquals(List.of("", "", ""), decisions());
+    }
+
+    /** The new leader of a compares the regions again, and finds a later rollout in c. */
+    @Test
+    void aRegionThatHasCaughtUpAndThenRolledBackHasNoVersionOfItsOwn() {
+        register();
+        submit(app("v1", Approval.NONE, OnFailure.DEFAULT), deferring("c"));
+        world.runFor(60_000);
+        world.region("c").worker.broken.add("v2");
+        world.submit("c", app("v2", Approval.NONE, OnFailure.DEFAULT), deferring("a", "b"));
+        world.runFor(60_000);
+
+        world.loseLeader(world.region("a"));
+        world.runFor(60_000);
+
+        assertEquals(List.of("v1", "v1", "v1"), releases());
+        assertEquals(List.of("", "", ""), decisions());
+    }
+
+    @Test
+    void aFailedRegionWithoutAutoRevertStaysAndNeedsAttention() {
+        register();
+        world.region("a").worker.broken.add("v1");
+        submit(WorldJobs.app("v1", REGIONS, 1, OnFailure.DEFAULT, false));
+        world.runFor(60_000);
+
+        assertEquals(List.of("v1", "v0", "v0"), releases());
+        assertEquals(
+                List.of(
+                        "Version 1 waits for an operator, as it was given up and nothing rolls it back: revert, retry or submit a correction.",
+                        "",
+                        ""),
+                decisions());
+    }
+
+    /** Release 1.1.0 shows the regions that the deployment of the first region lists. */
+    @ParameterizedTest
+    @CsvSource({"4, a b c", "5, a b"})
+    void aServerOfAnOlderReleaseReadsDeferredRegionsInASuccessfulDeployment(int peerLevel, String listed) {
+        register();
+        String rollout = submit(app("v1", Approval.NONE, OnFailure.DEFAULT), deferring("c"));
+        world.runFor(60_000);
+        RegionView view =
+                new RegionView("a", 1, 0, WorldJobs.APP, 1, -1, 0, 0, 0, false, REGIONS, world.part("a", rollout), 5);
+
+        RegionMessage sent = new ViewResponse(new RequestId(1, 1), view).readableAt(peerLevel);
+
+        assertEquals(
+                List.of(listed.split(" ")),
+                ((ViewResponse) sent).view().deployment().membership().regions());
+    }
+
+    private String decisionIn(String region) {
+        return AwaitedDecision.of(world.region(region).view(), WorldJobs.APP);
+    }
+
+    private List<String> decisions() {
+        return REGIONS.stream().map(this::decisionIn).toList();
     }
 
     private static RolloutOptions deferring(String... regions) {

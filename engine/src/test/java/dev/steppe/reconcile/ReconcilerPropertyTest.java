@@ -241,7 +241,7 @@ final class ReconcilerPropertyTest {
                 .forEach(mark -> assertTrue(
                         result.stops().stream().noneMatch(stop -> stop.id().equals(mark.id()))));
         DeploymentContext deploymentContext =
-                DeploymentContext.of(world.current(), List.copyOf(world.deployments.values()));
+                DeploymentContext.of(world.current(), null, List.copyOf(world.deployments.values()), rule -> true);
         if (deploymentContext.isFailed() || result.active() != null) {
             assertTrue(result.deployment().create().isEmpty(), "a deployment beside another");
         }

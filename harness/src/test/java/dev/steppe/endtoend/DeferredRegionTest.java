@@ -64,7 +64,12 @@ final class DeferredRegionTest {
         federation.awaitLinks();
         send(east, "", "PUT", "/v1/jobs", JOB.formatted("", "shop", "1"));
         federation.awaitRows("east", "shop", "east blocked v0 1/1", "west running nothing 0/1");
+        assertEquals(
+                0, send(east, "", "GET", "/v1/jobs/attention", "").path("Jobs").size());
         agents.end(lost);
+        awaitAttention(
+                "",
+                "Version 0 waits for west, which cannot be reached: restore the connection, retry with --defer west, or abort.");
 
         String printed = federation
                 .steppe("east", "rollout retry --defer west shop")
@@ -102,6 +107,9 @@ final class DeferredRegionTest {
         awaitRelease("valid", "2");
         assertEquals(List.of("successful", "deferred"), statuses("revoked"));
         awaitRelease("revoked", "1");
+        awaitAttention(
+                ROOT,
+                "Version 1 waits for an operator, as another version serves in west: submit the version that all regions are to run.");
 
         send(east, ROOT, "PUT", "/v1/rollout/revoked/retry", "{}");
         awaitRelease("revoked", "2");
@@ -130,6 +138,14 @@ final class DeferredRegionTest {
                 .valueStream()
                 .map(part -> part.path("Status").asText())
                 .toList();
+    }
+
+    private void awaitAttention(String secret, String reason) {
+        Eventually.equal(
+                reason,
+                () -> send(east, secret, "GET", "/v1/jobs/attention", "")
+                        .at("/Jobs/0/Reason")
+                        .asText());
     }
 
     /** Waits until the rollout has succeeded in west with this release. */

@@ -234,6 +234,7 @@ final class MixedFederationTest {
         }
         job.awaitRunning(OLD, "next");
         job.awaitStatus(NEW, "successful", "successful");
+        job.awaitStatus(OLD, "successful", "successful");
 
         job.submit(OLD, "last", "");
         job.awaitSuccess("last");

@@ -8,6 +8,7 @@ import dev.steppe.keyvalue.KeyValueTable;
 import dev.steppe.keyvalue.Receipts;
 import dev.steppe.keyvalue.ReplicationStatus;
 import dev.steppe.keyvalue.RolloutGrant;
+import dev.steppe.keyvalue.RolloutObstacle;
 import dev.steppe.keyvalue.SkippedLaunch;
 import dev.steppe.keyvalue.Tables;
 import dev.steppe.keyvalue.VariableLock;
@@ -23,6 +24,7 @@ final class KeyValueGrowth {
     private static final List<KeyValueTable<?, ?>> BOUNDED = List.of(
             Tables.SIGNING_KEYS,
             RolloutGrant.TABLE,
+            RolloutObstacle.TABLE,
             SkippedLaunch.TABLE,
             VariableLock.TABLE,
             FederatedRegion.TABLE,

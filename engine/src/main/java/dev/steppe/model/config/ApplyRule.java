@@ -463,10 +463,19 @@ public enum ApplyRule {
      * A version that was given up in a rollout fills its free names with the stable version. Before, they stay free.
      */
     HALTED_VERSIONS_KEEP_THEIR_COUNT(5),
-    /** A blocked deployment records that another region has failed. Before, only the rollout's status shows that. */
+    /**
+     * A region records that another region has failed, cannot be reached or has a version of its own. Before, only the
+     * rollout's status shows that.
+     */
     BLOCKED_REGIONS_RECORD_FAILURES(5),
     /** A policy may name the nodes for which a worker speaks. Before, a label in its block of nodes is refused. */
     POLICIES_NAME_WORKERS(5),
+    /**
+     * In a job of several regions, a rollback goes on after its deployment has failed, an abandoned version is rolled
+     * back without {@code auto_revert}, and a version that has passed at count 0 is tried when it is scaled. Before,
+     * the region stays on these versions.
+     */
+    REGIONS_RETURN_TO_WHAT_SERVED(5),
     /** Moves and outcomes store their reasons as codes with arguments. Before, they stored English sentences. */
     REASONS_ARE_CODES(5),
     /**

@@ -244,6 +244,12 @@ public record Deployment(
         return groups.stream().allMatch(GroupState::isComplete);
     }
 
+    /** Whether it wants no allocation, so that its success proves nothing about the version. */
+    @Internal
+    public boolean hasNoGoal() {
+        return !groups.isEmpty() && groups.stream().allMatch(group -> group.desiredTotal() == 0);
+    }
+
     /** The same deployment in another state, written by entry {@code index}. */
     public Deployment withStatus(
             DeploymentStatus newStatus, StatusReason newReason, String newDescription, long index) {

@@ -1,12 +1,13 @@
 package dev.steppe.agent.state;
 
-import dev.steppe.agent.api.AwaitedDecision;
 import dev.steppe.agent.api.BlockedDrain;
 import dev.steppe.agent.api.JobCondition;
 import dev.steppe.agent.api.JobCondition.Kind;
 import dev.steppe.agent.api.JobWriter;
 import dev.steppe.agent.api.RegionRows;
 import dev.steppe.agent.api.ReportedTasks;
+import dev.steppe.keyvalue.KeyValueTable;
+import dev.steppe.keyvalue.RolloutObstacle;
 import dev.steppe.keyvalue.SkippedLaunch;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
@@ -17,6 +18,7 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.move.StoredMove;
 import dev.steppe.pipeline.JobGate;
+import dev.steppe.region.AwaitedDecision;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.Journal;
 import dev.steppe.state.StateContent;
@@ -43,6 +45,9 @@ import org.jspecify.annotations.Nullable;
 public final class JobConditions {
     /** If so many rows change without a reading, the table is given up. */
     private static final int UNREAD_ROWS_MAX = 1 << 18;
+
+    private static final List<KeyValueTable<JobKey, ?>> TABLES_OF_JOBS =
+            List.of(SkippedLaunch.TABLE, JobGate.TABLE, RolloutObstacle.TABLE);
 
     private static final Comparator<Entry> NEWEST_FIRST =
             Comparator.comparingLong(Entry::createIndex).reversed().thenComparing(Entry::key);
@@ -93,10 +98,11 @@ public final class JobConditions {
         changed.addAll(journal.jobs());
         changed.addAll(journal.displaced().removedJobs());
         for (String key : journal.keys()) {
-            JobKey skipping = SkippedLaunch.TABLE.keyOf(key);
-            JobKey owner = skipping != null ? skipping : JobGate.TABLE.keyOf(key);
-            if (owner != null) {
-                changed.add(owner);
+            for (KeyValueTable<JobKey, ?> ofJobs : TABLES_OF_JOBS) {
+                JobKey owner = ofJobs.keyOf(key);
+                if (owner != null) {
+                    changed.add(owner);
+                }
             }
         }
         noteDrains(before, after);

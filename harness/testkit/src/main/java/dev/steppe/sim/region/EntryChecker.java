@@ -14,10 +14,12 @@ import dev.steppe.model.placement.Allocation.DesiredStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.StopCause;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutVerb;
 import dev.steppe.model.rollout.StagedSpec;
+import dev.steppe.model.rollout.StatusReason;
 import dev.steppe.state.StateView;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -78,7 +80,7 @@ final class EntryChecker {
                 placed(region, now, before, after);
             } else if (now != null && then != null && then.status().desired() == DesiredStatus.RUN) {
                 stopped(region, command, then, now, after);
-                budget(region, command, then, after);
+                budget(region, command, then, now, before, after);
             }
         }
         for (long id : after.journal().evaluations()) {
@@ -155,13 +157,35 @@ final class EntryChecker {
         long version = now.version().jobVersion();
         JobVersion row = after.jobVersion(SimJobs.APP, now.version().jobCreateIndex(), version);
         if (now.status() == DeploymentStatus.SUCCESSFUL) {
-            require(row == null || row.stable(), "S9", region, "does not keep version " + version + " as stable");
+            require(
+                    row == null || row.stable() || now.hasNoGoal(),
+                    "S9",
+                    region,
+                    "does not keep version " + version + " as stable");
+            region.replicas().accepted(row == null ? "" : SimJobs.release(row.spec()));
+        } else if (now.status() == DeploymentStatus.FAILED && now.membership() == null && row != null) {
+            if (row.specVersion() == version) {
+                region.world().met(RegionMark.UNTRIED_VERSION_FAILED);
+            } else if (hasOtherVersion(row, before)) {
+                region.world().met(RegionMark.ROLLBACK_FAILED);
+            }
+        }
+        if (then.status().isActive()
+                && now.status() == DeploymentStatus.CANCELLED
+                && now.reason() == StatusReason.SUPERSEDED) {
+            JobVersion next = after.job(SimJobs.APP);
+            require(
+                    !region.world().plugin().isOwn() || next == null || next.version() > version,
+                    "S6",
+                    region,
+                    "cancels the deployment of version " + version + " before a newer version starts there");
         }
         JobVersion current = before.job(SimJobs.APP);
         JobVersion stable = before.stableVersion(SimJobs.APP);
         boolean canRevert = now.status() == DeploymentStatus.FAILED
                 && then.status().isActive()
-                && then.groups().stream().anyMatch(Deployment.GroupState::autoRevert);
+                && (now.reason() == StatusReason.SUPERSEDED
+                        || then.groups().stream().anyMatch(Deployment.GroupState::autoRevert));
         if (canRevert
                 && current != null
                 && current.version() == version
@@ -210,14 +234,15 @@ final class EntryChecker {
                 "places " + now.slot().name() + " of version " + version + ", which it has given up");
     }
 
-    /** A drain moves a running replica as it is, which spreads no version. */
+    /** A drain moves a replica that serves as it is and under its name, which spreads no version. */
     private static boolean isMoved(Allocation successor, StateView before) {
         AllocationId previousId = successor.previous();
         Allocation previous = previousId == null ? null : before.allocation(previousId);
         NodeRow node = previous == null ? null : before.node(previous.nodeId());
         return previous != null
                 && node != null
-                && !previous.status().client().isTerminal()
+                && isReportedUp(previous, before)
+                && previous.slot().equals(successor.slot())
                 && previous.origin().jobVersion() == successor.origin().jobVersion()
                 && node.drains().current() != null;
     }
@@ -270,14 +295,16 @@ final class EntryChecker {
                         + ", which is current and well");
     }
 
-    /**
-     * A plan cannot know of a crash that was not reported yet, so this counts the replicas that are reported to run.
-     */
-    private static void budget(SimRegion region, Command command, Allocation then, StateView after) {
+    /** Counts the replicas that serve, and those of whose end the servers cannot have been told yet. */
+    private static void budget(
+            SimRegion region, Command command, Allocation then, Allocation now, StateView before, StateView after) {
         JobVersion current = after.job(SimJobs.APP);
-        Allocation now = after.allocation(then.id());
         NodeRow node = after.node(then.nodeId());
-        boolean isStopped = command instanceof Command.CommitPlans && now != null && isUp(then) && !isUp(now);
+        Replicas replicas = region.replicas();
+        boolean isStopped = command instanceof Command.CommitPlans
+                && now.isTerminal()
+                && replicas.isUp(then.id())
+                && isReportedUp(then, before);
         if (!isStopped || current == null || current.stopped() || node == null || node.status() != NodeStatus.READY) {
             return;
         }
@@ -291,23 +318,23 @@ final class EntryChecker {
         }
         long upCount = after.allocationsOfJob(SimJobs.APP).stream()
                 .filter(row -> row.slot().group().equals(group.name()))
-                .filter(EntryChecker::isUp)
+                .filter(row -> !row.isTerminal())
+                .filter(row -> replicas.isUp(row.id()) || (replicas.isDownUnseen(row.id()) && isReportedUp(row, after)))
                 .count();
-        boolean hasServed = region.runningTasks().stream()
-                .anyMatch(task -> task.allocationId().equals(then.id()) && task.serves());
+        int lackingMax = now.status().cause() == StopCause.DRAINED
+                ? group.policies().migrate().maxParallel()
+                : group.update().maxParallel();
         require(
-                !hasServed
-                        || then.origin().canary()
-                        || upCount >= group.count() - group.update().maxParallel(),
+                then.origin().canary() || upCount >= group.count() - lackingMax,
                 "S21",
                 region,
                 "stops " + then.slot().name() + ", which serves, and leaves " + upCount + " replicas");
     }
 
-    private static boolean isUp(Allocation allocation) {
-        return !allocation.isTerminal()
-                && allocation.status().client() == ClientStatus.RUNNING
-                && allocation.status().health() != Health.UNHEALTHY;
+    private static boolean isReportedUp(Allocation allocation, StateView view) {
+        return allocation.status().client() == ClientStatus.RUNNING
+                && allocation.status().health() != Health.UNHEALTHY
+                && !view.isFailing(allocation.id());
     }
 
     /** A canary shares its slot with another allocation, which may have been replaced by one of the same version. */

@@ -19,6 +19,9 @@ final class RandomFleet implements SimFleet {
     /** By region and release. */
     private final Map<String, SimTask.Fate> releases = new HashMap<>(); // look-up only, never iterated
 
+    /** By region. */
+    private final Map<String, Long> outageEndsMs = new HashMap<>(); // look-up only, never iterated
+
     static List<String> nodeIds(String region) {
         return List.of(region + "-1", region + "-2");
     }
@@ -44,6 +47,9 @@ final class RandomFleet implements SimFleet {
                 ? SimTask.Fate.WORKS
                 : releases.computeIfAbsent(region.name() + " " + release, unused -> fateOfRelease(region, release));
         SimTask.Fate own = choose(region, "allocation", SimTask.Fate.ALL);
+        if (region.world().nowMs() < outageEndsMs.getOrDefault(region.name(), 0L) && !release.isEmpty()) {
+            return SimTask.Fate.HANGS;
+        }
         return ofRelease == SimTask.Fate.WORKS ? own : ofRelease;
     }
 
@@ -55,6 +61,11 @@ final class RandomFleet implements SimFleet {
     @Override
     public void breakRelease(SimRegion region, String release) {
         releases.put(region.name() + " " + release, SimTask.Fate.HANGS);
+    }
+
+    @Override
+    public void breakStarts(SimRegion region, long untilMs) {
+        outageEndsMs.put(region.name(), untilMs);
     }
 
     private static SimTask.Fate fateOfRelease(SimRegion region, String release) {

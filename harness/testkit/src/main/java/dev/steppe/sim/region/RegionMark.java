@@ -49,6 +49,26 @@ enum RegionMark {
     REGION_CAUGHT_UP,
     /** A request was sent a second time. */
     REQUEST_REPEATED,
+    /** An operator submitted a version while a rollout was under way and a region was cut off or lost. */
+    CORRECTED_IN_PARTITION,
+    /** The same for a revert. */
+    REVERTED_IN_PARTITION,
+    /** The same for an approval that was sent a second time. */
+    APPROVAL_REPEATED_IN_PARTITION,
+    /** The same for an abort. */
+    ABORTED_IN_PARTITION,
+    /** The deployment of a rollback failed while replicas of another release ran. */
+    ROLLBACK_FAILED,
+    /** A version that had passed at count 0 got replicas, and failed. */
+    UNTRIED_VERSION_FAILED,
+    /** A region stayed on a failed release, as the job or an operator wanted. */
+    LEFT_TO_OPERATOR,
+    /** A deferred region had a version of its own. */
+    REGIONS_DIVERGED,
+    /** A rollout needed attention because a region could not be reached. */
+    UNREACHABLE_REPORTED,
+    /** A client reported that a healthy replica fails its check, or awaits a restart. */
+    REPLICA_FAILING,
     /** A version was withdrawn before it started. */
     VERSION_WITHDRAWN,
     /** A region left a rollout because the job was stopped there. */

@@ -251,7 +251,8 @@ final class RegionWorld {
         }
     }
 
-    private boolean isCut(SimRegion region) {
+    /** Whether the region exchanges no messages with others. */
+    boolean isCut(SimRegion region) {
         return region.isDown() || cutOff.contains(region.name());
     }
 

@@ -142,7 +142,8 @@ public final class Rehearsal {
                 0,
                 STALL_MS,
                 true,
-                false);
+                false,
+                SimJobs.Policies.CALM);
         fleet = new RehearsalFleet(job, nodes);
         world = new RegionWorld(Course.of(List.of()), Rates.NONE, setting, new Trace(null), SimPlugin.OWN, fleet);
         restMs = restMs(job, multiregion);

@@ -70,10 +70,13 @@ final class RestPhase {
         }
         living.forEach(region -> {
             region.comeBack();
+            world.fleet().breakStarts(region, 0);
             region.nodes().forEach(SimNode::recover);
         });
         restore(living);
+        await("L13", living, serving::unreportedWait);
         await("L10", living, serving::shortage);
+        await("L13", living, serving::unreportedWait);
         living.forEach(region -> world.cutOff(region, false));
         world.run(SUBMISSION_MAX_MS, () -> false);
         boolean isWhole = world.run(AGREEMENT_MAX_MS, () -> living.stream().allMatch(RestPhase::hasWholeNodes));
@@ -101,7 +104,8 @@ final class RestPhase {
     private void await(String rule, List<SimRegion> living, Function<SimRegion, String> fault) {
         Predicate<SimRegion> isSound =
                 region -> !world.plugin().isOwn() || fault.apply(region).isEmpty();
-        if (!world.run(SERVICE_MAX_MS, () -> living.stream().allMatch(isSound))) {
+        long delayMaxMs = world.setting().group().reschedule().maxDelayMs();
+        if (!world.run(SERVICE_MAX_MS + delayMaxMs, () -> living.stream().allMatch(isSound))) {
             SimRegion faulty =
                     living.stream().filter(isSound.negate()).findFirst().orElseThrow();
             check(false, rule, living, fault.apply(faulty), isSound);
@@ -141,24 +145,8 @@ final class RestPhase {
             if (isApproving) {
                 operator.approve(region);
             }
-            endHangingTasks(region);
         }
         world.after(RESUME_EVERY_MS, () -> restore(living));
-    }
-
-    /** A task that hangs is a fault too. Within a deployment its health check finds it; any other ends by a crash. */
-    private static void endHangingTasks(SimRegion region) {
-        for (SimTask task : region.runningTasks()) {
-            Allocation allocation = region.view().allocation(task.allocationId());
-            Deployment deployment = allocation == null
-                    ? null
-                    : region.view().deployment(allocation.origin().deploymentId());
-            if (!task.serves()
-                    && !task.release().isEmpty()
-                    && (deployment == null || !deployment.status().isActive())) {
-                task.crash();
-            }
-        }
     }
 
     /** Whether nothing moves in the region any more, or only after a decision of an operator. */
@@ -243,6 +231,7 @@ final class RestPhase {
         if (!world.plugin().isOwn()) {
             return;
         }
+        await("L13", living, serving::needlessAttention);
         int rolloutCount = world.checker().rollouts().size();
         operator.submit(living.get(0), last, names);
         world.run(UNCHANGED_MS, () -> false);

@@ -28,8 +28,11 @@ import org.jspecify.annotations.Nullable;
  *   <li>S4: All regions of a rollout stage the same version, job file, region list and strategy. Only a rollback gives
  *       a staged version a higher number.
  *   <li>S5: The versions of a job only ascend, and a staged version is above the current version.
- *   <li>S6: A version that is withdrawn before its start has changed no allocation and no other rollout.
- *   <li>S7: A region places nothing of a version before its turn, or after giving the version up.
+ *   <li>S6: A version that is withdrawn before its start has changed no allocation and no other rollout. A rollout is
+ *       superseded only once a newer one has started that shares a region with it, and a started deployment is
+ *       cancelled only by the start of a newer version in its own region.
+ *   <li>S7: A region places nothing of a version before its turn, or after giving the version up. A drain may still
+ *       move a replica of that version that serves.
  *   <li>S8: A status never goes back, and a final status never changes.
  *   <li>S9: A rollback concerns one region and belongs to no rollout. It is in the same entry as the failure, and
  *       changes what runs.
@@ -51,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>L7: A region that is no longer listed stops the job once the others run the new version.
  *   <li>L8: No region keeps planning while each of its plans is rejected.
  *   <li>L9: A recorded stop is confirmed by every region, and none goes on running a version that was accepted before.
- *   <li>L10 to L12: see {@link ServingChecker}.
+ *   <li>L10 to L13: see {@link ServingChecker}.
  * </ul>
  *
  * <p>No check of its own has the rule that no decision compares clocks of two regions: the clocks here are hours apart

@@ -18,6 +18,7 @@ import java.util.List;
  * @param stallMs stall time of jobs without a progress deadline
  * @param failsUnread whether a waiting region fails although it cannot read the others
  * @param isOneLostForGood whether a region never returns
+ * @param group the other policies of every group
  */
 record Setting(
         List<String> regions,
@@ -29,7 +30,8 @@ record Setting(
         int canaryCount,
         long stallMs,
         boolean failsUnread,
-        boolean isOneLostForGood) {
+        boolean isOneLostForGood,
+        SimJobs.Policies group) {
     private static final List<String> NAMES =
             List.of("tokyo", "bangalore", "amsterdam", "sao-paulo", "cape-town", "denver");
     private static final List<OnFailure> POLICIES =
@@ -85,7 +87,8 @@ record Setting(
                 course.roll(150, 2),
                 12_000,
                 isOneLostForGood || course.roll(2) == 0,
-                isOneLostForGood);
+                isOneLostForGood,
+                SimJobs.Policies.draw(course));
     }
 
     /** The setting of a calm day with {@code regionCount} regions. */
@@ -105,7 +108,8 @@ record Setting(
                 canaryCount,
                 stallMs,
                 failsUnread,
-                isOneLostForGood);
+                isOneLostForGood,
+                group);
     }
 
     /** The same with a strategy that awaits no approval. */
@@ -128,7 +132,8 @@ record Setting(
                 canaryCount,
                 stallMs,
                 failsUnread,
-                isOneLostForGood);
+                isOneLostForGood,
+                group);
     }
 
     private static RolloutStrategy strategy(Course course, int regionCount) {

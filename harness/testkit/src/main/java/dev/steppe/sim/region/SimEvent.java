@@ -14,6 +14,12 @@ enum SimEvent {
     SUBMIT_DEFERRING,
     /** Submits a release that is broken in this region; corrects, reverts or aborts it once it has started there. */
     SUBMIT_BROKEN,
+    /** A release is given up in the region at a time when no new task works there. */
+    SUBMIT_BEFORE_OUTAGE,
+    /** The region passes a broken release at count 0, and is then scaled. */
+    SUBMIT_AT_ZERO,
+    /** The region is cut off, and each side gets a release that defers the other side. */
+    SUBMIT_ON_BOTH_SIDES,
     /** Reverts the job to the stable version of this region. */
     REVERT,
     /** Approves this region, if it waits for that. */

@@ -26,4 +26,7 @@ interface SimFleet {
 
     /** From now on the checks of {@code release} fail in the region, if the fleet leaves that to operators. */
     default void breakRelease(SimRegion region, String release) {}
+
+    /** The checks of all tasks that start in the region before {@code untilMs} fail, likewise. */
+    default void breakStarts(SimRegion region, long untilMs) {}
 }

@@ -11,6 +11,7 @@ import dev.steppe.model.job.need.TaskLife;
 import dev.steppe.model.job.policy.HealthSource;
 import dev.steppe.model.job.policy.Reschedule;
 import dev.steppe.model.job.policy.Update;
+import dev.steppe.sim.Course;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -22,18 +23,43 @@ final class SimJobs {
 
     static final String RELEASE = "RELEASE";
     static final String DRIVER = "exec";
-    static final int MAX_PARALLEL = 2;
 
-    /** A failure of the task fails its allocation, and so does a check that never passes. */
-    private static final Opaque CHECKED = Opaque.of("""
-            {"LogConfig": {"Disabled": true}, "RestartPolicy": {"Attempts": 0}, "Services": [{"Name": "app", "Checks": [
-              {"Type": "script", "Command": "check", "Interval": 3000000000, "Timeout": 1000000000}]}]}""");
+    /** A check that keeps failing ends its task; it takes longer than the healthy deadline of a deployment. */
+    private static final String CHECKED = """
+            {"LogConfig": {"Disabled": true},
+             "RestartPolicy": {"Attempts": ATTEMPTS, "Delay": 5000000000, "Interval": 1800000000000, "Mode": "fail"},
+             "Services": [{"Name": "app", "Checks": [{"Type": "script", "Command": "check",
+               "Interval": 3000000000, "Timeout": 1000000000, "CheckRestart": {"Limit": 6}}]}]}""";
 
     private static final Opaque UNCHECKED = Opaque.of("""
             {"LogConfig": {"Disabled": true}, "RestartPolicy": {"Attempts": 0}}""");
 
-    /** The default delay grows to an hour, which no run would await. */
     private static final Reschedule SOON = new Reschedule(0, 0, 5_000, Reschedule.Growth.CONSTANT, 0, true);
+
+    /**
+     * What differs between the groups of runs.
+     *
+     * @param maxParallel how many replicas an update may stop
+     * @param restartCount how often a client restarts a task before its allocation fails
+     * @param reschedulesSoon after 5 s; otherwise by the default policy, whose delay grows from 30 s to an hour
+     */
+    record Policies(int maxParallel, int restartCount, boolean reschedulesSoon) {
+        static final Policies CALM = new Policies(2, 0, true);
+
+        Policies {
+            if (maxParallel < 1 || restartCount < 0) {
+                throw new IllegalArgumentException("maxParallel must be positive, and restartCount not negative");
+            }
+        }
+
+        static Policies draw(Course course) {
+            return new Policies(2 - course.roll(2), course.roll(400, 2), course.roll(300, 2) == 0);
+        }
+
+        Reschedule reschedule() {
+            return reschedulesSoon ? SOON : Reschedule.OF_SERVICE;
+        }
+    }
 
     private SimJobs() {}
 
@@ -41,9 +67,11 @@ final class SimJobs {
     static Job app(String release, Setting setting, List<String> regions) {
         SortedMap<String, String> env = new TreeMap<>();
         env.put(RELEASE, release);
-        Task task = Task.of("server", DRIVER, 100, 64).withEnv(env).withOpaque(CHECKED);
+        Opaque checked = Opaque.of(
+                CHECKED.replace("ATTEMPTS", Integer.toString(setting.group().restartCount())));
+        Task task = Task.of("server", DRIVER, 100, 64).withEnv(env).withOpaque(checked);
         Update update = new Update(
-                MAX_PARALLEL,
+                setting.group().maxParallel(),
                 2_000,
                 setting.progressDeadlineMs() == 0 ? 15_000 : setting.progressDeadlineMs() / 2,
                 setting.progressDeadlineMs(),
@@ -53,7 +81,7 @@ final class SimJobs {
                 HealthSource.CHECKS,
                 30_000);
         TaskGroup web = TaskGroup.of("web", 0, task).withUpdate(update).withDiskMb(100);
-        web = web.withPolicies(web.policies().withReschedule(SOON));
+        web = web.withPolicies(web.policies().withReschedule(setting.group().reschedule()));
         List<RegionSpec> specs = new ArrayList<>();
         for (String region : regions) {
             int count = setting.counts().get(setting.regions().indexOf(region));

@@ -24,7 +24,7 @@ import java.util.TreeMap;
  *   <li>Records are damaged or deleted, with or without the node's id.
  *   <li>A probe finds next to no processors and memory.
  *   <li>The driver is slow, or its starts fail or seem to fail.
- *   <li>A task crashes, fails its check, ignores the stop signal, or is restarted by an operator.
+ *   <li>A task crashes or fails its check, at once or later, ignores the stop signal, or is restarted by an operator.
  * </ul>
  */
 final class SimNode {

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 
 /** Operators and accidents: makes a {@link SimEvent} happen to a region, or a {@link NodeEvent} to a node. */
 final class SimOperator {
@@ -27,6 +28,10 @@ final class SimOperator {
 
     private static final long REACTION_MS = 2_000;
     private static final int REACTION_LOOKS_MAX = 15;
+    /** Longer than the progress deadline. */
+    private static final long OUTAGE_MS = 25_000;
+    /** After which an approval is sent again; 0 = never. */
+    private static final List<Long> REPETITIONS_MS = List.of(0L, 100L, 3_000L, 15_000L);
 
     private final RegionWorld world;
     private Runnable lastRequest = () -> {};
@@ -53,6 +58,7 @@ final class SimOperator {
 
     private void submit(SimRegion region, Job job, RolloutOptions options) {
         lastRequest = () -> submit(region, job, options);
+        markInPartition(options.isRevert() ? RegionMark.REVERTED_IN_PARTITION : RegionMark.CORRECTED_IN_PARTITION);
         String release = SimJobs.release(job);
         long submitTimeMs = world.nowMs();
         GatewayMessage.Ask request = options.equals(RolloutOptions.NONE)
@@ -89,6 +95,9 @@ final class SimOperator {
                         world.setting().regions());
             case SUBMIT_DEFERRING -> submitDeferring(region);
             case SUBMIT_BROKEN -> submitBroken(region);
+            case SUBMIT_BEFORE_OUTAGE -> submitBeforeOutage(region);
+            case SUBMIT_AT_ZERO -> submitAtZero(region);
+            case SUBMIT_ON_BOTH_SIDES -> submitOnBothSides(region);
             case REVERT -> revert(region);
             case APPROVE -> approve(region);
             case REPEAT -> {
@@ -187,14 +196,26 @@ final class SimOperator {
     private void submitDeferring(SimRegion deferred) {
         SimRegion receiver =
                 world.regions().get((deferred.position() + 1) % world.regions().size());
+        submitDeferring(receiver, List.of(deferred.name()));
+    }
+
+    private void submitDeferring(SimRegion receiver, List<String> deferred) {
         String release = "r" + ++releaseCount;
-        world.tell(receiver.name(), "is given release " + release + ", deferring " + deferred.name());
+        world.tell(receiver.name(), "is given release " + release + ", deferring " + String.join(", ", deferred));
         submit(
                 receiver,
                 SimJobs.app(release, world.setting(), world.setting().regions()),
-                RolloutOptions.builder()
-                        .deferredRegions(List.of(deferred.name()))
-                        .build());
+                RolloutOptions.builder().deferredRegions(deferred).build());
+    }
+
+    private void submitOnBothSides(SimRegion alone) {
+        world.cutOff(alone, true);
+        submitDeferring(alone);
+        submitDeferring(
+                alone,
+                world.setting().regions().stream()
+                        .filter(name -> !name.equals(alone.name()))
+                        .toList());
     }
 
     private void revert(SimRegion region) {
@@ -212,9 +233,16 @@ final class SimOperator {
             if (rollout != null && rollout.stallByMs() == RolloutMembership.UNAPPROVED_MS) {
                 TreeMap<String, String> arguments =
                         new TreeMap<>(Map.of("region", region.name(), "rollout", rollout.rolloutId()));
-                lastRequest =
-                        () -> request(region, new GatewayMessage.CommandRollout(0, SimJobs.APP, "release", arguments));
-                lastRequest.run();
+                GatewayMessage.Ask approval = new GatewayMessage.CommandRollout(0, SimJobs.APP, "release", arguments);
+                request(region, approval);
+                lastRequest = () -> {
+                    markInPartition(RegionMark.APPROVAL_REPEATED_IN_PARTITION);
+                    request(region, approval);
+                };
+                long repetitionMs = world.course().choose("repetition in ms in " + region.name(), 700, REPETITIONS_MS);
+                if (repetitionMs > 0) {
+                    world.after(repetitionMs, lastRequest);
+                }
             }
         }
     }
@@ -223,19 +251,65 @@ final class SimOperator {
     private void submitBroken(SimRegion region) {
         String release = submit(region, world.setting().regions());
         world.fleet().breakRelease(region, release);
-        reactTo(release, region, REACTION_LOOKS_MAX);
+        when(
+                () -> isCurrent(release, region),
+                REACTION_LOOKS_MAX,
+                () -> happen(
+                        REACTIONS.get(world.course().draw("reaction in " + region.name(), REACTIONS.size())), region));
     }
 
-    private void reactTo(String release, SimRegion region, int lookCount) {
+    private void submitBeforeOutage(SimRegion region) {
+        String release = submit(region, world.setting().regions());
+        when(
+                () -> region.runningTasks().stream()
+                                .filter(task -> task.release().equals(release))
+                                .count()
+                        > 1,
+                REACTION_LOOKS_MAX,
+                () -> {
+                    world.tell(region.name(), "new tasks hang for " + OUTAGE_MS + " ms");
+                    world.fleet().breakStarts(region, world.nowMs() + OUTAGE_MS);
+                    happen(SimEvent.ABORT_ROLLOUT, region);
+                });
+    }
+
+    private void submitAtZero(SimRegion region) {
+        scale(region, 0);
+        when(
+                () -> region.runningTasks().stream()
+                        .allMatch(task -> task.release().isEmpty()),
+                REACTION_LOOKS_MAX,
+                () -> {
+                    String release = submit(region, world.setting().regions());
+                    world.fleet().breakRelease(region, release);
+                    boolean awaitsEnd = world.course().draw("scaling after the rollout in " + region.name(), 2) == 0;
+                    when(
+                            () -> isCurrent(release, region) && !(awaitsEnd && isUnderWay(region)),
+                            REACTION_LOOKS_MAX,
+                            () -> scale(region, 2));
+                });
+    }
+
+    private static boolean isCurrent(String release, SimRegion region) {
         JobVersion current = region.view().job(SimJobs.APP);
+        return current != null && SimJobs.release(current.spec()).equals(release);
+    }
+
+    private static boolean isUnderWay(SimRegion region) {
+        return region.view().deploymentsOfJob(SimJobs.APP).stream()
+                .anyMatch(deployment -> !deployment.status().isTerminal());
+    }
+
+    /** Watches and approves until {@code isDue}, and then reacts. */
+    private void when(BooleanSupplier isDue, int lookCount, Runnable reaction) {
         if (isResting) {
             return;
         }
-        if (current != null && SimJobs.release(current.spec()).equals(release)) {
-            happen(REACTIONS.get(world.course().draw("reaction in " + region.name(), REACTIONS.size())), region);
+        if (isDue.getAsBoolean()) {
+            reaction.run();
         } else if (lookCount > 0) {
             world.regions().forEach(this::approve);
-            world.after(REACTION_MS, () -> reactTo(release, region, lookCount - 1));
+            world.after(REACTION_MS, () -> when(isDue, lookCount - 1, reaction));
         }
     }
 
@@ -253,9 +327,13 @@ final class SimOperator {
     private void scale(SimRegion region) {
         JobVersion current = region.view().job(SimJobs.APP);
         if (current != null) {
-            int count = (current.spec().totalCount() + 1) % 4;
-            propose(region, new Command.ScaleGroup(SimJobs.APP, "web", count, Command.ANY_INDEX, 0));
+            scale(region, (current.spec().totalCount() + 1) % 4);
         }
+    }
+
+    private void scale(SimRegion region, int count) {
+        world.tell(region.name(), "is scaled to " + count);
+        propose(region, new Command.ScaleGroup(SimJobs.APP, "web", count, Command.ANY_INDEX, 0));
     }
 
     /** Pauses or resumes the newest deployment that is open. */
@@ -292,8 +370,17 @@ final class SimOperator {
         lastRequest = () -> command(region, verb);
         if (verb.equals("release")) {
             world.checker().unblockRequested();
+        } else if (verb.equals("abort")) {
+            markInPartition(RegionMark.ABORTED_IN_PARTITION);
         }
         request(region, new GatewayMessage.CommandRollout(0, SimJobs.APP, verb, new TreeMap<>()));
+    }
+
+    private void markInPartition(RegionMark mark) {
+        boolean isUnderWay = world.regions().stream().anyMatch(SimOperator::isUnderWay);
+        if (isUnderWay && !isResting && world.regions().stream().anyMatch(world::isCut)) {
+            world.met(mark);
+        }
     }
 
     private static void propose(SimRegion region, Command command) {

@@ -30,6 +30,7 @@ final class SimRegion {
     private final int position;
     private final SortedMap<String, List<Integer>> members;
     private final TaskChecker taskChecker;
+    private final Replicas replicas;
     private final List<SimNode> nodes;
     private RegisterLog log;
     private List<SimServer> servers;
@@ -50,6 +51,7 @@ final class SimRegion {
         this.members = members;
         servers = newServers();
         taskChecker = new TaskChecker(this);
+        replicas = new Replicas(this);
         nodes = world.fleet().nodes(name).stream()
                 .map(node -> new SimNode(this, node))
                 .toList();
@@ -89,6 +91,7 @@ final class SimRegion {
         for (SimNode node : nodes) {
             node.agent().tick();
             taskChecker.look(node, DUTY_CYCLE_MS);
+            replicas.look(node);
         }
         world.after(DUTY_CYCLE_MS, this::runNodes);
     }
@@ -115,6 +118,10 @@ final class SimRegion {
 
     TaskChecker taskChecker() {
         return taskChecker;
+    }
+
+    Replicas replicas() {
+        return replicas;
     }
 
     List<SimNode> nodes() {

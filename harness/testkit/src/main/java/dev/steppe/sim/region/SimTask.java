@@ -40,7 +40,9 @@ final class SimTask implements RunningTask {
         /** Is healthy, and fails after a while. */
         FAILS_LATER,
         /** Works, and ignores the stop signal. */
-        IGNORES_SIGNAL;
+        IGNORES_SIGNAL,
+        /** Is healthy, and its checks fail after a while. */
+        HANGS_LATER;
 
         static final List<Fate> ALL = List.of(values());
     }
@@ -53,6 +55,7 @@ final class SimTask implements RunningTask {
     private final AllocationId allocationId;
     private final CompletableFuture<TaskExit> exit = new CompletableFuture<>();
     private Fate fate = Fate.WORKS;
+    private boolean isUp;
 
     SimTask(SimNode node, String driverName, TaskLaunch launch) {
         this.node = node;
@@ -74,6 +77,13 @@ final class SimTask implements RunningTask {
         world.trace(node.name(), "starts " + this + ", which " + fate);
         checker.starting(this);
         node.tasks().put(handle(), this);
+        isUp = fate != Fate.HANGS;
+        if (isUp) {
+            node.region().replicas().up(this);
+        }
+        if (fate == Fate.HANGS_LATER) {
+            world.after(FAIL_MS, this::goDown);
+        }
         String runsMs = launch.env().get(RUNS_MS);
         if (fate == Fate.CRASHES || fate == Fate.FAILS_LATER) {
             world.after(fate == Fate.CRASHES ? CRASH_MS : FAIL_MS, this::crash);
@@ -113,6 +123,18 @@ final class SimTask implements RunningTask {
         return isRunning() && (fate == Fate.WORKS || fate == Fate.IGNORES_SIGNAL);
     }
 
+    /** Whether it runs, and its checks fail. */
+    boolean hangs() {
+        return isRunning() && !isUp;
+    }
+
+    private void goDown() {
+        if (isUp) {
+            isUp = false;
+            node.region().replicas().down(this);
+        }
+    }
+
     /** Fails by itself. */
     void crash() {
         if (isRunning()) {
@@ -131,6 +153,7 @@ final class SimTask implements RunningTask {
         if (isRunning()) {
             world.trace(node.name(), this + " ends with " + how.exitCode());
             checker.ended(this, how);
+            goDown();
             exit.complete(how);
         }
     }
@@ -178,7 +201,10 @@ final class SimTask implements RunningTask {
     /** Every command is the task's check, and ends at once. */
     @Override
     public ExecSession exec(ExecCommand command, ExecOutput output) {
-        return new EndedCommand(isRunning() && fate != Fate.HANGS ? 0 : 2);
+        if (hangs()) {
+            checker.failedCheck(this);
+        }
+        return new EndedCommand(isUp ? 0 : 2);
     }
 
     @Override

@@ -112,6 +112,9 @@ final class TaskChecker {
         for (AllocationId id : after.journal().allocations()) {
             Allocation then = before.allocation(id);
             Allocation now = after.allocation(id);
+            if (now != null && now.status().health() == Allocation.Health.HEALTHY && after.isFailing(id)) {
+                world.met(RegionMark.REPLICA_FAILING);
+            }
             if (now != null && then == null) {
                 histories.put(id, new History(groupOf(now, after)));
             } else if (now != null
@@ -246,6 +249,11 @@ final class TaskChecker {
         History history = history(task.allocationId());
         history.hasFailure = true;
         history.failedMs.put(task.name(), world.nowMs());
+    }
+
+    /** The check of a run fails, for which {@code check_restart} ends it. */
+    void failedCheck(SimTask task) {
+        history(task.allocationId()).hasFailure = true;
     }
 
     void ended(SimTask task, TaskExit exit) {

@@ -26,7 +26,8 @@ class BoundedSearchTest {
     private static Setting setting(int regionCount, int maxParallel, OnFailure policy) {
         Setting calm = Setting.calm(regionCount);
         RolloutStrategy strategy = RolloutStrategy.of(maxParallel, policy);
-        return new Setting(calm.regions(), calm.counts(), strategy, true, 0, 20_000, 0, 12_000, true, false);
+        return new Setting(
+                calm.regions(), calm.counts(), strategy, true, 0, 20_000, 0, 12_000, true, false, calm.group());
     }
 
     private static long search(Setting setting, Predicate<String> isTried, int stepsMax) {

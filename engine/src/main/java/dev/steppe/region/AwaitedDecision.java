@@ -1,0 +1,91 @@
+package dev.steppe.region;
+
+import dev.steppe.keyvalue.RolloutObstacle;
+import dev.steppe.keyvalue.RolloutObstacle.Cause;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.reason.ReasonCode;
+import dev.steppe.model.rollout.Deployment;
+import dev.steppe.model.rollout.DeploymentStatus;
+import dev.steppe.model.rollout.RolloutMembership;
+import dev.steppe.reconcile.FailedVersions;
+import dev.steppe.state.StateView;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Tells whether the deployment or rollout of a job goes on only after a person has decided, and on what. */
+public final class AwaitedDecision {
+    private AwaitedDecision() {}
+
+    /** A sentence; empty if the job waits for nobody. */
+    public static String of(StateView view, JobKey job) {
+        Deployment open = newestOpen(view, job);
+        if (open != null) {
+            return sentence(open.version().jobVersion(), ofOpen(open, view));
+        }
+        JobVersion current = view.job(job);
+        boolean isSpread =
+                current != null && !current.stopped() && current.spec().multiregion() != null;
+        return current != null && isSpread ? sentence(current.version(), ofEnded(current, view)) : "";
+    }
+
+    /** Null if all deployments of the job have ended. */
+    static @Nullable Deployment newestOpen(StateView view, JobKey job) {
+        Deployment newest = null;
+        for (Deployment deployment : view.deploymentsOfJob(job)) {
+            newest = deployment.status().isTerminal() ? newest : deployment;
+        }
+        return newest;
+    }
+
+    private static String sentence(long version, String decision) {
+        return decision.isEmpty() ? "" : "Version " + version + " waits for " + decision + ".";
+    }
+
+    private static String ofEnded(JobVersion current, StateView view) {
+        Deployment latest = FailedVersions.latestOf(current, view);
+        if (latest != null && FailedVersions.isHalted(current, latest, view)) {
+            boolean isStableSpec =
+                    latest.membership() != null && latest.codedReason().code().equals(ReasonCode.STABLE_VERSION_SAME);
+            return isStableSpec
+                    ? ""
+                    : "an operator, as it was given up and nothing rolls it back: revert, retry or submit a correction";
+        }
+        Deployment served = CatchUps.servedBy(view, current.key());
+        List<String> diverged = served == null ? List.of() : RolloutObstacle.regionsOf(view, served, Cause.DIVERGED);
+        return diverged.isEmpty()
+                ? ""
+                : "an operator, as another version serves in " + String.join(", ", diverged)
+                        + ": submit the version that all regions are to run";
+    }
+
+    private static String ofOpen(Deployment deployment, StateView view) {
+        RolloutMembership rollout = deployment.membership();
+        if (deployment.isHeld() || deployment.status() == DeploymentStatus.PAUSED) {
+            return "an operator, who paused it, to resume it";
+        } else if (rollout != null && rollout.stallByMs() == RolloutMembership.UNAPPROVED_MS) {
+            return "an approval: release it, or abort";
+        } else if (deployment.codedReason().code().equals(ReasonCode.PEER_FAILED)) {
+            return "an operator, as another region has failed: release it, retry or abort";
+        }
+        List<String> silent = RolloutObstacle.regionsOf(view, deployment, Cause.UNREACHABLE);
+        if (!silent.isEmpty() && deployment.status() != DeploymentStatus.RUNNING) {
+            return String.join(", ", silent) + ", which cannot be reached: restore the connection, retry with --defer "
+                    + String.join(" --defer ", silent) + ", or abort";
+        }
+        return awaitsPromotion(deployment) ? "the promotion of its healthy canaries" : "";
+    }
+
+    /** Groups are promoted automatically only if all with canaries ask for that. */
+    private static boolean awaitsPromotion(Deployment deployment) {
+        boolean isManual = false;
+        for (Deployment.GroupState group : deployment.groups()) {
+            Deployment.Canaries canaries = group.canaries();
+            if (canaries.isWaiting() && group.healthyCount() < canaries.desiredCount()) {
+                return false;
+            }
+            isManual |= canaries.isWaiting() && !canaries.autoPromote();
+        }
+        return isManual;
+    }
+}
