@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.dev.ApiClient;
 import dev.steppe.processes.StartsProcesses;
+import dev.steppe.waiting.Eventually;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -21,18 +22,18 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * An incident in three regions, each behind a real Traefik that repeats no request. A region has two replicas and may
- * lack one, so a request fails as soon as Steppe stops one replica too many.
+ * lack one. The bad version and its first correction each leave west with a single sound replica, on which all its
+ * requests depend. The nodes drain while the second correction is under way.
  */
 @Tag("system")
 @StartsProcesses
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class TraefikRegionsTest {
     private static final List<String> REGIONS = List.of("east", "west", "north");
-    /** A backend fails unless {@code start_ms} is a number. */
     private static final String JOB = """
             {'Job': {'ID': 'shop',
-              'Multiregion': {'Strategy': {%s}, 'Regions': [{'Name': 'east', 'Meta': {'start_ms': '0'}},
-                {'Name': 'west', 'Meta': {'start_ms': '%s'}}, {'Name': 'north', 'Meta': {'start_ms': '0'}}]},
+              'Multiregion': {'Strategy': {%s}, 'Regions': [{'Name': 'east', 'Meta': {'start': '0'}},
+                {'Name': 'west', 'Meta': {'start': '%s'}}, {'Name': 'north', 'Meta': {'start': '0'}}]},
               'TaskGroups': [{'Name': 'web', 'Count': 2, 'ShutdownDelay': '5s',
                 'Update': {'MaxParallel': 1, 'MinHealthyTime': '100ms', 'AutoRevert': true},
                 'Migrate': {'MaxParallel': 1, 'MinHealthyTime': '100ms'},
@@ -50,6 +51,13 @@ final class TraefikRegionsTest {
 
     private static final String ALL_REGIONS = "'MaxParallel': 3";
     private static final String ALLOCATIONS = "/v1/job/shop/allocations";
+
+    /** A backend listens after so many milliseconds: its index, followed by the digits of its region. */
+    private static final String START_MS = "${NOMAD_ALLOC_INDEX}${NOMAD_META_start}";
+
+    private static final String SOUND = "0";
+    private static final String CRASHES = "never";
+    private static final String LAST_REPLICA_HANGS = "000000";
 
     private final Map<String, TraefikSetup> setups = new LinkedHashMap<>();
     private FederationFixture federation;
@@ -74,25 +82,31 @@ final class TraefikRegionsTest {
     @Test
     void noRequestFailsDuringABadVersionARevertTwoCorrectionsAndADrain() throws Exception {
         try (RequestLoad load = new RequestLoad()) {
-            submit("east", "stable", ALL_REGIONS, "0");
+            submit("east", "stable", ALL_REGIONS, SOUND);
             for (String region : REGIONS) {
                 load.add(region, new ApiClient(setups.get(region).startTraefik()), "/", "stable");
             }
             awaitEverywhere(0);
 
-            submit("east", "bad", TWO_REGIONS, "never");
-            awaitCrashInWest(1);
+            submit("east", "bad", TWO_REGIONS, CRASHES);
+            awaitInWest("v1 shop.web[0] failed");
             load.await("east", "bad");
             federation.steppe("north", "job revert -detach shop 0").endedWith(0);
             awaitEverywhere(2);
 
-            submit("west", "first", TWO_REGIONS, "never");
-            awaitCrashInWest(3);
+            submit("west", "first", TWO_REGIONS, LAST_REPLICA_HANGS);
+            awaitInWest("v3 shop.web[1] running");
+            load.await("west", "first");
             load.await("east", "first");
             for (TraefikSetup setup : setups.values()) {
                 setup.join("new", "");
             }
-            submit("north", "second", ALL_REGIONS, "0");
+            submit("north", "second", ALL_REGIONS, SOUND);
+            federation
+                    .api("west")
+                    .await(
+                            ALLOCATIONS,
+                            rows -> rows.findValuesAsText("JobVersion").contains("4"));
             for (String region : REGIONS) {
                 federation
                         .steppe(region, "node drain -enable -detach " + oldNode(region))
@@ -107,16 +121,16 @@ final class TraefikRegionsTest {
                 load.await(region, "second");
             }
 
-            Set<String> expected = new TreeSet<>(Set.of("east bad", "east first"));
+            Set<String> expected = new TreeSet<>(Set.of("east bad", "east first", "west first"));
             REGIONS.forEach(region -> expected.addAll(Set.of(region + " stable", region + " second")));
             Map<String, Integer> responses = load.finish();
             assertEquals(expected, responses.keySet(), responses + failedRequests());
         }
     }
 
-    private void submit(String region, String body, String strategy, String startMsInWest) throws Exception {
-        String config = TraefikSetup.backend(body, "${NOMAD_META_start_ms}");
-        String job = JOB.formatted(strategy, startMsInWest, config).replace('\'', '"');
+    private void submit(String region, String body, String strategy, String startInWest) throws Exception {
+        String config = TraefikSetup.backend(body, START_MS);
+        String job = JOB.formatted(strategy, startInWest, config).replace('\'', '"');
         federation.api(region).write("/v1/jobs", job);
     }
 
@@ -129,13 +143,20 @@ final class TraefikRegionsTest {
                         .toArray(String[]::new));
     }
 
-    private void awaitCrashInWest(int version) throws Exception {
-        federation.api("west").await(ALLOCATIONS, rows -> rows.valueStream().anyMatch(row -> hasCrashed(row, version)));
+    private void awaitInWest(String allocation) {
+        ApiClient west = federation.api("west");
+        Eventually.value(
+                () -> west.read(ALLOCATIONS)
+                        .valueStream()
+                        .map(TraefikRegionsTest::abridged)
+                        .toList(),
+                rows -> rows.contains(allocation));
     }
 
-    private static boolean hasCrashed(JsonNode allocation, int version) {
-        return allocation.path("JobVersion").asInt() == version
-                && allocation.path("ClientStatus").asText().equals("failed");
+    private static String abridged(JsonNode allocation) {
+        return "v" + allocation.path("JobVersion") + " "
+                + allocation.path("Name").asText() + " "
+                + allocation.path("ClientStatus").asText();
     }
 
     private String oldNode(String region) throws Exception {
