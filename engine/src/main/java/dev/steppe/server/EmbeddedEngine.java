@@ -572,7 +572,7 @@ final class EmbeddedEngine implements Engine, Metered, WorkerHost {
 
     @Override
     public TaskQueue tasks(String namespace) {
-        EmbeddedTasks.Parts parts = new EmbeddedTasks.Parts(server, leader, sender, taskJobs);
+        EmbeddedTasks.Parts parts = new EmbeddedTasks.Parts(server, leader, sender, changes, taskJobs);
         return new EmbeddedTasks(Required.value("namespace", namespace), this, parts);
     }
 

@@ -27,7 +27,7 @@ final class EmbeddedTasks implements TaskQueue {
     private final Parts parts;
 
     /** What it uses of the engine beyond the API. */
-    record Parts(RegionServer server, LeaderClient leader, EngineSender sender, TaskJobs jobs) {}
+    record Parts(RegionServer server, LeaderClient leader, EngineSender sender, ChangeFeed changes, TaskJobs jobs) {}
 
     EmbeddedTasks(String namespace, EmbeddedEngine engine, Parts parts) {
         this.namespace = namespace;
@@ -172,7 +172,8 @@ final class EmbeddedTasks implements TaskQueue {
     @Override
     public <O extends @Nullable Object> CompletableFuture<Optional<TaskStatus<O>>> status(TaskId<O> id) {
         Required.value("id", id);
-        return parts.leader.current().thenApply(view -> {
+        return parts.leader.current().thenApply(published -> {
+            StateView view = parts.changes.newest(published); // An await may have ended on a view that is newer still.
             StateView readable = parts.sender.require(rights -> rights.allows(Capability.READ_JOB, namespace), view);
             return Optional.ofNullable(TaskJobs.statusOf(namespace, id, readable));
         });

@@ -116,8 +116,11 @@ public final class ReportTrimmer {
 
         private NodeReport fit(NodeReport report) {
             List<ReportItem> items = new ArrayList<>(report.items().size());
-            for (ReportItem reported : report.items()) {
-                ReportItem item = takes(resultBytesOf(reported), Limit.UPKEEP) ? reported : withoutRoom(reported);
+            for (ReportItem item : report.items()) {
+                if (!takes(resultBytesOf(item), Limit.UPKEEP)) {
+                    items.add(withoutRoom(item));
+                    continue;
+                }
                 PackedTaskStates states = item.taskStates();
                 ReportItem fitted = states == null ? item : item.withTaskStates(fit(states, item));
                 items.add(item.message().isEmpty() ? fitted : fitted.withMessage(messageOf(item)));
@@ -125,6 +128,7 @@ public final class ReportTrimmer {
             return new NodeReport(report.nodeId(), items);
         }
 
+        /** Its message is never dropped, since nothing else would tell why work that has returned has failed. */
         private ReportItem withoutRoom(ReportItem success) {
             trimCount.incrementAndGet();
             return ReportItem.ended(success.id(), Allocation.Outcome.FAILED)
