@@ -583,14 +583,4 @@ final class TasksTest {
         Worker.Builder once = worker("n1").handle(SHOUT, (word, task) -> word);
         assertThrows(IllegalArgumentException.class, () -> once.handle(SHOUT.withPriority(1), (word, task) -> word));
     }
-
-    @Test
-    void aTokenNeedsTheRightsForJobs() {
-        TaskId<String> id = submit(SHOUT.request("a"));
-        TaskQueue anonymous = manual.engine.withToken("").tasks();
-
-        assertInstanceOf(NotAcceptedException.class, failureOf(anonymous.submit(SHOUT, "b")));
-        List.of(anonymous.status(id), anonymous.await(id), anonymous.cancel(id))
-                .forEach(future -> assertInstanceOf(SecurityException.class, failureOf(future)));
-    }
 }

@@ -13,9 +13,13 @@ import dev.steppe.api.EngineAnswer;
 import dev.steppe.api.EngineConfig;
 import dev.steppe.api.EngineThreads;
 import dev.steppe.api.Launch;
+import dev.steppe.api.NotAcceptedException;
+import dev.steppe.api.PayloadCodec;
 import dev.steppe.api.Resumption;
 import dev.steppe.api.SessionRequest;
 import dev.steppe.api.SessionResponse;
+import dev.steppe.api.TaskQueue;
+import dev.steppe.api.TaskType;
 import dev.steppe.api.WorkerRequest;
 import dev.steppe.api.WorkerResponse;
 import dev.steppe.codec.AnyRecords;
@@ -69,9 +73,10 @@ import org.junit.jupiter.api.io.TempDir;
 final class TokenEngineTest {
     private static final EngineAnswer DENIED = new EngineAnswer.Refused("Permission denied");
     private static final Job JOB = ServerFixture.job(JobKey.of("hello"), 1);
+    private static final TaskType<String, String> ECHO = TaskType.of("echo", PayloadCodec.TEXT, PayloadCodec.TEXT);
     /** They show and change nothing; {@code findCollected} finds nothing that its token may not read. */
     private static final Set<String> HARMLESS =
-            Set.of("acls", "rights", "withToken", "close", "heartbeatTtlMs", "findCollected");
+            Set.of("acls", "tasks", "rights", "withToken", "close", "heartbeatTtlMs", "findCollected");
 
     @TempDir
     private Path directory;
@@ -232,6 +237,9 @@ final class TokenEngineTest {
                         "n1",
                         JOB,
                         JOB.key(),
+                        ECHO,
+                        ECHO.request("input"),
+                        ECHO.idOfKey("absent"),
                         allocation,
                         ServerFixture.node("n2"),
                         new MovePlan(List.of(), true, ""),
@@ -269,17 +277,24 @@ final class TokenEngineTest {
                 Executor.class,
                 (Executor) Runnable::run));
         Map<String, List<?>> lists = Map.of("register", List.of(ServerFixture.node("n2")), "submitAll", List.of(JOB));
+        arguments.put(Object.class, "input");
+        Map<Class<?>, Object> targets =
+                Map.of(Engine.class, holder, Acls.class, holder.acls(), TaskQueue.class, holder.tasks());
         Set<String> names = new TreeSet<>();
-        for (Class<?> type : List.of(Engine.class, Acls.class)) {
+        for (Class<?> type : List.of(Engine.class, Acls.class, TaskQueue.class)) {
             Method[] methods = type.getMethods();
             Arrays.sort(methods, Comparator.comparing(Method::toString)); // Some change what others find.
             for (Method method : methods) {
                 if (!Modifier.isStatic(method.getModifiers()) && !HARMLESS.contains(method.getName())) {
-                    arguments.put(List.class, lists.getOrDefault(method.getName(), List.of()));
+                    arguments.put(
+                            List.class,
+                            type == TaskQueue.class
+                                    ? List.of(ECHO.request("input"))
+                                    : lists.getOrDefault(method.getName(), List.of()));
                     Object[] values = Arrays.stream(method.getParameterTypes())
                             .map(arguments::get)
                             .toArray();
-                    if (isDenied(type == Acls.class ? holder.acls() : holder, method, values) == areDenied) {
+                    if (isDenied(targets.get(type), method, values) == areDenied) {
                         names.add(method.getName());
                     }
                 }
@@ -302,7 +317,9 @@ final class TokenEngineTest {
             result = drive(future.handle((value, fault) -> fault == null ? value : fault));
         }
         if (result instanceof Throwable fault) {
-            return fault instanceof SecurityException || fault.getCause() instanceof SecurityException;
+            return fault instanceof SecurityException
+                    || fault.getCause() instanceof SecurityException
+                    || (fault.getCause() instanceof NotAcceptedException refused && DENIED.equals(refused.answer()));
         }
         return DENIED.equals(result)
                 || List.of(DENIED).equals(result)
