@@ -44,6 +44,9 @@ final class RolloutRules {
     }
 
     private static RolloutStep whileOpen(RolloutStatus status, RolloutMemory memory) {
+        if (status.isCatchUpOfStoppedJob()) {
+            return new RolloutStep.Cancel(StatusReason.STOPPED);
+        }
         // A rollout that is complete everywhere only has to be committed.
         StatusReason ending = memory.isSuperseded() && !status.isComplete() ? StatusReason.SUPERSEDED : status.ending();
         if (ending == StatusReason.SUPERSEDED && !status.self().is(DeploymentStatus.PENDING)) {

@@ -78,6 +78,20 @@ final class RolloutStatus {
                 && ApplyRule.BLOCKED_REGIONS_RECORD_FAILURES.holdsAt(ownView.level());
     }
 
+    /**
+     * Whether the region that read the status was deferred, and its job was stopped just before the catch-up arrived. A
+     * stop does not change the check index, so the catch-up was staged all the same.
+     */
+    boolean isCatchUpOfStoppedJob() {
+        return ownView != null
+                && ownView.stopped()
+                && self().is(DeploymentStatus.PENDING)
+                && regions.stream()
+                        .map(RegionStatus::deployment)
+                        .map(deployment -> deployment == null ? null : deployment.membership())
+                        .anyMatch(other -> other != null && !other.regions().contains(rollout.region()));
+    }
+
     /** Whether a version awaits its turn in the region that read the status. */
     boolean hasStagedVersion() {
         return ownView != null && ownView.stagedVersion() >= 0;

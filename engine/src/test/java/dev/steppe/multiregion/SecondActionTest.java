@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.command.Command;
+import dev.steppe.model.job.Interpolation;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.Multiregion;
 import dev.steppe.model.job.OnFailure;
@@ -15,6 +16,7 @@ import dev.steppe.model.job.RolloutStrategy.Commit;
 import dev.steppe.model.job.RolloutStrategy.Waiting;
 import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.model.rollout.DeploymentStatus;
+import dev.steppe.model.rollout.RolloutMembership;
 import dev.steppe.model.rollout.RolloutOptions;
 import dev.steppe.model.rollout.RolloutReport.RegionPart;
 import dev.steppe.model.rollout.StatusReason;
@@ -269,6 +271,27 @@ final class SecondActionTest {
         world.cutOff.clear();
         world.runFor(HOUR_MS);
         assertEquals(List.of("v1", "v0", "v2"), releases());
+    }
+
+    /** Region a has read c just before the stop. */
+    @Test
+    void aCatchUpThatArrivesAfterAStopDoesNotStartTheJob() {
+        register();
+        world.cutOff.add("c");
+        Job job = app("v1", Approval.NONE, OnFailure.DEFAULT);
+        String rollout = submit(job, deferring("c"));
+        world.runFor(60_000);
+        long checkIndex = world.region("c").view().job(WorldJobs.APP).indexes().jobModifyIndex();
+        Job copy = Interpolation.copyFor(job, job.multiregion().regions().get(2));
+        RolloutMembership joined = new RolloutMembership(rollout, "c", REGIONS, 1, OnFailure.DEFAULT, 0, 60_000, 0);
+
+        world.apply("c", new Command.StopJob(WorldJobs.APP));
+        world.apply("c", new Command.StageJob(copy, 2, checkIndex, joined, 0));
+        world.cutOff.clear();
+        world.runFor(60_000);
+
+        assertEquals(StatusReason.STOPPED, world.part("c", rollout).reason());
+        assertTrue(world.region("c").view().job(WorldJobs.APP).stopped());
     }
 
     /** The region that was cut off has rolled back meanwhile, and so has the higher number. */
