@@ -280,6 +280,7 @@ class Worker:
                 if "outcome" in report:
                     del self._ended[report["id"]]
         else:
+            self._turn += 1
             self._back_off("keeps its lease, but its news is not stored: " + response.get("message", ""))
         if response.get("unknown"):
             log.warning("the engine does not know %s", response["unknown"])

@@ -7,7 +7,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that a worker knows, for {@link Engine#exchange} ({@code engine/docs/embed/workers.md#the-call}). It may be sent
+ * All that a worker knows, for {@link Engine#exchange} ({@code engine/docs/embed/protocol.md#the-call}). It may be sent
  * again, and may arrive late. Immutable.
  */
 public final class SessionRequest {

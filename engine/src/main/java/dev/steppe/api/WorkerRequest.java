@@ -8,8 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that a worker knows, for {@link Engine#sync} ({@code engine/docs/embed/workers.md#the-call}). It may be sent
- * again, and may arrive late.
+ * All that a worker knows, for {@link Engine#sync} ({@code engine/docs/embed/workers.md#the-earlier-call}). It may be
+ * sent again, and may arrive late.
  *
  * @param session identifies this life of the worker: 1 to 128 characters that no other session has had, such as a UUID
  * @param index that of the last response which the worker has used; 0 before the first

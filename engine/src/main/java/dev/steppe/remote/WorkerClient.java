@@ -35,8 +35,9 @@ import org.jspecify.annotations.Nullable;
  * <pre>{@code Worker.builder(node, WorkerClient.connect(List.of("a:4650", "b:4650"), authorities, token))}</pre>
  *
  * <p>It calls the first address, and stays with an address for as long as that answers. It moves to the next one when a
- * call fails or is {@code BUSY}, and when a worker gives up a call that hangs. Connections open with the first call.
- * Several workers may share a client. Its threads are daemons, and end once it is no longer referenced. Thread-safe.
+ * call fails, is {@code BUSY} or stores nothing, and when a worker gives up a call that hangs. Connections open with
+ * the first call. Several workers may share a client. Its threads are daemons, and end once it is no longer referenced.
+ * Thread-safe.
  */
 @Api
 public final class WorkerClient implements Worker.Transport {
@@ -138,7 +139,7 @@ public final class WorkerClient implements Worker.Transport {
                 .thenApply(WorkerClient::read)
                 .handle((response, fault) -> {
                     unanswered.remove(request.nodeId(), call);
-                    if (fault != null || response.status() == Status.BUSY) {
+                    if (fault != null || isStuck(response)) {
                         moveOn(call);
                     }
                     if (fault != null) {
@@ -146,6 +147,11 @@ public final class WorkerClient implements Worker.Transport {
                     }
                     return response;
                 });
+    }
+
+    /** A member whose disk is full keeps the lease alive, but only another one can store the news. */
+    private static boolean isStuck(SessionResponse response) {
+        return response.status() == Status.BUSY || (response.status() == Status.ACCEPTED && !response.isStored());
     }
 
     private void moveOn(Call failed) {

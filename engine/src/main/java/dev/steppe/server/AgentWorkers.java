@@ -74,6 +74,19 @@ public final class AgentWorkers implements AutoCloseable {
         }
 
         @Override
+        public CompletableFuture<GatewayMessage.AllocationStates> readAtLeader(String nodeId) {
+            return server.request(requestId -> new GatewayMessage.ReadAllocationStates(requestId, nodeId))
+                    .thenApplyAsync(
+                            response -> {
+                                if (response instanceof GatewayMessage.AllocationStates states) {
+                                    return states;
+                                }
+                                throw new CancellationException(busyReason());
+                            },
+                            executor);
+        }
+
+        @Override
         public CompletableFuture<EngineAnswer> send(LongFunction<GatewayMessage.Ask> message) {
             return server.request(message).thenApplyAsync(LeaderClient::answerOf, executor);
         }

@@ -6,6 +6,7 @@ import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.leader.node.HeartbeatConfig;
 import dev.steppe.runtime.Delays;
 import dev.steppe.state.StateView;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.LongFunction;
@@ -21,6 +22,15 @@ record EmbeddedCallHost(RegionServer server, LeaderClient leader, WorkerWaits wa
     @Override
     public CompletableFuture<StateView> current() {
         return leader.current();
+    }
+
+    @Override
+    public CompletableFuture<GatewayMessage.AllocationStates> readAtLeader(String nodeId) {
+        return leader.read(
+                requestId -> new GatewayMessage.ReadAllocationStates(requestId, nodeId),
+                response -> response instanceof GatewayMessage.AllocationStates states
+                        ? Optional.of(states)
+                        : Optional.empty());
     }
 
     @Override

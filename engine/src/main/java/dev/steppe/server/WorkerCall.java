@@ -24,7 +24,10 @@ import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.remote.WorkerProtocol;
 import dev.steppe.state.StateView;
 import dev.steppe.worker.WorkerSessions;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -40,24 +43,30 @@ import org.jspecify.annotations.Nullable;
  * <p>The heartbeat stands between two reads. The first ensures that it reaches a server that has led since the call was
  * sent, so that every later leader starts the lease later. The second shows a loss of the node that was decided before.
  * From then on the lease is the worker's: if an entry is refused or slow, the response comes from that second view.
+ *
+ * <p>A member whose own disk is full gets no current view, although a leader hears it. If the reads are overdue, it
+ * takes the same three steps with reads that the leader answers. These renew the lease and stop work, and start none.
  */
 public final class WorkerCall {
     private static final long WAIT_MAX_MS = WorkerProtocol.WAIT_MAX_MS;
     /** A lease counts from the sending of a call, so it has to cover two waits, and an election besides. */
     private static final int WAITS_IN_INTERVAL = 4;
-    /** An entry is awaited for half as long as a worker awaits a response that does not wait. */
-    private static final int ENTRIES_IN_INTERVAL = 8;
+    /** A view or an entry is awaited for half as long as a worker awaits a response that does not wait. */
+    private static final int STEPS_IN_INTERVAL = 8;
 
-    private static final long ENTRY_MAX_MS = 5_000;
+    private static final long STEP_MAX_MS = 5_000;
     /** Of the reports in one entry, by an upper bound. */
     private static final int REPORTS_MAX_BYTES = 256 << 10;
 
     private static final int REPORT_BYTES = 64;
     private static final String SLOW = "the log is slow";
+    private static final String BEHIND = "this member is behind its leader; another member may store the news";
 
     private final Host host;
     private final SessionRequest request;
     private final boolean withJobs;
+    /** Completes once the call has its second view, or has ended. */
+    private final CompletableFuture<Boolean> hasView = new CompletableFuture<>();
 
     /** The member that serves a call: an engine, or a simulated server. */
     public interface Host {
@@ -66,6 +75,9 @@ public final class WorkerCall {
 
         /** A view with all that was committed before; fails if no leader confirms that. */
         CompletableFuture<StateView> current();
+
+        /** The allocations of a node as a confirmed leader has them; fails without one. Needs no view here. */
+        CompletableFuture<GatewayMessage.AllocationStates> readAtLeader(String nodeId);
 
         /** Sends a request to the leader. After {@code Accepted}, {@link #view} has the entry. */
         CompletableFuture<EngineAnswer> send(LongFunction<GatewayMessage.Ask> message);
@@ -109,9 +121,67 @@ public final class WorkerCall {
 
     /** {@code isAllowed} tests whether the caller may speak for the node in a view. */
     public CompletableFuture<SessionResponse> run(Predicate<StateView> isAllowed) {
-        return host.current()
+        CompletableFuture<SessionResponse> response = host.current()
                 .thenCompose(view -> isAllowed.test(view) ? enter(view) : declined(Status.REFUSED, EngineSender.DENIED))
                 .exceptionally(fault -> response(Status.BUSY, 0, host.busyReason()));
+        HeartbeatConfig heartbeats = host.heartbeats();
+        if (heartbeats == null || hasView.isDone() || request.reports().stream().allMatch(WorkReport::hasEnded)) {
+            return response;
+        }
+        CompletableFuture<SessionResponse> first = response.whenComplete((given, fault) -> hasView.complete(true));
+        CompletableFuture<Void> unused = host.within(hasView, waitMs() + stepMaxMs(heartbeats), false)
+                .thenAccept(isInTime -> {
+                    if (!isInTime && isAllowed.test(host.view()) && isOpenIn(host.view())) {
+                        renewAtLeader(heartbeats, first);
+                    }
+                });
+        return first;
+    }
+
+    /** Completes {@code response} unless a step fails, or the call has got its view meanwhile. */
+    private void renewAtLeader(HeartbeatConfig heartbeats, CompletableFuture<SessionResponse> response) {
+        CompletableFuture<Void> unused = host.readAtLeader(request.nodeId())
+                .thenCompose(confirmed -> beat())
+                .thenCompose(answer -> answer instanceof EngineAnswer.Accepted
+                        ? host.readAtLeader(request.nodeId())
+                        : CompletableFuture.failedFuture(new CancellationException(host.busyReason())))
+                .thenAccept(states -> {
+                    if (!hasView.isDone()) {
+                        response.complete(SessionResponse.builder(Status.ACCEPTED)
+                                .index(request.index())
+                                .leaseMs(heartbeats.leaseMs())
+                                .stop(unwanted(states))
+                                .message(BEHIND)
+                                .build());
+                    }
+                });
+    }
+
+    private List<AllocationId> unwanted(GatewayMessage.AllocationStates states) {
+        Set<AllocationId> wanted = new HashSet<>(); // look-up only
+        states.states().forEach(state -> wanted.add(state.id()));
+        return request.reports().stream()
+                .filter(report -> !report.hasEnded() && !report.isStopping() && !wanted.contains(report.id()))
+                .map(WorkReport::id)
+                .toList();
+    }
+
+    private CompletableFuture<EngineAnswer> beat() {
+        return host.send(requestId -> new GatewayMessage.Beat(requestId, List.of(request.nodeId())));
+    }
+
+    private boolean isOpenIn(StateView view) {
+        return WorkerSessions.isOpen(view, request.nodeId(), request.session());
+    }
+
+    private long waitMs() {
+        HeartbeatConfig heartbeats = host.heartbeats();
+        long limitMs = heartbeats == null ? WAIT_MAX_MS : heartbeats.intervalMs() / WAITS_IN_INTERVAL;
+        return Math.min(Math.min(request.waitMs(), WAIT_MAX_MS), limitMs);
+    }
+
+    private static long stepMaxMs(HeartbeatConfig heartbeats) {
+        return Math.min(heartbeats.intervalMs() / STEPS_IN_INTERVAL, STEP_MAX_MS);
     }
 
     /** A leaving worker opens no session, which might end that of its successor. */
@@ -121,7 +191,7 @@ public final class WorkerCall {
             return declined(
                     Status.BUSY,
                     Refusal.of(RefusalCode.LEVEL_TOO_LOW, "serve workers").message());
-        } else if (WorkerSessions.isOpen(view, request.nodeId(), request.session())) {
+        } else if (isOpenIn(view)) {
             return renew(view);
         } else if (node == null
                 || request.isLeaving()
@@ -141,10 +211,9 @@ public final class WorkerCall {
     private CompletableFuture<SessionResponse> renew(StateView view) {
         NodeRow row = view.node(request.nodeId());
         if (host.heartbeats() != null) {
-            return host.send(requestId -> new GatewayMessage.Beat(requestId, List.of(request.nodeId())))
-                    .thenCompose(answer -> answer instanceof EngineAnswer.Accepted
-                            ? host.current().thenCompose(this::report)
-                            : declined(Status.BUSY, host.busyReason()));
+            return beat().thenCompose(answer -> answer instanceof EngineAnswer.Accepted
+                    ? host.current().thenCompose(this::report)
+                    : declined(Status.BUSY, host.busyReason()));
         } else if (row != null
                 && row.status() == NodeStatus.DOWN
                 && !request.isLeaving()
@@ -156,13 +225,12 @@ public final class WorkerCall {
     }
 
     private CompletableFuture<SessionResponse> report(StateView view) {
+        hasView.complete(true);
         return store(new WorkerDifference(request, view), this::awaitWork);
     }
 
     private CompletableFuture<SessionResponse> awaitWork(WorkerDifference difference) {
-        HeartbeatConfig heartbeats = host.heartbeats();
-        long limitMs = heartbeats == null ? WAIT_MAX_MS : heartbeats.intervalMs() / WAITS_IN_INTERVAL;
-        long waitMs = Math.min(Math.min(request.waitMs(), WAIT_MAX_MS), limitMs);
+        long waitMs = waitMs();
         if (waitMs == 0 || !difference.isOpen() || !difference.starts().isEmpty() || !difference.isStored()) {
             return respond(difference);
         }
@@ -183,8 +251,7 @@ public final class WorkerCall {
         HeartbeatConfig heartbeats = host.heartbeats();
         CompletableFuture<EngineAnswer> entries = write(difference, 0);
         if (heartbeats != null) {
-            long timeoutMs = Math.min(heartbeats.intervalMs() / ENTRIES_IN_INTERVAL, ENTRY_MAX_MS);
-            entries = host.within(entries, timeoutMs, new EngineAnswer.Unknown(SLOW));
+            entries = host.within(entries, stepMaxMs(heartbeats), new EngineAnswer.Unknown(SLOW));
         }
         return entries.thenCompose(answer -> {
             if (answer instanceof EngineAnswer.Accepted) {

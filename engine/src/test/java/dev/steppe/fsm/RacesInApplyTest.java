@@ -3,7 +3,10 @@ package dev.steppe.fsm;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.steppe.command.Command;
+import dev.steppe.command.DecisionFields;
+import dev.steppe.command.NodeReport;
 import dev.steppe.command.ReportItem;
+import dev.steppe.model.field.Fields;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Task;
@@ -72,6 +75,33 @@ final class RacesInApplyTest {
         apply(success(rows.get(1)), races, () -> world.applyAsItIs(first));
 
         assertEquals(races, RunOutcomes.TABLE.stored(world.state(), BATCH.key()) != null);
+    }
+
+    private Command closing() {
+        world.applyAsItIs(new Command.OpenSession("n1", "first", world.index(), List.of()));
+        Fields closes = Fields.NONE.with(DecisionFields.CLOSES, true);
+        return new Command.SyncSession("first", world.index(), new NodeReport("n1", List.of()), List.of(), closes);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPlanInFlightAddsWorkThatAClosingSessionGivesBack(boolean races) {
+        long evalId = world.submit(BATCH);
+        apply(closing(), races, () -> place(BATCH, evalId));
+
+        assertEquals(0, world.state().liveCountOn(0));
+        assertEquals(races, world.triggers(BATCH.key()).contains(Evaluation.Trigger.NODE_UPDATE));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aClosingInFlightKeepsALateHeartbeatAndALateCallFromOpeningTheNode(boolean races) {
+        Command closing = closing();
+        apply(new Command.SetNodeStatus(List.of("n1"), NodeStatus.READY), races, () -> world.applyAsItIs(closing));
+        Fields ofWorker = Fields.NONE.with(DecisionFields.OF_WORKER, true);
+        world.applyAsItIs(new Command.RegisterNodes(List.of(ServerFixture.node("n1")), ofWorker));
+
+        assertEquals(!races, world.state().node("n1").isReady());
     }
 
     private static Command success(Allocation row) {

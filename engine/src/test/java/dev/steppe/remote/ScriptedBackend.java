@@ -32,6 +32,6 @@ final class ScriptedBackend implements WorkerListener.Backend {
 
     /** Waits for the next call. */
     void respond(Status status) throws InterruptedException {
-        calls.take().complete(SessionResponse.builder(status).build());
+        calls.take().complete(SessionResponse.builder(status).stored(true).build());
     }
 }

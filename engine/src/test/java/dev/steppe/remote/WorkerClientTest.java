@@ -68,6 +68,14 @@ final class WorkerClientTest {
     }
 
     @Test
+    void leavesAMemberThatStoresNothing() throws InterruptedException {
+        CompletableFuture<SessionResponse> response = client.exchange(REQUEST);
+        first.calls.take().complete(SessionResponse.builder(Status.ACCEPTED).build());
+        assertFalse(response.join().isStored());
+        assertAnsweredBy(second, Status.ACCEPTED);
+    }
+
+    @Test
     void leavesAMemberThatIsGoneAndNamesIt() throws InterruptedException {
         listeners.get(0).close();
         Throwable fault = assertThrows(CompletionException.class, client.exchange(REQUEST)::join)

@@ -12,11 +12,14 @@ import dev.steppe.api.EngineAnswer;
 import dev.steppe.api.ReleasedCalls;
 import dev.steppe.api.SessionRequest;
 import dev.steppe.api.SessionResponse;
+import dev.steppe.api.WorkReport;
 import dev.steppe.api.WorkerRequest;
 import dev.steppe.api.WorkerResponse;
 import dev.steppe.api.WorkerResponse.Status;
 import dev.steppe.gateway.GatewayMessage;
+import dev.steppe.leader.node.Assignments;
 import dev.steppe.leader.node.HeartbeatConfig;
+import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.state.StateView;
@@ -36,6 +39,7 @@ final class WorkerLeaseTest implements WorkerCall.Host {
     private Runnable timeout = () -> {};
     private boolean hasBeaten;
     private boolean isDeposedAfterBeat;
+    private boolean isBehind;
 
     @BeforeEach
     void startATask() {
@@ -98,6 +102,34 @@ final class WorkerLeaseTest implements WorkerCall.Host {
         assertEquals(0, exchange().join().leaseMs());
     }
 
+    private CompletableFuture<SessionResponse> exchangeBehindTheLeader(AllocationId other) {
+        isBehind = true;
+        List<WorkReport> running =
+                List.of(WorkReport.running(request.reports().get(0).id()), WorkReport.running(other));
+        SessionRequest asked =
+                ReleasedCalls.current(request).toBuilder().reports(running).build();
+        CompletableFuture<SessionResponse> response = new WorkerCall(this, asked).run(view -> true);
+        timeout.run();
+        return response;
+    }
+
+    @Test
+    void aMemberThatGetsNoViewPassesOnTheLeaseAndTheStopsOfItsLeader() {
+        AllocationId unwanted = AllocationId.of(9, 9, 9);
+        CompletableFuture<SessionResponse> response = exchangeBehindTheLeader(unwanted);
+
+        assertTrue(response.isDone() && hasBeaten);
+        assertEquals(1_500, response.join().leaseMs());
+        assertFalse(response.join().isStored());
+        assertEquals(List.of(unwanted), response.join().stop());
+    }
+
+    @Test
+    void aMemberThatGetsNoViewGrantsNoLeaseOfADeposedLeader() {
+        isDeposedAfterBeat = true;
+        assertFalse(exchangeBehindTheLeader(AllocationId.of(9, 9, 9)).isDone());
+    }
+
     @Override
     public StateView view() {
         return ((EngineViewOf) region.engine.view()).state();
@@ -105,9 +137,19 @@ final class WorkerLeaseTest implements WorkerCall.Host {
 
     @Override
     public CompletableFuture<StateView> current() {
+        return isBehind ? new CompletableFuture<>() : confirmed();
+    }
+
+    private CompletableFuture<StateView> confirmed() {
         return hasBeaten && isDeposedAfterBeat
                 ? CompletableFuture.failedFuture(new CancellationException())
                 : CompletableFuture.completedFuture(view());
+    }
+
+    @Override
+    public CompletableFuture<GatewayMessage.AllocationStates> readAtLeader(String nodeId) {
+        var read = new GatewayMessage.ReadAllocationStates(1, nodeId);
+        return confirmed().thenApply(view -> (GatewayMessage.AllocationStates) Assignments.states(read, view));
     }
 
     @Override

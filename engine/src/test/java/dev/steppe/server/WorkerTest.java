@@ -143,9 +143,9 @@ final class WorkerTest {
         assertFalse(engine.view().node("a").orElseThrow().isReady());
     }
 
-    private String messageOfFailure(Worker.Builder builder, Worker.Handler handler) {
+    private String messageOfFailure(Worker.Handler handler) {
         submit(1);
-        Worker worker = builder.start(handler);
+        Worker worker = Worker.builder(node("a"), engine).start(handler);
         String message = engine.finished(BUILD).join().message();
         worker.close();
         return message;
@@ -168,7 +168,7 @@ final class WorkerTest {
 
     @Test
     void reportsAnErrorWhoseMessageThrowsAndWhoseCausesNeverEnd() {
-        String message = messageOfFailure(Worker.builder(node("a"), engine::exchange), context -> {
+        String message = messageOfFailure(context -> {
             throw new Unreadable();
         });
         assertEquals(Unreadable.class.getName(), message);
@@ -179,17 +179,10 @@ final class WorkerTest {
         IOException cause = new IOException("brick.png");
         IllegalStateException failure = new IllegalStateException("no texture", cause);
         cause.initCause(failure);
-        String message = messageOfFailure(Worker.builder(node("a"), engine::exchange), context -> {
+        String message = messageOfFailure(context -> {
             throw failure;
         });
         assertEquals("java.lang.IllegalStateException: no texture; caused by java.io.IOException: brick.png", message);
-    }
-
-    @Test
-    void failsWorkThatAnExecutorWouldRunOnTheThreadOfTheLease() {
-        Worker.Builder builder = Worker.builder(node("a"), engine::exchange).executor(Runnable::run);
-        String message = messageOfFailure(builder, context -> {});
-        assertTrue(message.contains("give the worker an executor with threads of its own"), message);
     }
 
     @Test

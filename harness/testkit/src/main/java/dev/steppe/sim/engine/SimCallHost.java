@@ -79,6 +79,18 @@ final class SimCallHost implements WorkerCall.Host {
     }
 
     @Override
+    public CompletableFuture<GatewayMessage.AllocationStates> readAtLeader(String nodeId) {
+        hasMissedLeader = true; // Its first reads were overdue.
+        return request(requestId -> new GatewayMessage.ReadAllocationStates(requestId, nodeId))
+                .thenApply(response -> {
+                    if (response instanceof GatewayMessage.AllocationStates states) {
+                        return states;
+                    }
+                    throw new CancellationException(busyReason());
+                });
+    }
+
+    @Override
     public CompletableFuture<EngineAnswer> send(LongFunction<Ask> message) {
         Ask kind = message.apply(0);
         if (!(kind instanceof GatewayMessage.Propose propose)) {
@@ -104,12 +116,18 @@ final class SimCallHost implements WorkerCall.Host {
     }
 
     private CompletableFuture<EngineAnswer> ask(LongFunction<Ask> message) {
-        CompletableFuture<EngineAnswer> future = new CompletableFuture<>();
-        world.requestAt(server, message, response -> {
+        return request(message).thenApply(response -> {
             hasFailed |= !(response instanceof GatewayMessage.Accepted);
+            return answerOf(response);
+        });
+    }
+
+    private CompletableFuture<Answer> request(LongFunction<Ask> message) {
+        CompletableFuture<Answer> future = new CompletableFuture<>();
+        world.requestAt(server, message, response -> {
             int permille = world.faults().callPermille() / RARER;
             long delayMs = world.course().choose("callback's delay in ms", permille, CALLBACK_DELAYS_MS);
-            world.after(delayMs, () -> future.complete(answerOf(response)));
+            world.after(delayMs, () -> future.complete(response));
         });
         return future;
     }

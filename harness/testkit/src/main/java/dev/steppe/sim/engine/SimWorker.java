@@ -233,6 +233,7 @@ final class SimWorker implements WorkerSession.Effects {
                 leaseEndMs = sent.sentMs() + intervalMs * 3 / 2; // As the manual states it.
                 tasks.values().forEach(task -> task.renew(leaseEndMs, nowMs));
                 checker.metIf(!response.isStored() && hasTasks(), PipelineMark.LEASE_WITHOUT_ENTRY);
+                memberId = response.isStored() || random.hits(500) ? memberId : anyMember();
                 if (response.isStored() && sent.request().isLeaving()) {
                     sessions.closed(nodeId);
                 }
