@@ -13,13 +13,11 @@
       <artifactId>engine</artifactId>
       <version>1.1.0</version>
     </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-databind</artifactId>
-      <version>2.22.4</version>
-    </dependency>
   </dependencies>
   <build>
+    <resources>
+      <resource><directory>src/main/python</directory></resource>
+    </resources>
     <plugins>
       <plugin><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version></plugin>
       <plugin><artifactId>maven-compiler-plugin</artifactId><version>3.14.1</version></plugin>

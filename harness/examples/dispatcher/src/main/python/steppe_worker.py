@@ -220,7 +220,7 @@ class Worker:
 
     def _send(self, now):  # rule 5
         if self._call and now >= self._due:
-            self._move_on("no response in time")
+            self._move_on("gets no response in time")
         is_leaving = self._stop_time != NEVER
         sixth = min(self._lease / 6, 10)
         may_wait = self._is_open and not self._ended and not self._pause and is_leaving == self._is_closed
@@ -263,7 +263,7 @@ class Worker:
             self._index, self._is_open, self._is_closed = int(response["index"]), False, request["leaving"]
             self._stop_all("its node was removed")
         elif status == "busy":
-            self._move_on(message)
+            self._move_on("reaches no engine: " + message)
         else:
             self._fault = f"the worker of node {self._identity['nodeId']} ends: {message}"
             self._stop_all(message)
@@ -280,8 +280,7 @@ class Worker:
                 if "outcome" in report:
                     del self._ended[report["id"]]
         else:
-            self._turn += 1
-            self._back_off("keeps its lease, but its news is not stored: " + response.get("message", ""))
+            self._move_on("keeps its lease, but its news is not stored: " + response.get("message", ""))
         if response.get("unknown"):
             log.warning("the engine does not know %s", response["unknown"])
         for work_id in response["stop"]:  # rule 3
@@ -294,11 +293,8 @@ class Worker:
                 task = self._running[start["id"]] = Task(start)
                 threading.Thread(target=self._run_task, args=(task,), daemon=True).start()
 
-    def _move_on(self, reason):
+    def _move_on(self, trouble):  # rule 6
         self._turn += 1
-        self._back_off("reaches no engine: " + reason)
-
-    def _back_off(self, trouble):  # rule 6
         before, longest = self._pause, min(self._lease / 6, 1)
         self._pause = min(max(0.02, 2 * before), longest)
         self._due = time.monotonic() + self._pause

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import dev.steppe.api.WorkerResponse;
 import dev.steppe.model.placement.AllocationId;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,5 +1,6 @@
 package dev.steppe.remote;
 
+import dev.steppe.api.Acls;
 import dev.steppe.api.SessionRequest;
 import dev.steppe.api.SessionResponse;
 import dev.steppe.api.Worker;

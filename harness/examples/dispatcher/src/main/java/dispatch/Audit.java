@@ -1,72 +1,119 @@
 package dispatch;
 
 import java.io.IOException;
-import java.nio.file.*;
+import java.nio.file.Files;
 import java.time.Instant;
-import java.util.*;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
-/** Checks what the tasks have printed, without asking a dispatcher. */
+/** What the tasks have printed up to now. It checks the guarantees without asking an engine. */
 final class Audit {
     private final List<Event> events = new ArrayList<>();
-    private final List<String> violations = new ArrayList<>();
-    private final Set<String> started = new HashSet<>();
-    private final Set<String> done = new HashSet<>();
-    private final Set<String> licensed = new HashSet<>();
-    private int mostLicences;
 
-    private record Event(Instant time, String kind, String allocation, String name) {}
+    /** @param kind {@code start}, {@code done} if the task did all its work, or {@code end} */
+    record Event(Instant time, String kind, String name, long fence, String nodeId) {
+        String run() {
+            return name + "@" + fence;
+        }
+    }
 
-    /** @param halts when the process was killed, or frozen beyond its lease; its tasks then hold no licence any more */
-    void read(Path output, List<Instant> halts) throws IOException {
-        for (String line : Files.readAllLines(output)) {
-            String[] words = line.split(" ");
-            Event event = new Event(Instant.parse(words[0]), words[1], words[2], words[3]);
-            events.add(event);
-            if (event.kind().equals("start")) {
-                halts.stream()
-                        .filter(event.time()::isBefore)
-                        .findFirst()
-                        .ifPresent(halt -> events.add(new Event(halt, "end", event.allocation(), event.name())));
+    Audit(List<Child> children) throws IOException {
+        for (Child child : children) {
+            for (Child.Life life : child.lives()) {
+                read(child.nodeId(), life);
             }
         }
+        events.sort(Comparator.comparing(Event::time));
+    }
+
+    private void read(String nodeId, Child.Life life) throws IOException {
+        String output = Files.readString(life.output());
+        for (String line :
+                output.substring(0, output.lastIndexOf('\n') + 1).lines().toList()) {
+            String[] words = line.split(" ");
+            Event event = new Event(Instant.parse(words[0]), words[1], words[2], Long.parseLong(words[3]), nodeId);
+            events.add(event);
+            if (event.kind().equals("start")) {
+                life.halts().stream()
+                        .filter(event.time()::isBefore)
+                        .findFirst()
+                        .ifPresent(halt -> events.add(new Event(halt, "end", event.name(), event.fence(), nodeId)));
+            }
+        }
+    }
+
+    private Stream<Event> all(String kind) {
+        return events.stream().filter(event -> event.kind().equals(kind));
+    }
+
+    /** The starts of the watches that run, by node. */
+    Map<String, Event> watches() {
+        Set<String> ended = all("end").map(Event::run).collect(Collectors.toSet());
+        Map<String, Event> byNode = new TreeMap<>();
+        all("start")
+                .filter(start -> start.name().startsWith("watch") && !ended.contains(start.run()))
+                .forEach(start -> byNode.put(start.nodeId(), start));
+        return byNode;
+    }
+
+    /** The tasks that have started more than once. */
+    List<String> repeated() {
+        Set<String> names = new HashSet<>();
+        return all("start").map(Event::name).filter(name -> !names.add(name)).toList();
     }
 
     /** A summary; throws if a rule was broken. */
-    String verdict(Collection<String> succeeded) {
-        events.sort(Comparator.comparing(Event::time));
+    String verdict(int pipelineCount) {
+        Map<String, Long> fences = new HashMap<>();
+        Set<String> done = new HashSet<>();
+        Set<String> licensed = new HashSet<>();
+        int mostLicences = 0;
         for (Event event : events) {
-            switch (event.kind()) {
-                case "start" -> start(event);
-                case "done" -> done.add(event.name());
-                default -> licensed.remove(event.allocation());
+            if (event.kind().equals("start")) {
+                Long before = fences.put(event.name(), event.fence());
+                require(before == null || before < event.fence(), event.run() + " starts after the fence " + before);
+                require(done.containsAll(awaitedBy(event.name())), event.run() + " is early");
+                if (event.name().contains("-render-")) {
+                    licensed.add(event.run());
+                }
+                mostLicences = Math.max(mostLicences, licensed.size());
+                require(licensed.size() <= Films.LICENCES, event.run() + " passes the limit at " + event.time());
+            } else if (event.kind().equals("done")) {
+                done.add(event.name());
+            } else {
+                licensed.remove(event.run());
             }
         }
-        succeeded.forEach(pipeline -> require(done.contains(pipeline + "-publish.all[0]"), pipeline + " is not done"));
-        if (!violations.isEmpty()) {
-            throw new IllegalStateException(violations.size() + " violations, the first: " + violations.get(0));
-        }
-        return done.size() + " tasks done in " + started.size() + " starts, with " + mostLicences + " of "
-                + Dispatcher.LICENCES + " licences";
+        IntStream.range(0, pipelineCount)
+                .forEach(film -> require(done.contains("p" + film + "-publish"), "p" + film + " is not done"));
+        long pythonCount =
+                all("done").filter(event -> event.nodeId().contains("python")).count();
+        return done.size() + " tasks done in " + all("start").count() + " starts, " + pythonCount + " in Python, with "
+                + mostLicences + " of " + Films.LICENCES + " licences";
     }
 
-    private void start(Event event) {
-        String name = event.name();
-        String pipeline = name.substring(0, name.indexOf('-'));
-        require(started.add(event.allocation()), "an allocation of " + name + " starts twice");
-        if (name.contains("-render.")) {
-            require(done.contains(pipeline + "-fetch.all[0]"), name + " is early");
-            licensed.add(event.allocation());
-            mostLicences = Math.max(mostLicences, licensed.size());
-            require(licensed.size() <= Dispatcher.LICENCES, name + " passes the limit at " + event.time());
+    private static List<String> awaitedBy(String name) {
+        String film = name.substring(0, name.indexOf('-'));
+        if (name.endsWith("-publish")) {
+            return IntStream.range(0, Films.FRAMES)
+                    .mapToObj(frame -> film + "-render-" + frame)
+                    .toList();
         }
-        for (int frame = 0; name.contains("-publish.") && frame < Dispatcher.FRAMES; frame++) {
-            require(done.contains(pipeline + "-render.frame[" + frame + "]"), name + " is early");
-        }
+        return name.contains("-render-") ? List.of(film + "-fetch") : List.of();
     }
 
-    private void require(boolean isRight, String otherwise) {
+    static void require(boolean isRight, String otherwise) {
         if (!isRight) {
-            violations.add(otherwise);
+            throw new IllegalStateException(otherwise);
         }
     }
 }

@@ -1,199 +1,257 @@
 package dispatch;
 
-import dev.steppe.model.placement.Progress.Outcome;
+import static dispatch.Requests.accepted;
+
+import dev.steppe.api.Engine;
+import dev.steppe.api.EngineAnswer;
+import dev.steppe.api.TaskId;
+import dev.steppe.api.TaskRequest;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.Resources;
+import dev.steppe.model.job.Task;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.node.NodeStatus;
+import dev.steppe.model.refusal.RefusalCode;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.ServerSocket;
-import java.nio.file.*;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
-import java.util.*;
-import java.util.concurrent.*;
-import java.util.stream.*;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Runs pipelines on three dispatchers and three workers, while it kills, freezes and restarts them. Then it audits the
- * tasks' records. It needs the command {@code kill}.
+ * Runs pipelines on a {@link Fleet} through a rolling restart, a full disk, workers that never return, random faults,
+ * and the loss of the leader's instance. Then it audits the tasks' records. It needs {@code openssl} and
+ * {@code python3}.
  *
- * <p>Arguments: an empty directory, the number of pipelines, and a seed.
+ * <p>Arguments: an empty directory, the number of pipelines that must succeed amid the random faults, and a seed.
  */
 public final class Trial {
-    private static final int OPEN_MAX = 20;
-    private static final long STALL_MAX_NS = TimeUnit.MINUTES.toNanos(5);
-    private static final long BEYOND_LEASE_MS = 3 * Dispatcher.HEARTBEAT.toMillis();
+    private static final int OPEN_MAX = 6;
+    static final Duration STALL_MAX = Duration.ofMinutes(5);
+    private static final long BEYOND_LEASE_MS = 3 * Instance.HEARTBEAT.toMillis();
 
-    private final Path directory;
+    private final Fleet fleet;
+    private final Engine engine;
     private final Random random;
-    private final List<Child> dispatchers = new ArrayList<>();
-    private final List<Child> workers = new ArrayList<>();
-    private final Map<Path, List<Instant>> haltsByOutput = new LinkedHashMap<>();
-    private final List<String> succeeded = Collections.synchronizedList(new ArrayList<>());
-    private final Wire wire;
+    private final List<CompletableFuture<Void>> submitters = new ArrayList<>();
+    private final AtomicInteger submittedCount = new AtomicInteger();
+    private final AtomicInteger succeededCount = new AtomicInteger();
     private volatile boolean isOver;
-    private int faultCount;
+    private int watchCount;
 
-    /** A program that can be started again. */
-    private final class Child {
-        private final String name;
-        private final List<String> command = new ArrayList<>();
-        private volatile Process process;
-        private List<Instant> halts;
-
-        Child(String name, Class<?> program, Stream<?> arguments) throws IOException {
-            this.name = name;
-            command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-            command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", System.getProperty("java.class.path")));
-            command.addAll(List.of("--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED", program.getName()));
-            arguments.forEach(argument -> command.add(argument.toString()));
-            start();
-        }
-
-        void start() throws IOException {
-            Path output = directory.resolve(name + "." + haltsByOutput.size());
-            halts = new ArrayList<>();
-            haltsByOutput.put(output, halts);
-            process = new ProcessBuilder(command)
-                    .redirectOutput(output.toFile())
-                    .redirectError(ProcessBuilder.Redirect.appendTo(directory.resolve(name + ".log").toFile()))
-                    .start();
-        }
-
-        void restart(long afterMs) throws IOException, InterruptedException {
-            process.destroyForcibly().waitFor();
-            halts.add(Instant.now());
-            Thread.sleep(afterMs);
-            start();
-        }
-
-        void freeze(long durationMs) throws IOException, InterruptedException {
-            signal("-STOP");
-            if (durationMs >= BEYOND_LEASE_MS) {
-                halts.add(Instant.now());
-            }
-            Thread.sleep(durationMs);
-            signal("-CONT");
-        }
-
-        private void signal(String signal) throws IOException, InterruptedException {
-            new ProcessBuilder("kill", signal, Long.toString(process.pid())).start().waitFor();
-        }
-    }
-
-    private Trial(Path directory, long seed) throws IOException {
-        this.directory = Files.createDirectories(directory);
+    private Trial(Fleet fleet, long seed) {
+        this.fleet = fleet;
+        engine = fleet.engine();
         random = new Random(seed);
-        int firstPort = freePorts();
-        List<String> ports = IntStream.rangeClosed(1, 3)
-                .mapToObj(id -> Integer.toString(Dispatcher.httpPort(id, firstPort)))
-                .toList();
-        wire = new Wire(ports);
-        for (int id = 1; id <= 3; id++) {
-            String name = "dispatcher" + id;
-            dispatchers.add(new Child(name, Dispatcher.class, Stream.of(id, directory.resolve(name), firstPort)));
-            workers.add(new Child("worker" + id, WorkerProcess.class, Stream.concat(Stream.of("w" + id), ports.stream())));
-        }
-        Runtime.getRuntime().addShutdownHook(new Thread(this::killAll));
     }
 
-    public static void main(String[] arguments) throws Exception {
-        Trial trial = new Trial(Path.of(arguments[0]), Long.parseLong(arguments[2]));
-        FutureTask<Void> faults = new FutureTask<>(trial::causeFaults, null);
+    public static void main(String[] arguments) {
         try {
-            new Thread(faults).start();
-            trial.runPipelines(Integer.parseInt(arguments[1]));
-        } finally {
-            trial.isOver = true;
-            faults.get();
-            trial.killAll();
+            new Trial(new Fleet(Path.of(arguments[0])), Long.parseLong(arguments[2]))
+                    .run(Integer.parseInt(arguments[1]));
+            System.exit(0);
+        } catch (Exception fault) {
+            fault.printStackTrace();
+            System.exit(1);
         }
-        Audit audit = new Audit();
-        for (var output : trial.haltsByOutput.entrySet()) {
-            audit.read(output.getKey(), output.getValue());
-        }
-        System.out.println(trial.succeeded.size() + " pipelines succeeded through " + trial.faultCount + " faults: "
-                + audit.verdict(trial.succeeded));
     }
 
-    private void runPipelines(int count) throws IOException, InterruptedException {
-        List<String> open = new ArrayList<>();
-        long progressNs = System.nanoTime();
-        while (succeeded.size() < count) {
-            int submittedCount = succeeded.size() + open.size();
-            try {
-                if (submittedCount < count && open.size() < OPEN_MAX) {
-                    if (wire.post("/submit", "p" + submittedCount, Boolean.class).join()) {
-                        open.add("p" + submittedCount);
-                        continue;
-                    }
-                } else if (collectOutcomes(open)) {
-                    progressNs = System.nanoTime();
-                }
-            } catch (CompletionException unanswered) {
-                // The next call goes to another dispatcher.
+    private void run(int pipelineCount) throws Exception {
+        for (boolean isPython : List.of(false, true, true)) {
+            fleet.addWorker(isPython);
+        }
+        for (Child child : fleet.children()) {
+            awaitSession(child, 0);
+        }
+        for (int submitter = 0; submitter < OPEN_MAX; submitter++) {
+            submitters.add(CompletableFuture.runAsync(this::submitPipelines, task -> new Thread(task).start()));
+        }
+        restartInTurn();
+        startWatches();
+        if (fleet.disk().isPresent()) {
+            fillDisk(fleet.disk().get());
+        }
+        loseWorkers();
+        int faultCount = causeFaults(pipelineCount);
+        loseLeader();
+
+        isOver = true;
+        await("the last pipelines end", () -> submitters.stream().allMatch(Future::isDone));
+        submitters.forEach(CompletableFuture::join);
+        fleet.killAll();
+        System.out.println(succeededCount + " pipelines succeeded through " + faultCount + " random faults: "
+                + audit().verdict(succeededCount.get()));
+    }
+
+    private void submitPipelines() {
+        while (!isOver) {
+            String film = "p" + submittedCount.getAndIncrement();
+            List<TaskRequest<String>> pipeline = Films.pipeline(film);
+            List<TaskId<String>> ids = accepted(() -> engine.tasks().<String>submitAll(pipeline));
+            String result = engine.tasks().await(ids.get(ids.size() - 1)).join();
+            Audit.require(result.equals(Films.published(film)), film + " has the result " + result);
+            succeededCount.incrementAndGet();
+        }
+    }
+
+    private void restartInTurn() throws Exception {
+        List<Child> order = new ArrayList<>(fleet.children());
+        Collections.shuffle(order, random);
+        for (Child child : order) {
+            awaitSuccesses(OPEN_MAX);
+            child.stop();
+            long index = accepted(engine::currentView).index();
+            child.start();
+            awaitSession(child, index);
+        }
+        awaitSuccesses(2 * OPEN_MAX);
+        List<String> repeated = audit().repeated();
+        Audit.require(repeated.isEmpty(), "the rolling restart has repeated " + repeated);
+        System.out.println("a rolling restart of " + order.size() + " processes repeated no task");
+    }
+
+    /** The log has set room aside, which large entries use up. The disk then stays full for two leases. */
+    private void fillDisk(SmallDisk disk) throws Exception {
+        Map<String, Audit.Event> before = audit().watches();
+        Job padding = Job.of(
+                "padding",
+                TaskGroup.of("none", 0, Task.of("none", Resources.cores(1).memoryMib(64))));
+        for (int version = 0; ; version++) {
+            disk.fill();
+            SortedMap<String, String> meta = new TreeMap<>();
+            for (int key = 0; key < 10; key++) {
+                meta.put("k" + key, "%05d".formatted(version).repeat(8_000));
             }
-            if (System.nanoTime() - progressNs > STALL_MAX_NS) {
-                throw new IllegalStateException("none of " + open + " ends; see the logs in " + directory);
-            }
-            Thread.sleep(100);
-        }
-    }
-
-    private boolean collectOutcomes(List<String> open) throws IOException {
-        Outcome[] outcomes = wire.post("/outcomes", open, Outcome[].class).join();
-        for (int i = 0; i < outcomes.length; i++) {
-            if (outcomes[i] == Outcome.SUCCEEDED) {
-                succeeded.add(open.get(i));
-            } else if (outcomes[i] != Outcome.UNFINISHED) {
-                throw new IllegalStateException("pipeline " + open.get(i) + " is " + outcomes[i]);
+            EngineAnswer answer = engine.submit(padding.withMeta(meta)).join();
+            if (answer instanceof EngineAnswer.Refused refused) {
+                Audit.require(
+                        Set.of(RefusalCode.DISK_FULL, RefusalCode.LOG_STALLED).contains(refused.code()),
+                        refused.sentence());
+                break;
             }
         }
-        return open.removeAll(succeeded);
+        Thread.sleep(BEYOND_LEASE_MS);
+        disk.free();
+        awaitSuccesses(2 * OPEN_MAX);
+        Map<String, Audit.Event> after = audit().watches();
+        Audit.require(
+                after.equals(before), "the full disk has changed the running tasks from " + before + " to " + after);
+        System.out.println("a full disk interrupted none of " + before.size() + " running tasks");
     }
 
-    /** One fault at a time. The dispatchers take turns, so that every leader is hit. */
-    private void causeFaults() {
-        try {
-            for (awaitSuccesses(10); !isOver; awaitSuccesses(10 + random.nextInt(25))) {
-                Child child = faultCount % 2 == 0 ? dispatchers.get(faultCount / 2 % 3) : workers.get(random.nextInt(3));
-                faultCount++;
-                switch (random.nextInt(5)) {
-                    case 0 -> child.freeze(BEYOND_LEASE_MS);
-                    case 1 -> child.freeze(random.nextInt(2_500));
-                    default -> child.restart(random.nextInt(2_000));
-                }
+    /** A worker in Java and one in Python die with their watches, which only new nodes have room for. */
+    private void loseWorkers() throws Exception {
+        for (boolean isPython : List.of(false, true)) {
+            fleet.children().get(isPython ? 4 + random.nextInt(2) : 3).kill();
+            fleet.addWorker(isPython);
+        }
+        awaitWatches().values().forEach(this::cancel);
+        System.out.println("the work of 2 workers that never return ran again");
+    }
+
+    /** One fault at a time, and at least one for each instance, so that every leader is hit. */
+    private int causeFaults(int pipelineCount) throws Exception {
+        int faultCount = 0;
+        for (int target = succeededCount.get() + pipelineCount;
+                faultCount < 6 || succeededCount.get() < target;
+                faultCount++) {
+            List<Child> alive = fleet.alive();
+            Audit.require(alive.size() == 6, "a process has ended by itself: see the logs");
+            boolean isInstance = faultCount % 2 == 0;
+            Child child = alive.get(isInstance ? faultCount / 2 % 3 : 3 + random.nextInt(3));
+            int kind = random.nextInt(5);
+            if (kind < 2) {
+                child.freeze(kind == 0 ? BEYOND_LEASE_MS : random.nextInt(2_500), kind == 0);
+            } else if (kind == 2 && !isInstance) {
+                child.kill();
+                fleet.addWorker(child.nodeId().contains("python"));
+            } else {
+                child.kill();
+                Thread.sleep(random.nextInt(2_000));
+                child.start();
             }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+            // Faults follow the progress and not the clock, or a slow machine would do nothing but restart.
+            awaitSuccesses(OPEN_MAX + random.nextInt(20));
+        }
+        return faultCount;
+    }
+
+    private void loseLeader() throws Exception {
+        Map<String, Audit.Event> watches = startWatches();
+        Child leader = fleet.leader();
+        Audit.Event watch = watches.remove(leader.nodeId());
+        watches.values().forEach(this::cancel);
+        await("only the leader watches", () -> audit().watches().size() == 1);
+        Instant killed = Instant.now();
+        leader.kill();
+        await(watch.name() + " runs again", () -> !audit().watches().isEmpty());
+        long delayMs = Duration.between(
+                        killed, audit().watches().values().iterator().next().time())
+                .toMillis();
+        System.out.printf(
+                Locale.ROOT,
+                "the leader's instance was killed for good, and its work ran again after %.1f s: %.2f intervals%n",
+                delayMs / 1_000.0,
+                (double) delayMs / Instance.HEARTBEAT.toMillis());
+        awaitSuccesses(2 * OPEN_MAX);
+    }
+
+    /** Gives each worker a task that runs on. */
+    private Map<String, Audit.Event> startWatches() throws Exception {
+        await("the earlier watches end", () -> audit().watches().isEmpty());
+        for (int left = fleet.alive().size(); left > 0; left--) {
+            String name = "watch-" + watchCount++;
+            accepted(() -> engine.tasks().submit(Films.WATCH.request(name).withKey(name)));
+        }
+        return awaitWatches();
+    }
+
+    private Map<String, Audit.Event> awaitWatches() throws Exception {
+        await(
+                "each worker has a watch",
+                () -> audit().watches().size() == fleet.alive().size());
+        return audit().watches();
+    }
+
+    private void cancel(Audit.Event watch) {
+        accepted(() -> engine.tasks().cancel(Films.WATCH.idOfKey(watch.name())));
+    }
+
+    private void awaitSession(Child child, long afterIndex) throws Exception {
+        await(
+                child.nodeId() + " registers",
+                () -> engine.view()
+                        .node(child.nodeId())
+                        .filter(row -> row.status() == NodeStatus.READY && row.modifyIndex() > afterIndex)
+                        .isPresent());
+    }
+
+    private void awaitSuccesses(int count) throws Exception {
+        int target = succeededCount.get() + count;
+        await("pipelines succeed", () -> succeededCount.get() >= target);
+    }
+
+    private void await(String goal, Callable<Boolean> isReached) throws Exception {
+        for (Instant end = Instant.now().plus(STALL_MAX); !isReached.call(); Thread.sleep(200)) {
+            submitters.forEach(submitter -> submitter.getNow(null)); // Throws what a submitter has met.
+            Audit.require(
+                    Instant.now().isBefore(end), "in vain, the trial has waited until " + goal + ": see the logs");
         }
     }
 
-    /** Faults follow the progress and not the clock, or a slow machine would do nothing but restart. */
-    private void awaitSuccesses(int count) throws InterruptedException {
-        for (int target = succeeded.size() + count; !isOver && succeeded.size() < target; ) {
-            Thread.sleep(50);
-        }
-    }
-
-    private void killAll() {
-        Stream.concat(dispatchers.stream(), workers.stream())
-                .forEach(child -> child.process.destroyForcibly().onExit().join());
-    }
-
-    /** Below the ports that the system gives to outgoing connections. */
-    private static int freePorts() {
-        return new Random()
-                .ints(2_000, 9_000)
-                .filter(first -> IntStream.range(first, first + 9).allMatch(Trial::isFree))
-                .findFirst()
-                .orElseThrow();
-    }
-
-    private static boolean isFree(int port) {
-        try (ServerSocket socket = new ServerSocket(port)) {
-            return socket.isBound();
-        } catch (IOException taken) {
-            return false;
-        }
+    private Audit audit() throws IOException {
+        return new Audit(fleet.children());
     }
 }

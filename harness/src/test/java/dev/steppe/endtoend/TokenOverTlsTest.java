@@ -8,9 +8,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.steppe.agent.process.AgentProcess;
 import dev.steppe.agent.tls.CertificateAuthority;
 import dev.steppe.agent.tls.CertificateAuthority.Names;
+import dev.steppe.api.SessionRequest;
+import dev.steppe.api.SessionResponse;
+import dev.steppe.api.WorkerResponse.Status;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.remote.WorkerClient;
+import dev.steppe.transport.tls.TlsConfig;
+import dev.steppe.transport.tls.TlsCredentials;
 import dev.steppe.waiting.Eventually;
 import java.io.IOException;
+import java.net.URI;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -21,6 +28,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** With ACLs, a token stands in for the certificate of an operator; nothing else does. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -215,5 +224,25 @@ final class TokenOverTlsTest {
         assertThrows(
                 IOException.class,
                 () -> caller(strict, NO_CERTIFICATE).withToken(ROOT).get("/v1/jobs"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aWorkerShowsItsTokenAndACertificateWhereOneIsDemanded(boolean needsCertificate) throws Exception {
+        String files = tls("east").replace("tls {", needsCertificate ? "tls {\nverify_https_client = true" : "tls {");
+        AgentProcess east = agents.start("east", files + server("east", eastPort) + ACLS);
+        LocalAgents.ready(east);
+        bootstrap(caller(east, "operator"));
+        List<String> addresses = List.of(URI.create(east.address()).getAuthority());
+        Path authorities = directory.resolve("ca.pem");
+        TlsConfig ofMachine =
+                new TlsConfig.Pem(authorities, directory.resolve("machine.pem"), directory.resolve("machine-key.pem"));
+        WorkerClient client = needsCertificate
+                ? WorkerClient.connect(addresses, TlsCredentials.open(ofMachine, System::currentTimeMillis), ROOT)
+                : WorkerClient.connect(addresses, authorities, ROOT);
+
+        SessionResponse response =
+                client.exchange(SessionRequest.builder("w", "s").build()).join();
+        assertEquals(Status.NO_SESSION, response.status(), response.message());
     }
 }
