@@ -153,6 +153,17 @@ final class SearchAgentTest {
     }
 
     @Test
+    void movesNothingForADrainThatWasCanceledWhileAnotherGoesOn() {
+        register("d");
+        report(log.place(service(JobKey.of("huge"), 8_000)).get(0), Allocation.Health.HEALTHY);
+        server.propose(new Command.DrainNodes(List.of("d"), DrainSpec.within(Duration.ofHours(1))));
+        server.propose(new Command.SetEligibility(List.of("a"), NodeRow.Eligibility.ELIGIBLE));
+        search();
+
+        assertEquals(List.of(), moves());
+    }
+
+    @Test
     void movesNothingIfTheOtherServiceWasStoppedMeanwhile() {
         server.propose(new Command.StopJob(SMALL));
         search();
