@@ -12,6 +12,7 @@ import dev.steppe.model.field.Field;
 import dev.steppe.model.field.FieldSet;
 import dev.steppe.model.field.FieldType;
 import dev.steppe.model.field.Fields;
+import dev.steppe.model.job.FieldTypes;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Opaque;
@@ -379,7 +380,7 @@ public sealed interface Command {
         public static final FieldSet FIELDS = new FieldSet("a staged job");
 
         /** As {@link Submission#SOURCE}. */
-        public static final Field<Opaque> SOURCE = FIELDS.declare(1, Opaque.FIELD_TYPE, Opaque.NONE, 2, "do that");
+        public static final Field<Opaque> SOURCE = FIELDS.declare(1, FieldTypes.OPAQUE, Opaque.NONE, 2, "do that");
 
         /** The rollout follows the strategy of {@code membership}, and not that of {@code spec}. */
         public static final Field<Boolean> OWN_STRATEGY =
@@ -500,7 +501,7 @@ public sealed interface Command {
         public static final FieldSet FIELDS = new FieldSet("a scaling");
 
         /** An encoded event, which is added to the job's scaling history if the scaling is accepted. */
-        public static final Field<Opaque> EVENT = FIELDS.declare(1, Opaque.FIELD_TYPE, Opaque.NONE, 2, "do that");
+        public static final Field<Opaque> EVENT = FIELDS.declare(1, FieldTypes.OPAQUE, Opaque.NONE, 2, "do that");
 
         /** Refuses null. */
         public ScaleGroup {

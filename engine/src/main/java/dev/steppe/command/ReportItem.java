@@ -5,6 +5,7 @@ import dev.steppe.model.field.Field;
 import dev.steppe.model.field.FieldSet;
 import dev.steppe.model.field.FieldType;
 import dev.steppe.model.field.Fields;
+import dev.steppe.model.job.FieldTypes;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
@@ -59,7 +60,7 @@ public record ReportItem(AllocationId id, ClientStatus client, Health health, Hi
 
     /** The result of a handler that has succeeded. */
     public static final Field<Opaque> RESULT =
-            FIELDS.declare(6, Opaque.FIELD_TYPE, Opaque.NONE, Field.TAGGED_LEVEL, "keep the result of a task");
+            FIELDS.declare(6, FieldTypes.OPAQUE, Opaque.NONE, Field.TAGGED_LEVEL, "keep the result of a task");
 
     /** A failure that no further attempt is to follow. */
     public static final Field<Boolean> PERMANENT =

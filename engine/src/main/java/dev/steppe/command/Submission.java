@@ -5,6 +5,7 @@ import dev.steppe.model.field.Field;
 import dev.steppe.model.field.FieldSet;
 import dev.steppe.model.field.FieldType;
 import dev.steppe.model.field.Fields;
+import dev.steppe.model.job.FieldTypes;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Preservation;
@@ -44,7 +45,7 @@ public record Submission(Job job, long checkIndex, long submitTimeMs, Fields fie
             FIELDS.declare(3, FieldType.NUMBER, 0, 2, "set the priority of an evaluation");
 
     /** The file that the job was made of, as a value of the table of job sources. It is stored if the job is. */
-    public static final Field<Opaque> SOURCE = FIELDS.declare(4, Opaque.FIELD_TYPE, Opaque.NONE, 2, "do that");
+    public static final Field<Opaque> SOURCE = FIELDS.declare(4, FieldTypes.OPAQUE, Opaque.NONE, 2, "do that");
 
     /** Refuses null. */
     public Submission {

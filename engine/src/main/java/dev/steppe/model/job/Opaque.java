@@ -3,7 +3,6 @@ package dev.steppe.model.job;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import dev.steppe.base.Internal;
-import dev.steppe.model.field.FieldType;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -11,11 +10,6 @@ import java.util.Arrays;
 public final class Opaque {
     /** No such fields. */
     public static final Opaque NONE = new Opaque(new byte[0]);
-
-    /** How an optional field stores such bytes. */
-    @Internal
-    public static final FieldType<Opaque> FIELD_TYPE =
-            FieldType.of((value, out) -> out.bytes(value.bytes), in -> of(in.bytes()));
 
     private final byte[] bytes;
 

@@ -32,7 +32,7 @@ public abstract class SettingType<T> {
     /** Bytes, which are spelled in Base64. */
     static final SettingType<Opaque> BYTES = new Scalar<>(
             Kind.TEXT,
-            Opaque.FIELD_TYPE,
+            FieldTypes.OPAQUE,
             SettingType::decodeBase64,
             value -> Base64.getEncoder().encodeToString(value.bytes()),
             "write Base64");

@@ -4,6 +4,7 @@ import dev.steppe.base.Internal;
 import dev.steppe.model.field.Field;
 import dev.steppe.model.field.FieldSet;
 import dev.steppe.model.field.FieldType;
+import dev.steppe.model.job.FieldTypes;
 import dev.steppe.model.job.Opaque;
 
 /**
@@ -35,7 +36,7 @@ public final class AllocationFields {
 
     /** The result of a handler, from the report of its success until the outcome of its job takes it over. */
     public static final Field<Opaque> RESULT =
-            SET.declare(5, Opaque.FIELD_TYPE, Opaque.NONE, Field.TAGGED_LEVEL, "keep the result of a task");
+            SET.declare(5, FieldTypes.OPAQUE, Opaque.NONE, Field.TAGGED_LEVEL, "keep the result of a task");
 
     private AllocationFields() {}
 }
