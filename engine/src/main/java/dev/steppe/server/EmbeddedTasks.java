@@ -17,6 +17,7 @@ import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -144,11 +145,16 @@ final class EmbeddedTasks implements TaskQueue {
         return TaskJobs.isKnown(TaskJobs.keyOf(namespace, id), view);
     }
 
-    /** For a request that does no harm if it is applied twice. If one try had no answer, the whole has none. */
     private CompletableFuture<EngineAnswer> repeating(Supplier<CompletableFuture<EngineAnswer>> request) {
+        return repeating(request, parts.server::isRunning);
+    }
+
+    /** For a request that does no harm if it is applied twice. If one try had no answer, the whole has none. */
+    static CompletableFuture<EngineAnswer> repeating(
+            Supplier<CompletableFuture<EngineAnswer>> request, BooleanSupplier isRunning) {
         AtomicReference<EngineAnswer> ifBusy = new AtomicReference<>(new EngineAnswer.Busy());
         return Engine.retrying(() -> request.get().thenApply(answer -> {
-                    if (answer instanceof EngineAnswer.Unknown && parts.server.isRunning()) {
+                    if (answer instanceof EngineAnswer.Unknown && isRunning.getAsBoolean()) {
                         ifBusy.set(answer);
                         return new EngineAnswer.Busy();
                     }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.api.Engine;
+import dev.steppe.api.EngineAnswer;
 import dev.steppe.api.EngineConfig;
 import dev.steppe.api.PayloadCodec;
 import dev.steppe.api.SessionRequest;
@@ -22,8 +23,10 @@ import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.Node;
 import dev.steppe.waiting.Eventually;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -201,5 +204,21 @@ final class TaskThreadsTest {
         Eventually.equal(
                 "its result has 49153 bytes, and may have 49152",
                 () -> status(id).failure());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRequestWhoseAnswerIsUnknownIsRepeatedWhileTheEngineRuns(boolean isRunning) {
+        List<EngineAnswer> answers = List.of(
+                new EngineAnswer.Unknown("the leader has changed"),
+                new EngineAnswer.Busy(),
+                new EngineAnswer.Accepted(9, 0));
+        Iterator<EngineAnswer> next = answers.iterator();
+
+        EngineAnswer last = EmbeddedTasks.repeating(
+                        () -> CompletableFuture.completedFuture(next.next()), () -> isRunning)
+                .join();
+
+        assertEquals(answers.get(isRunning ? 2 : 0), last);
     }
 }
