@@ -14,6 +14,7 @@ import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.volume.Volume;
+import dev.steppe.reconcile.DisconnectTimeouts;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import dev.steppe.state.VerifyView;
@@ -145,7 +146,7 @@ public final class StartOrder {
                 : List.copyOf(before);
     }
 
-    /** Whether it is shutting down, and a report of its end can be expected. */
+    /** Whether it is shutting down, and a report of its end can be expected, or its client will end it unasked. */
     private boolean isAwaited(@Nullable Allocation row) {
         if (row == null || !row.isShuttingDown()) {
             return false;
@@ -155,6 +156,7 @@ public final class StartOrder {
                 && node.createIndex() <= row.createIndex()
                 && (node.status() == NodeStatus.READY || node.status() == NodeStatus.INITIALIZING);
         return !row.held().limits().isEmpty() // Its successor may have been placed beyond the limit.
+                || (!isConnected && DisconnectTimeouts.silentShutdownMs(row, versionOf(row, view), view::follows) > 0)
                 || (isConnected
                         && (!row.history().tasks().equals(History.Tasks.UNHEARD)
                                 || overdueMs(row, view, view.logTimeMs()) <= UNHEARD_WAIT_MS));

@@ -7,7 +7,6 @@ import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.node.NodeRow;
-import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
@@ -68,7 +67,7 @@ final class CollectionCommands {
             NodeRow row = state.node(nodeId);
             if (row != null && rules.isCollectable(row)) {
                 if (state.follows(ApplyRule.COLLECTED_NODES_LOSE_SHUTDOWNS)) {
-                    NodeCommands.loseShutdowns(entry, List.of(row), NodeStatus.DOWN);
+                    NodeCommands.loseShutdowns(entry, row);
                 }
                 NodeCommands.remove(entry, row);
             }

@@ -24,7 +24,10 @@ import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.volume.Volume;
 import dev.steppe.pipeline.BatchRun;
+import dev.steppe.reconcile.DisconnectTimeouts;
 import dev.steppe.state.AllocationCursor;
+import dev.steppe.state.AllocationEdit;
+import dev.steppe.worker.NodeWork;
 import dev.steppe.worker.WorkerSessions;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -71,7 +74,7 @@ final class NodeCommands {
         if (affected.size() > EntryTx.IDS_MAX) {
             return tooMany(entry, changing.size(), affected.size());
         }
-        loseShutdowns(entry, known, NodeStatus.READY);
+        endShutdowns(entry, known, NodeStatus.READY);
         for (Node node : changing) {
             NodeStatus status = statusAfter(entry, command, node);
             if (status == NodeStatus.READY && WorkerSessions.isClosed(entry.state(), node.id())) {
@@ -114,11 +117,13 @@ final class NodeCommands {
         Set<JobKey> affected = jobsOn(entry, changed);
         if (command.status() == NodeStatus.READY) {
             addEverywhere(entry, changed.stream().map(NodeRow::node).toList(), affected);
+        } else if (command.status() == NodeStatus.DOWN) {
+            changed.forEach(node -> addAwaited(entry, node, affected));
         }
         if (affected.size() > EntryTx.IDS_MAX) {
             return tooMany(entry, changed.size(), affected.size());
         }
-        loseShutdowns(entry, changed, command.status());
+        endShutdowns(entry, changed, command.status());
         for (NodeRow node : changed) {
             entry.state().putNode(node.node(), command.status(), entry.index());
         }
@@ -167,7 +172,7 @@ final class NodeCommands {
                 return entry.refused(RefusalCode.NODE_HAS_VOLUME, command.nodeId(), volume.id());
             }
         }
-        loseShutdowns(entry, List.of(node), NodeStatus.DOWN);
+        loseShutdowns(entry, node);
         remove(entry, node);
         return entry.done();
     }
@@ -203,16 +208,43 @@ final class NodeCommands {
 
     /**
      * Allocations that are shutting down on a node that goes down are lost: nobody will report their end. So are those
-     * on a node that was down and returns.
+     * on a node that was down and returns. But one that its client ends by itself is awaited: a plan loses it later.
      */
-    static void loseShutdowns(EntryTx entry, List<NodeRow> nodes, NodeStatus next) {
+    private static void endShutdowns(EntryTx entry, List<NodeRow> nodes, NodeStatus next) {
         for (NodeRow node : nodes) {
-            if (node.status() == NodeStatus.DOWN || next == NodeStatus.DOWN) {
-                for (Allocation row : entry.state().shuttingDownOn(node.ordinal())) {
-                    AllocationRows.endShutdown(entry, AllocationRows.named(entry, row.id()), ClientStatus.LOST);
+            if (node.status() != NodeStatus.DOWN && next != NodeStatus.DOWN) {
+                continue;
+            }
+            for (Allocation row : entry.state().shuttingDownOn(node.ordinal())) {
+                AllocationEdit edit = AllocationRows.named(entry, row.id());
+                if (!isAwaitedInSilence(entry, row)) {
+                    AllocationRows.endShutdown(entry, edit, ClientStatus.LOST);
+                } else if (next == NodeStatus.DOWN) {
+                    edit.draft(entry.index()).modifyTimeMs(entry.nowMs());
+                    AllocationRows.write(entry, edit);
                 }
             }
         }
+    }
+
+    /** Loses all allocations that are shutting down on a node that is being removed. */
+    static void loseShutdowns(EntryTx entry, NodeRow node) {
+        for (Allocation row : entry.state().shuttingDownOn(node.ordinal())) {
+            AllocationRows.endShutdown(entry, AllocationRows.named(entry, row.id()), ClientStatus.LOST);
+        }
+    }
+
+    private static void addAwaited(EntryTx entry, NodeRow node, Set<JobKey> jobs) {
+        for (Allocation row : entry.state().shuttingDownOn(node.ordinal())) {
+            if (isAwaitedInSilence(entry, row)) {
+                jobs.add(row.slot().job());
+            }
+        }
+    }
+
+    private static boolean isAwaitedInSilence(EntryTx entry, Allocation row) {
+        return DisconnectTimeouts.silentShutdownMs(row, NodeWork.versionOf(row, entry.state()), entry.state()::follows)
+                > 0;
     }
 
     private static void createEvaluation(EntryTx entry, Set<JobKey> jobs, Trigger trigger, String nodeId) {

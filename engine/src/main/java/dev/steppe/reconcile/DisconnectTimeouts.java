@@ -1,5 +1,7 @@
 package dev.steppe.reconcile;
 
+import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.Disconnect;
 import dev.steppe.model.placement.Allocation;
@@ -7,6 +9,7 @@ import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.History.ServerState;
 import dev.steppe.state.AllocationCursor;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,9 +84,26 @@ public final class DisconnectTimeouts {
                 .mapToLong(ServerState::atMs)
                 .findFirst()
                 .orElse(nowMs);
+        return lostAtMs + selfStopMs(group);
+    }
+
+    /**
+     * How long after the loss of its node a stopped allocation is still awaited, as its client may never have heard of
+     * the stop; 0 if it is not. The time counts from the last change of the row, which apply renews at that loss.
+     *
+     * @param version the version that it runs; null if that is gone
+     */
+    public static long silentShutdownMs(Allocation row, @Nullable JobVersion version, Predicate<ApplyRule> rules) {
+        TaskGroup group = version == null || !row.isReported() || !rules.test(ApplyRule.SILENT_SHUTDOWNS_ARE_AWAITED)
+                ? null
+                : version.spec().group(row.slot().group()).orElse(null);
+        return group == null || group.policies().disconnect().stopOnClientAfterMs() <= 0 ? 0 : selfStopMs(group);
+    }
+
+    private static long selfStopMs(TaskGroup group) {
         long endMs = group.tasks().stream()
                 .mapToLong(task -> task.life().killTimeoutMs())
                 .reduce(END_MIN_MS, Math::max);
-        return lostAtMs + stopAfterMs + endMs;
+        return group.policies().disconnect().stopOnClientAfterMs() + endMs;
     }
 }

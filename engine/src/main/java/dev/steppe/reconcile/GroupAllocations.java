@@ -525,11 +525,17 @@ final class GroupAllocations extends GroupStep {
     private void stopReplacedByCanaries(List<Allocation> holders) {
         BitSet promoted = new BitSet();
         canaries.values().forEach(allocation -> promoted.set(allocation.slot().ordinal()));
-        stopHighest(
+        Predicate<Allocation> isReplaced = allocation -> !canaries.containsKey(allocation.id())
+                && promoted.get(allocation.slot().ordinal());
+        int surplus = stopHighest(
                 holders,
-                allocation -> !canaries.containsKey(allocation.id())
-                        && promoted.get(allocation.slot().ordinal()),
+                isReplaced.and(allocation -> !replacements.mayBeNeeded(allocation)),
                 Math.max(0, holders.size() + awaited().size() - group.count()));
+        // Those that the budget spares stop later, and no other allocation stops in their place.
+        List<Allocation> needed =
+                holders.stream().filter(isReplaced).limit(surplus).toList();
+        needed.forEach(allocation -> leaving.add(allocation.id()));
+        holders.removeAll(needed);
     }
 
     /** Stops and removes up to {@code surplus} holders of a kind, the highest names first; returns the rest of it. */

@@ -157,6 +157,10 @@ public final class GroupUpdate extends GroupStep {
         }
         int stableCount =
                 version().spec().group(group.name()).map(TaskGroup::count).orElse(0);
+        Multiregion ofStable = version().spec().multiregion();
+        if (ofStable != null) { // The stable version keeps the count to which it was scaled, which may be 0.
+            stableCount = Math.max(stableCount, ofStable.unscaledCounts().getOrDefault(group.name(), 0));
+        }
         return multiregion.unscaledCounts().containsKey(group.name())
                 ? group.count()
                 : Math.min(group.count(), stableCount);

@@ -59,16 +59,29 @@ final class ReconcileDraft {
     /** Marks allocations as lost that are stopped or evicted on a node that is down: nobody will report their end. */
     void markStoppedAsLost(ReconcileInput input) {
         AllocationColumns allocations = input.allocations();
+        List<RescheduleSplit.Due> awaited = null;
         for (int position = 0; position < allocations.count(); position++) {
             if (allocations.isServerTerminal(position)
                     && !allocations.status(position).client().isTerminal()) {
                 NodeRow node = input.nodes().node(allocations.nodeId(position));
                 boolean isDown = node == null || node.status() == NodeStatus.DOWN;
                 // One that its client never reported holds nothing, and its node's end evaluates no job for it.
-                if (isDown && allocations.record(position).isReported()) {
-                    stop(allocations.id(position), StopReason.LOST, 0);
+                if (!isDown || !allocations.record(position).isReported()) {
+                    continue;
+                }
+                Allocation row = allocations.record(position);
+                long waitMs = DisconnectTimeouts.silentShutdownMs(row, input.versionOf(row.origin()), input.rules());
+                long endedByMs = row.history().modifyTimeMs() + waitMs;
+                if (waitMs == 0 || endedByMs <= input.nowMs()) {
+                    stop(row.id(), StopReason.LOST, 0);
+                } else {
+                    awaited = awaited == null ? new ArrayList<>() : awaited;
+                    awaited.add(new RescheduleSplit.Due(row, endedByMs));
                 }
             }
+        }
+        if (awaited != null) {
+            scheduleFollowUps(awaited, Evaluation.Trigger.ALLOC_FAILURE);
         }
     }
 

@@ -36,6 +36,17 @@ final class Replacements extends GroupStep {
     }
 
     /**
+     * Whether the group is beyond its limit, and the allocation runs in the deployment without being known to fail. It
+     * may be serving already, and its verdict has a deadline, so the surplus that a promotion leaves spares it.
+     */
+    boolean mayBeNeeded(Allocation allocation) {
+        int position = allocations.positionOf(allocation.id());
+        return context.isMember(allocation.origin())
+                && !DisruptionBudget.isDown(allocations.status(position), fieldsOf(position))
+                && budget().lackingCount() > DisruptionBudget.limitOfUpdate(job.spec(), group);
+    }
+
+    /**
      * Takes up to {@code countMax} of the outdated allocations, as far as the group can spare them, and returns their
      * positions. Those that are down go first, then those whose health is open, each by name. Among equals, those on
      * ineligible nodes go last: no capacity is freed for their replacements, which may find no node and must not block

@@ -476,6 +476,11 @@ public enum ApplyRule {
      * the region stays on these versions.
      */
     REGIONS_RETURN_TO_WHAT_SERVED(5),
+    /**
+     * A stopped allocation with {@code stop_on_client_after} is awaited on a down node until that time has passed.
+     * Before, it is lost with its node, and its successor starts beside it.
+     */
+    SILENT_SHUTDOWNS_ARE_AWAITED(5),
     /** Moves and outcomes store their reasons as codes with arguments. Before, they stored English sentences. */
     REASONS_ARE_CODES(5),
     /**

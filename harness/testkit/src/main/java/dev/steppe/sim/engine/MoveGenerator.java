@@ -197,10 +197,13 @@ final class MoveGenerator {
         if (freeMb.size() < 2 || freeMb.get(1) < 0 || freeMb.get(0) <= freeMb.get(1) || view().job(key) != null) {
             return;
         }
+        RandomJobs jobs = new RandomJobs(random);
         TaskGroup group = TaskGroup.of("web", 1, Task.of("main", "exec", 10, Math.max(10, freeMb.get(1) + 1)))
                 .withDiskMb(10)
-                .withPolicies(new RandomJobs(random).policies(JobType.SERVICE));
-        script.act(new Action.Submit(Job.of(key.id(), group).withNodePool(Job.ALL_POOL)));
+                .withUpdate(jobs.update(JobType.SERVICE))
+                .withPolicies(jobs.policies(JobType.SERVICE));
+        script.act(new Action.Submit(
+                Job.of(key.id(), RandomJobs.promotingItself(group)).withNodePool(Job.ALL_POOL)));
         script.after(2 * RACE_MAX_MS, () -> {
             List<String> nodes = new JobDemand(view(), key)
                     .live().stream().map(Allocation::nodeId).toList();
