@@ -23,7 +23,7 @@ final class ArchitectureTest extends ArchitectureContract {
             check            | IO | fault
             workload         | IO | fault
             sim              | IO | check fault
-            sim.engine       | IO | check fault sim workload worker
+            sim.engine       | IO | check fault sim workload
             sim.region       | IO | check fault sim
             """);
     }
