@@ -4,21 +4,21 @@ import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.*;
 import dev.steppe.model.job.policy.Update;
 import dev.steppe.model.node.*;
-import dev.steppe.model.placement.Allocation;
-import dev.steppe.model.placement.Allocation.*;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.raft.api.Member;
 import java.nio.file.*;
 import java.time.Duration;
 import java.util.*;
 import java.util.concurrent.*;
-import java.util.function.Predicate;
+import java.util.function.*;
 import java.util.stream.*;
 
-/** A control plane for 200 machines in 3 zones, on 3 servers. It plays the agents on the machines, too: onChange. */
+/** A control plane for 200 machines in 3 zones, on 3 servers. It plays the workers on the machines, too. */
 public final class ControlPlane {
     private static final JobKey WEB = JobKey.of("web");
     private static final Predicate<Deployment> OVER = deployment -> deployment.status().isTerminal();
+    private static final TaskType<String, Void> BUILD =
+            TaskType.of("build", PayloadCodec.TEXT, PayloadCodec.NONE).withPriority(20);
     private final Engine engine;
     private volatile EngineView view;
 
@@ -32,15 +32,16 @@ public final class ControlPlane {
         Path directory = Files.createTempDirectory("control-plane");
         try (Engine second = open(2, directory); Engine third = open(3, directory)) {
             ControlPlane plane = new ControlPlane(open(1, directory), 0);
-            plane.registerMachines();
+            List<Worker> workers = IntStream.range(0, 200).mapToObj(number -> startWorker(number, second)).toList();
             plane.placeAndExplain();
             plane.update();
-            plane.scaleAndPreempt();
+            plane.scaleAndPreempt(third.tasks());
             plane.drainMachine();
             plane.engine.close();
             System.out.println("without the first server " + second.settled(WEB).join().running().size() + " run");
             plane = new ControlPlane(open(1, directory), plane.view.index()); // Nothing is handled twice.
             System.out.println("after its restart " + plane.running(WEB) + " run");
+            workers.stream().map(worker -> worker.leave(Duration.ZERO)).toList().forEach(CompletableFuture::join);
             plane.engine.close();
         }
     }
@@ -55,15 +56,19 @@ public final class ControlPlane {
                 .build());
     }
 
-    private void registerMachines() {
+    /** A machine runs builds, which are tasks, and the servers of the service. Here all run until they are stopped. */
+    private static Worker startWorker(int number, Engine server) {
         Resources capacity = Resources.cores(8).memoryGib(16).diskGib(100);
-        must(engine.register(IntStream.range(0, 200)
-                .mapToObj(i -> Node.of("m" + i, "zone-" + "abc".charAt(i % 3), capacity).toBuilder()
-                        .attributes(new TreeMap<>(Map.of("cpu.arch", i % 4 == 0 ? "arm64" : "amd64")))
-                        .build())
-                .toList()));
-        var preemption = new SchedulerConfig.Preemption(true, false, false, true); // Services may preempt, too.
-        must(engine.configure(new SchedulerConfig(SchedulerConfig.Algorithm.BINPACK, preemption, false, false, false)));
+        Node node = Node.of("m" + number, "zone-" + "abc".charAt(number % 3), capacity);
+        return Worker.builder(node.withMeta("arch", number % 4 == 0 ? "arm64" : "amd64"), server)
+                .handle(BUILD, (commit, task) -> new CompletableFuture<Void>().get())
+                .start(service -> {
+                    if (service.work().tasks().get(0).env().get("RELEASE").equals("broken")) {
+                        throw new IllegalStateException("this release does not start");
+                    }
+                    service.ready();
+                    new CountDownLatch(1).await();
+                });
     }
 
     /** The service: 30 servers on amd64, spread over the zones, updated 10 at a time after one canary. */
@@ -71,12 +76,13 @@ public final class ControlPlane {
         Update update = new Update(10, 0, 60_000, 0, true).withCanary(1, false); // Fails at once, and then reverts.
         Task server = Task.of("server", Resources.cores(cores).memoryGib(1));
         return Job.of("web", TaskGroup.of("server", 30, server.withEnv(new TreeMap<>(Map.of("RELEASE", release))))
-                        .withConstraints(List.of(new Constraint("${attr.cpu.arch}", "=", "amd64")))
+                        .withConstraints(List.of(new Constraint("${meta.arch}", "=", "amd64")))
                         .withSpread("${node.datacenter}").withUpdate(update))
                 .withPriority(70);
     }
 
     private void placeAndExplain() throws Exception {
+        await(() -> view.nodes().size() == 200);
         long version = must(engine.submit(web("1.0", 1))).version();
         System.out.println("web runs in " + engine.settled(WEB).join().running().stream()
                 .map(allocation -> engine.view().node(allocation.nodeId()).orElseThrow().node().datacenter())
@@ -96,23 +102,22 @@ public final class ControlPlane {
         System.out.println("the last good one again: " + until(broken + 1, OVER).status());
     }
 
-    /** Batch work fills every machine; then the service grows and preempts some of it. */
-    private void scaleAndPreempt() throws Exception {
-        Task build = Task.of("build", Resources.cores(2).memoryGib(2));
-        Job ci = Job.batch("ci", TaskGroup.of("shard", 1_000, build)).withPriority(20);
-        must(engine.submit(ci));
-        int before = running(ci.key());
+    /** Builds of one core fill every machine; then the service grows and preempts some of them. */
+    private void scaleAndPreempt(TaskQueue tasks) throws Exception {
+        var preemption = new SchedulerConfig.Preemption(true, false, false, true); // Services may preempt, too.
+        must(engine.configure(new SchedulerConfig(SchedulerConfig.Algorithm.BINPACK, preemption, false, false, false)));
+        var builds = tasks.submitAll(IntStream.range(0, 1_600).mapToObj(i -> BUILD.request("c" + i)).toList()).join();
+        await(() -> view.nodes().stream().allMatch(row -> view.allocationsOn(row.node().id()).size() == 8));
         until(must(engine.scale(WEB, "server", 60)).version(), OVER);
-        System.out.println("web has " + running(WEB) + ", ci was preempted: " + (running(ci.key()) < before));
+        var left = builds.stream().filter(id -> tasks.status(id).join().get().state() == TaskStatus.State.RUNNING);
+        System.out.println("web has " + running(WEB) + ", beside " + left.count() + " builds");
     }
 
-    /** Empties a machine: the service moves at once, batch work has a second to end. */
-    private synchronized void drainMachine() throws Exception {
+    /** Empties a machine: the service moves at once, builds have a second to end. */
+    private void drainMachine() throws Exception {
         String machine = engine.settled(WEB).join().running().get(0).nodeId();
         must(engine.drain(machine, Duration.ofSeconds(1)));
-        while (!view.allocationsOn(machine).isEmpty()) {
-            wait();
-        }
+        await(() -> view.allocationsOn(machine).isEmpty());
         System.out.println("one machine less, and web has " + running(WEB));
     }
 
@@ -120,27 +125,22 @@ public final class ControlPlane {
         return engine.settled(job).join().running().size();
     }
 
-    /** Called with every change, one at a time. Agents start what is new on their machines, and report. */
+    /** Called with every change, one at a time. */
     private synchronized void onChange(StateChange change) {
-        for (Allocation allocation : change.allocations()) {
-            if (!allocation.isTerminal() && allocation.status().client() == ClientStatus.PENDING) {
-                Job job = change.view().spec(allocation).orElseThrow();
-                boolean starts = !"broken".equals(job.groups().get(0).tasks().get(0).env().get("RELEASE"));
-                ClientStatus status = starts ? ClientStatus.RUNNING : ClientStatus.FAILED;
-                var report = new AllocationReport(allocation.id(), status, starts ? Health.HEALTHY : Health.UNHEALTHY);
-                Engine.retrying(() -> engine.report(allocation.nodeId(), List.of(report)));
-            }
-        }
         view = change.view();
         notifyAll();
+    }
+
+    private synchronized void await(BooleanSupplier isSo) throws InterruptedException {
+        while (!isSo.getAsBoolean()) {
+            wait(); // onChange notifies.
+        }
     }
 
     /** Waits until the deployment of a version of the service is as wanted. */
     private synchronized Deployment until(long version, Predicate<Deployment> isWanted) throws InterruptedException {
         Predicate<Deployment> isFound = found -> found.version().jobVersion() == version && isWanted.test(found);
-        while (view.deployments(WEB).stream().noneMatch(isFound)) {
-            wait(); // onChange notifies.
-        }
+        await(() -> view.deployments(WEB).stream().anyMatch(isFound));
         return view.deployments(WEB).stream().filter(isFound).findFirst().orElseThrow();
     }
 

@@ -40,7 +40,7 @@ final class ControlPlaneTest {
                             "release 1.1: SUCCESSFUL",
                             "the next release: FAILED",
                             "the last good one again: SUCCESSFUL",
-                            "web has 60, ci was preempted: true",
+                            "web has 60, beside 1540 builds",
                             "one machine less, and web has 60",
                             "without the first server 60 run",
                             "after its restart 60 run"),
