@@ -70,7 +70,8 @@ final class OperatorCommand implements IntentOutbox.ResponseHandler {
     }
 
     /**
-     * Answers at once if only the status is wanted, and it was read during the last tick.
+     * Answers at once if only the status is wanted, and it was read during the last tick. The argument {@code fresh}
+     * has the regions read in any case.
      *
      * @param ownRollout the rollout of the job that is under way in this region; null if none is
      */
@@ -80,6 +81,7 @@ final class OperatorCommand implements IntentOutbox.ResponseHandler {
             refuse("a rollout takes no command " + command.verb() + "; there are " + String.join(", ", VERBS));
         } else if (command.verb().equals("status")
                 && command.rolloutId().isEmpty()
+                && !command.arguments().containsKey("fresh")
                 && seen.isFresh(command.job(), nowMs - settings.tickMs())
                 && !concernsOtherRegions()
                 && !isOwnRolloutCovered()) {

@@ -78,9 +78,7 @@ final class RolloutWaits {
         }
         boolean isWaiting =
                 deployment.groups().stream().anyMatch(group -> group.canaries().isWaiting());
-        return isWaiting && !deployment.isHealthy()
-                ? "healthy canaries, and their promotion"
-                : "its allocations to become healthy";
+        return isWaiting ? "healthy canaries, and their promotion" : "its allocations to become healthy";
     }
 
     /** Whether no allocation is on trial, and a group has yet to get the next one. */

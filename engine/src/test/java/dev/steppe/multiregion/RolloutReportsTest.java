@@ -115,6 +115,17 @@ final class RolloutReportsTest {
     }
 
     @Test
+    void aRegionWithAsManyCanariesAsReplicasWaitsForTheirPromotion() {
+        Canaries canaries = new Canaries(1, List.of(), false, false);
+        see(
+                deployment(RUNNING).withGroups(List.of(new GroupState("web", false, 0, 0, 1, 1, 1, 0, canaries)), 1),
+                deployment(PENDING, 0),
+                deployment(BLOCKED));
+
+        assertEquals("healthy canaries, and their promotion", waits().get(0));
+    }
+
+    @Test
     void aRegionWithoutAnAllocationOnTrialWaitsForAPlacement() {
         Canaries canaries = new Canaries(1, List.of(), false, false);
         see(

@@ -111,6 +111,9 @@ final class DeferredRegionTest {
                 ROOT,
                 "Version 1 waits for an operator, as another version serves in west: submit the version that all regions are to run.");
 
+        ApiClient.Reply stale = west.send("PUT", "/v1/rollout/revoked/retry", "{}", "X-Nomad-Token", ROOT);
+        assertTrue(stale.text().contains("nothing was changed: retry in region east"), stale.text());
+
         send(east, ROOT, "PUT", "/v1/rollout/revoked/retry", "{}");
         awaitRelease("revoked", "2");
     }

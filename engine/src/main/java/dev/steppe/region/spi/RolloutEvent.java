@@ -48,7 +48,8 @@ public sealed interface RolloutEvent {
      * @param rolloutId the rollout that the operator means, which must be the newest; empty: whichever is the newest
      * @param verb what to do. Steppe's own commands send {@code status}, {@code hold}, {@code resume}, {@code release}
      *     and {@code abort}; a watcher may know others
-     * @param arguments uninterpreted; Steppe's own commands send {@code region} for a single one
+     * @param arguments uninterpreted; Steppe's own commands send {@code region} for a single one, and {@code fresh} for
+     *     a status that must not come from an earlier look
      */
     record Commanded(long ticket, JobKey job, String rolloutId, String verb, SortedMap<String, String> arguments)
             implements RolloutEvent {

@@ -95,6 +95,25 @@ final class RolloutStatusTest {
                         .status());
     }
 
+    @Test
+    void aRetryInARegionThatWasLeftOutBringsNoOlderVersionBack() throws Exception {
+        client.write("/v1/jobs", ApiJobs.service("stale", 1, 0, BOTH));
+        awaitRows("stale", "east successful v0 1/1", "west successful v0 1/1");
+        client.write("/v1/jobs", deferringWest(ApiJobs.service("stale", 1, 1, APPROVED)));
+        awaitRows("stale", "east running v1 1/1", "west deferred v0 1/1");
+        assertRetryInWestIsRefused("stale");
+
+        client.write("/v1/jobs", ApiJobs.service("stale", 1, 2, EAST));
+        awaitRows("stale", "east successful v2 1/1", "west dropped stopped 0/0");
+        assertRetryInWestIsRefused("stale");
+    }
+
+    private static void assertRetryInWestIsRefused(String job) throws Exception {
+        String response = client.send("PUT", "/v1/rollout/" + job + "/retry?region=west", "{}")
+                .text();
+        assertTrue(response.contains("nothing was changed: retry in region east"), response);
+    }
+
     private static String deferringWest(String body) {
         return "{\"DeferredRegions\": [\"west\"]," + body.substring(1);
     }

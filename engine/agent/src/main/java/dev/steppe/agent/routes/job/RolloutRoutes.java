@@ -31,6 +31,8 @@ import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.RolloutMembership;
 import dev.steppe.model.rollout.RolloutOptions;
+import dev.steppe.model.rollout.RolloutReport;
+import dev.steppe.model.rollout.RolloutReport.RegionPart;
 import dev.steppe.model.rollout.StagedSpec;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
@@ -138,21 +140,46 @@ public final class RolloutRoutes {
     }
 
     /**
-     * With an ID, the watcher first confirms that no region has a newer rollout. The check index refuses a rollout that
-     * is staged here after that.
+     * The watcher first confirms that the newest rollout has not left this region out, and that it has the ID, if one
+     * is given. The check index then refuses a rollout that is staged here after that.
      */
     private CompletionStage<Written> retry(Call call) {
-        if (rolloutId(call).isEmpty()) {
-            return retry(call, call.region().feed().state().view());
+        boolean isConditional = !rolloutId(call).isEmpty();
+        SortedMap<String, String> arguments = new TreeMap<>();
+        if (isConditional) {
+            arguments.put("rollout", rolloutId(call));
+        } else {
+            arguments.put("fresh", "true");
         }
         // Without the token, which need not have the right to read the rollout.
-        SortedMap<String, String> arguments = new TreeMap<>(Map.of("rollout", rolloutId(call)));
-        return call.region()
+        CompletionStage<String> refusal = call.region()
                 .read(
                         requestId -> new GatewayMessage.CommandRollout(requestId, call.job(), "status", arguments),
                         GatewayMessage.Rollout.class)
-                .thenCompose(confirmed -> call.region().newestState())
+                .thenApply(rollout -> leftOut(call.region().name(), rollout.report()));
+        // A watcher need not report on rollouts.
+        return (isConditional ? refusal : refusal.exceptionally(unreported -> ""))
+                .thenCompose(reason -> {
+                    if (!reason.isEmpty()) {
+                        throw new RequestRefused(ERROR, reason);
+                    }
+                    return call.region().newestState();
+                })
                 .thenCompose(state -> retry(call, state.view()));
+    }
+
+    /** Why a retry in this region would bring an older version back; empty if it would not. */
+    private static String leftOut(String region, RolloutReport newest) {
+        for (RegionPart part : newest.regions()) {
+            if (part.region().equals(region)
+                    && (part.status().equals(RegionPart.DEFERRED)
+                            || part.status().equals(RegionPart.DROPPED))) {
+                return "rollout " + newest.rolloutId() + " has " + part.status() + " region " + region
+                        + ", which does not have its version; nothing was changed: retry in region "
+                        + newest.regions().get(0).region();
+            }
+        }
+        return "";
     }
 
     /** The version of the newest rollout. A region that never started it does not keep it; the first one does. */
