@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * an engine and in {@link Worker#start}.
  *
  * <p>The records get no components, so three things travel in values that release 1.1 reads without harm. A leaving
- * worker names an id that no allocation has among those that it stops. A failing service has a fixed message. A lease
- * without stored ends is a {@code BUSY} response with a lease.
+ * worker names an id that no allocation has among those that it stops. A failing service is named there with its term
+ * negated. A lease without stored ends is a {@code BUSY} response with a lease.
  */
 @Internal
 public final class ReleasedCalls {
@@ -40,7 +40,7 @@ public final class ReleasedCalls {
                     .outcome(outcomeOf(report))
                     .health(report.health())
                     .message(report.message())
-                    .failing(report.message().equals(StartedWork.RETURNED))
+                    .failing(stopping.contains(asFailing(report.id())))
                     .stopping(stopping.contains(report.id()))
                     .build());
         }
@@ -52,6 +52,10 @@ public final class ReleasedCalls {
                 .waitMs(request.waitMs())
                 .leaving(isLeaving)
                 .build();
+    }
+
+    private static AllocationId asFailing(AllocationId id) {
+        return new AllocationId(-id.term(), id.sequence());
     }
 
     static SessionResponse current(WorkerResponse response) {
@@ -104,6 +108,9 @@ public final class ReleasedCalls {
                     report.id(), ClientStatus.RUNNING, report.health(), report.message(), report.outcome()));
             if (report.isStopping()) {
                 stopping.add(report.id());
+            }
+            if (report.isFailing()) {
+                stopping.add(asFailing(report.id()));
             }
         }
         return new WorkerRequest(

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class StartedWork {
     static final long NEVER = Long.MAX_VALUE;
     /** The message of a service that is failing. */
-    static final String RETURNED = "the service has returned, and is started again";
+    private static final String RETURNED = "the service has returned, and is started again";
 
     private static final long RESTART_MIN_MS = 1_000;
     private static final long RESTART_MAX_MS = 60_000;

@@ -62,9 +62,11 @@ final class AllocationRows {
         AllocationDraft draft = row.draft(entry.index());
         if (isLostNow || followUpEvalId != 0) {
             History history = isLostNow && !row.isServerTerminal() ? withLoss(entry, row) : row.history();
+            // The wait for a silent shutdown is over, and must not begin again as that for a lost allocation.
+            boolean hasWaited = row.isServerTerminal() && entry.state().follows(ApplyRule.SILENT_SHUTDOWNS_ARE_AWAITED);
             draft.history(history.withStates(
                     isLostNow ? withServerState(entry, history, ClientStatus.LOST) : history.states(),
-                    followUpEvalId == 0 ? history.followUpEvalId() : followUpEvalId));
+                    followUpEvalId == 0 && !hasWaited ? history.followUpEvalId() : followUpEvalId));
         }
         // The modify time of a failed allocation stays: the delay of its replacement depends on it.
         if (!before.client().isTerminal()) {

@@ -220,7 +220,9 @@ final class NodeCommands {
                 if (!isAwaitedInSilence(entry, row)) {
                     AllocationRows.endShutdown(entry, edit, ClientStatus.LOST);
                 } else if (next == NodeStatus.DOWN) {
-                    edit.draft(entry.index()).modifyTimeMs(entry.nowMs());
+                    edit.draft(entry.index())
+                            .history(row.history().withStates(row.history().states(), 0))
+                            .modifyTimeMs(entry.nowMs());
                     AllocationRows.write(entry, edit);
                 }
             }

@@ -59,29 +59,34 @@ final class ReconcileDraft {
     /** Marks allocations as lost that are stopped or evicted on a node that is down: nobody will report their end. */
     void markStoppedAsLost(ReconcileInput input) {
         AllocationColumns allocations = input.allocations();
-        List<RescheduleSplit.Due> awaited = null;
         for (int position = 0; position < allocations.count(); position++) {
             if (allocations.isServerTerminal(position)
                     && !allocations.status(position).client().isTerminal()) {
                 NodeRow node = input.nodes().node(allocations.nodeId(position));
                 boolean isDown = node == null || node.status() == NodeStatus.DOWN;
                 // One that its client never reported holds nothing, and its node's end evaluates no job for it.
-                if (!isDown || !allocations.record(position).isReported()) {
-                    continue;
-                }
-                Allocation row = allocations.record(position);
-                long waitMs = DisconnectTimeouts.silentShutdownMs(row, input.versionOf(row.origin()), input.rules());
-                long endedByMs = row.history().modifyTimeMs() + waitMs;
-                if (waitMs == 0 || endedByMs <= input.nowMs()) {
-                    stop(row.id(), StopReason.LOST, 0);
-                } else {
-                    awaited = awaited == null ? new ArrayList<>() : awaited;
-                    awaited.add(new RescheduleSplit.Due(row, endedByMs));
+                if (isDown && allocations.record(position).isReported()) {
+                    loseOrAwait(allocations.record(position), input);
                 }
             }
         }
-        if (awaited != null) {
-            scheduleFollowUps(awaited, Evaluation.Trigger.ALLOC_FAILURE);
+    }
+
+    /** An allocation that its client ends by itself is lost only then. Its follow-up keeps that time. */
+    private void loseOrAwait(Allocation row, ReconcileInput input) {
+        long waitMs = DisconnectTimeouts.silentShutdownMs(row, input.versionOf(row.origin()), input.rules());
+        Evaluation followUp = waitMs == 0 ? null : input.followUpOf(row);
+        long endedByMs = followUp == null ? row.history().modifyTimeMs() + waitMs : followUp.waitUntilMs();
+        boolean isDue = endedByMs <= input.nowMs()
+                || (followUp != null && followUp.id() == input.evaluation().id());
+        if (waitMs == 0 || isDue) {
+            stop(row.id(), StopReason.LOST, 0);
+        } else if (followUp == null || followUp.status().isTerminal()) {
+            Plan.FollowUp due = new Plan.FollowUp(Evaluation.Trigger.ALLOC_FAILURE, endedByMs);
+            if (!followUps.contains(due)) {
+                followUps.add(due);
+            }
+            marks.add(new Plan.Mark(row.id(), Plan.MarkKind.FOLLOW_UP, followUps.indexOf(due) + 1));
         }
     }
 
@@ -123,8 +128,11 @@ final class ReconcileDraft {
     /** {@code isComplete}: whether all groups have reached the goal of the active deployment, if there is one. */
     ReconcileResult result(DeploymentContext context, boolean isComplete) {
         Deployment active = context.active();
-        boolean completes =
-                isComplete && active != null && active.status() == DeploymentStatus.RUNNING && !active.isBaking();
+        boolean completes = isComplete
+                && beside == null
+                && active != null
+                && active.status() == DeploymentStatus.RUNNING
+                && !active.isBaking();
         Plan.DeploymentChange change = new Plan.DeploymentChange(goals, context.cancelId(), completes, adjusted);
         if (!marks.isEmpty()) {
             marks.removeIf(mark -> isStopped(mark.id()));

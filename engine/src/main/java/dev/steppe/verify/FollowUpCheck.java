@@ -61,9 +61,18 @@ final class FollowUpCheck {
         if (row == null || group == null) {
             return "allocation " + id + " has a follow-up, but its group is unknown";
         }
-        Window window = isDisconnected
-                ? ofDisconnected(context, row, group)
-                : isLost ? ofLost(context, row, group) : ofFailed(row, group, context);
+        long silentMs = isDisconnected || isLost || !row.isShuttingDown()
+                ? 0
+                : DisconnectTimeouts.silentShutdownMs(row, ownVersionOf(context, row), context.view()::follows);
+        Window window;
+        if (isDisconnected) {
+            window = ofDisconnected(context, row, group);
+        } else if (silentMs > 0) {
+            window = new Window(
+                    Trigger.ALLOC_FAILURE, row.history().modifyTimeMs() + silentMs, context.nowMs() + silentMs);
+        } else {
+            window = isLost ? ofLost(context, row, group) : ofFailed(row, group, context);
+        }
         Plan.FollowUp followUp = context.plan().followUps().get(position - 1);
         boolean isDue = followUp.trigger() == window.trigger()
                 && followUp.waitUntilMs() > window.fromMs() - BATCH_MS
@@ -97,9 +106,13 @@ final class FollowUpCheck {
 
     /** The group in the version that the allocation runs; in the current version if that one is not stored. */
     private static @Nullable TaskGroup groupOf(PlanContext context, Allocation row) {
-        Allocation.Origin origin = row.origin();
-        JobVersion own = context.view().jobVersion(row.slot().job(), origin.jobCreateIndex(), origin.jobVersion());
+        JobVersion own = ownVersionOf(context, row);
         JobVersion known = own == null ? context.view().job(row.slot().job()) : own;
         return known == null ? null : known.spec().group(row.slot().group()).orElse(null);
+    }
+
+    private static @Nullable JobVersion ownVersionOf(PlanContext context, Allocation row) {
+        Allocation.Origin origin = row.origin();
+        return context.view().jobVersion(row.slot().job(), origin.jobCreateIndex(), origin.jobVersion());
     }
 }

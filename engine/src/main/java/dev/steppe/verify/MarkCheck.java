@@ -1,5 +1,6 @@
 package dev.steppe.verify;
 
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation.ClientStatus;
@@ -61,6 +62,13 @@ final class MarkCheck {
         AllocationCursor row = allocations.known(mark.id());
         NodeRow node = context.view().node(row.nodeId());
         boolean stays = allocations.stopReason() == null && !row.isServerTerminal();
+        if (mark.kind() == MarkKind.FOLLOW_UP
+                && row.isShuttingDown()
+                && node != null
+                && node.status() == NodeStatus.DOWN
+                && context.view().follows(ApplyRule.SILENT_SHUTDOWNS_ARE_AWAITED)) {
+            return null;
+        }
         return switch (mark.kind()) {
             case FOLLOW_UP, FOUND_NO_NODE ->
                 allocations.mayBeRescheduled()

@@ -38,7 +38,13 @@ final class SilentShutdownTest extends MoveScene {
         Allocation predecessor = stopOnSilentNode(30_000);
 
         idle(Duration.ofSeconds(30));
+        manual.must(engine().evaluate(predecessor.slot().job(), false));
         assertEquals(List.of(predecessor.id()), awaited());
+        assertEquals(
+                1,
+                engine().view().evaluations(predecessor.slot().job()).stream()
+                        .filter(row -> !row.status().isTerminal())
+                        .count());
         idle(Duration.ofSeconds(10));
         assertEquals(List.of(), awaited());
         assertEquals(

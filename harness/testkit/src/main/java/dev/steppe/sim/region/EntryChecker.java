@@ -319,7 +319,7 @@ final class EntryChecker {
         long upCount = after.allocationsOfJob(SimJobs.APP).stream()
                 .filter(row -> row.slot().group().equals(group.name()))
                 .filter(row -> !row.isTerminal())
-                .filter(row -> replicas.isUp(row.id()) || (replicas.isDownUnseen(row.id()) && isReportedUp(row, after)))
+                .filter(row -> replicas.isUp(row.id()) || (replicas.isDownUnseen(row) && isReportedUp(row, after)))
                 .count();
         int lackingMax = now.status().cause() == StopCause.DRAINED
                 ? group.policies().migrate().maxParallel()

@@ -1,5 +1,6 @@
 package dev.steppe.sim.region;
 
+import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import java.util.HashMap;
 import java.util.Map;
@@ -50,13 +51,18 @@ final class Replicas {
         return replica != null && replica.untilMs == Long.MAX_VALUE;
     }
 
-    /** Whether the allocation has stopped serving, and its client has not yet had the time to report that. */
-    boolean isDownUnseen(AllocationId id) {
-        Replica replica = replicas.get(id);
-        return replica != null
-                && !isUp(id)
-                && world.nowMs() - Math.max(replica.untilMs, silentMs.getOrDefault(replica.task.node(), 0L))
-                        < REPORT_MAX_MS;
+    /**
+     * Whether the allocation has stopped serving, and its client has not yet had the time to report that. A node that
+     * has lost its identity never reports again.
+     */
+    boolean isDownUnseen(Allocation row) {
+        Replica replica = replicas.get(row.id());
+        if (replica == null || isUp(row.id())) {
+            return false;
+        }
+        SimNode node = replica.task.node();
+        long sinceMs = Math.max(replica.untilMs, silentMs.getOrDefault(node, 0L));
+        return !node.declared().id().equals(row.nodeId()) || world.nowMs() - sinceMs < REPORT_MAX_MS;
     }
 
     /** A deployment of {@code release} has succeeded. */
