@@ -528,9 +528,7 @@ final class GroupAllocations extends GroupStep {
         Predicate<Allocation> isReplaced = allocation -> !canaries.containsKey(allocation.id())
                 && promoted.get(allocation.slot().ordinal());
         int surplus = stopHighest(
-                holders,
-                isReplaced.and(allocation -> !replacements.mayBeNeeded(allocation)),
-                Math.max(0, holders.size() + awaited().size() - group.count()));
+                holders, isReplaced, Math.max(0, holders.size() + awaited().size() - group.count()));
         // Those that the budget spares stop later, and no other allocation stops in their place.
         List<Allocation> needed =
                 holders.stream().filter(isReplaced).limit(surplus).toList();

@@ -598,9 +598,13 @@ final class GroupReconciler extends GroupStep {
                 item.count());
     }
 
-    /** Such a replica is replaced in the stable version, like one that has ended. */
+    /**
+     * A region spreads no version that it has left or given up, so such a replica is replaced like one that has ended.
+     */
     private boolean isDownAndGivenUp(Allocation allocation) {
-        return context.isHalted()
+        return (context.isHalted()
+                        || (job.spec().multiregion() != null
+                                && !allocation.origin().isOf(job)))
                 && DisruptionBudget.isDown(allocation.status(), input.nodes().allocationFields(allocation.id()));
     }
 

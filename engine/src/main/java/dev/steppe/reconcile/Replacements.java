@@ -1,8 +1,15 @@
 package dev.steppe.reconcile;
 
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.field.Fields;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.policy.HealthSource;
+import dev.steppe.model.job.policy.Update;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Allocation.Health;
+import dev.steppe.model.placement.AllocationFields;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -32,18 +39,7 @@ final class Replacements extends GroupStep {
 
     /** Takes the allocation as surplus, if the group can spare it. */
     boolean takeAsSurplus(Allocation allocation) {
-        return take(allocations.positionOf(allocation.id()), DisruptionBudget.limitOfUpdate(job.spec(), group));
-    }
-
-    /**
-     * Whether the group is beyond its limit, and the allocation runs in the deployment without being known to fail. It
-     * may be serving already, and its verdict has a deadline, so the surplus that a promotion leaves spares it.
-     */
-    boolean mayBeNeeded(Allocation allocation) {
-        int position = allocations.positionOf(allocation.id());
-        return context.isMember(allocation.origin())
-                && !DisruptionBudget.isDown(allocations.status(position), fieldsOf(position))
-                && budget().lackingCount() > DisruptionBudget.limitOfUpdate(job.spec(), group);
+        return takeForVersion(allocations.positionOf(allocation.id()));
     }
 
     /**
@@ -54,9 +50,8 @@ final class Replacements extends GroupStep {
      */
     List<Integer> takeForUpdate(BitSet outdated, int countMax) {
         List<Integer> chosen = new ArrayList<>();
-        int limit = DisruptionBudget.limitOfUpdate(job.spec(), group);
         for (int position : inOrder(outdated)) {
-            if (chosen.size() == countMax || !take(position, limit)) {
+            if (chosen.size() == countMax || !takeForVersion(position)) {
                 break;
             }
             chosen.add(position);
@@ -92,6 +87,39 @@ final class Replacements extends GroupStep {
         Allocation allocation = allocations.record(position);
         return allocation.history().next() != null
                 || (moves.next() != null && moves.next().allocation().id().equals(allocation.id()));
+    }
+
+    /** A replica that awaits its verdict does not count as serving, but may be. It stays while too many are missing. */
+    private boolean takeForVersion(int position) {
+        int limit = DisruptionBudget.limitOfUpdate(job.spec(), group);
+        boolean isSpared = limit != DisruptionBudget.UNLIMITED
+                && !taken.get(position)
+                && awaitsVerdict(position)
+                && budget().lackingCount() > limit;
+        return !isSpared && take(position, limit);
+    }
+
+    /**
+     * Whether it runs without a failing check, and its client is about to judge it. The report of either verdict
+     * evaluates the job. A program that reports no start times need not report health either.
+     */
+    private boolean awaitsVerdict(int position) {
+        if (DisruptionBudget.isDown(allocations.status(position), fieldsOf(position))
+                || allocations.status(position).health() != Health.UNKNOWN
+                || fieldsOf(position).get(AllocationFields.WAS_HEALTHY)
+                || !input.rules().test(ApplyRule.REPLICAS_SHARE_ONE_BUDGET)) {
+            return false;
+        }
+        Allocation row = allocations.record(position);
+        JobVersion version = input.versionOf(row.origin());
+        Update rules = version == null
+                ? null
+                : version.spec().group(group.name()).map(TaskGroup::update).orElse(null);
+        return rules != null
+                && !rules.isNone()
+                && rules.health() != HealthSource.MANUAL
+                && row.history().tasks().runningSinceMs() != 0
+                && input.nowMs() < row.history().createTimeMs() + rules.healthyDeadlineMs();
     }
 
     private boolean take(int position, int limit) {

@@ -53,6 +53,7 @@ final class CatchUps {
     private static final int REQUESTS_MAX_COUNT = 256;
 
     private static final long RETRY_MS = 2_000;
+    private static final long STOPPED_RETRY_MS = 60_000;
 
     /** A job in a region that may lag. */
     private record Lag(JobKey job, String region) implements Comparable<Lag> {
@@ -210,6 +211,8 @@ final class CatchUps {
         obstacles.compared(served.deployment, lag.region, false, view, output);
         if (isBehind || !isSettled(other)) {
             due.set(lag, nowMs + RETRY_MS); // The other version may be withdrawn.
+        } else if (other.stopped()) {
+            due.set(lag, nowMs + STOPPED_RETRY_MS); // An operator may start a version of its own there.
         }
     }
 
