@@ -23,6 +23,7 @@ import dev.steppe.gateway.GatewayMessage.ChangesWithSpecs;
 import dev.steppe.gateway.GatewayMessage.Watch;
 import dev.steppe.gateway.GatewayMessage.WatchWithSpecs;
 import dev.steppe.gateway.JobCache;
+import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.Allocation.Outcome;
 import dev.steppe.model.placement.AllocationId;
@@ -626,7 +627,10 @@ public final class ClientSession implements Agent, ClientListener {
 
     private void onResponse(ClientRuntime client, List<AllocationUpdate> updates, Answer response) {
         if (response instanceof GatewayMessage.Accepted accepted) {
-            updates.forEach(update -> run(update.id()).reportedAt(accepted.index()));
+            // The servers may still withhold an allocation of which they only know that it is pending.
+            updates.stream()
+                    .filter(update -> update.status() != ClientStatus.PENDING)
+                    .forEach(update -> run(update.id()).reportedAt(accepted.index()));
         }
         onReported(client, updates, response instanceof GatewayMessage.Accepted);
     }
