@@ -177,7 +177,8 @@ final class DrainPlanner {
                 String group = row.slot().group();
                 if (takenCounts.getOrDefault(group, 0) >= budget.turnCount(group)) {
                     continue;
-                } else if (securesPlace(row)) {
+                }
+                if (securesPlace(row)) {
                     takenCounts.merge(group, 1, Integer::sum);
                 } else {
                     unserved.add(row.id());

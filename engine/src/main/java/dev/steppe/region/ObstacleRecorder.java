@@ -10,6 +10,7 @@ import dev.steppe.model.rollout.RolloutMembership;
 import dev.steppe.region.FederationOutput.Effect;
 import dev.steppe.state.StateView;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
 
@@ -47,7 +48,7 @@ final class ObstacleRecorder {
     }
 
     private void store(
-            Deployment deployment, Cause cause, TreeSet<String> regions, StateView view, FederationOutput output) {
+            Deployment deployment, Cause cause, Set<String> regions, StateView view, FederationOutput output) {
         RolloutObstacle obstacle = new RolloutObstacle(deployment.id(), cause, List.copyOf(regions));
         if (!view.follows(ApplyRule.BLOCKED_REGIONS_RECORD_FAILURES)
                 || obstacle.regions().equals(RolloutObstacle.regionsOf(view, deployment, cause))) {

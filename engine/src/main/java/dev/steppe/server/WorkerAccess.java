@@ -60,6 +60,6 @@ final class WorkerAccess {
     }
 
     private static boolean isOfClient(Node node) {
-        return CLIENT_ATTRIBUTES.stream().anyMatch(node.attributes()::containsKey);
+        return CLIENT_ATTRIBUTES.stream().anyMatch(name -> node.attributes().containsKey(name));
     }
 }
