@@ -1,5 +1,7 @@
 package dev.steppe.api;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
 import dev.steppe.base.Required;
 import java.time.Duration;
 import java.util.Objects;
@@ -85,5 +87,18 @@ public final class RetryPolicy {
     @Override
     public String toString() {
         return count + " retries after " + firstDelay + (firstDelay.equals(maxDelay) ? "" : " to " + maxDelay);
+    }
+
+    /** The delays are text, since Jackson needs a module for a {@link Duration}. */
+    record Json(int count, String firstDelay, String maxDelay) {}
+
+    @JsonValue
+    Json toJson() {
+        return new Json(count, firstDelay.toString(), maxDelay.toString());
+    }
+
+    @JsonCreator
+    static RetryPolicy fromJson(Json json) {
+        return new RetryPolicy(json.count(), Duration.parse(json.firstDelay()), Duration.parse(json.maxDelay()));
     }
 }

@@ -1,5 +1,7 @@
 package dev.steppe.api;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
 import dev.steppe.base.Required;
 import dev.steppe.model.node.Node;
 import java.util.List;
@@ -128,6 +130,33 @@ public final class SessionRequest {
     public String toString() {
         return "session " + session + " of node " + nodeId + " at " + index + (isLeaving ? ", leaving: " : ": ")
                 + reports;
+    }
+
+    record Json(
+            String nodeId,
+            String session,
+            long index,
+            @Nullable Node node,
+            List<WorkReport> reports,
+            int startsMax,
+            long waitMs,
+            boolean isLeaving) {}
+
+    @JsonValue
+    Json toJson() {
+        return new Json(nodeId, session, index, node, reports, startsMax, waitMs, isLeaving);
+    }
+
+    @JsonCreator
+    static SessionRequest fromJson(Json json) {
+        return builder(json.nodeId(), json.session())
+                .index(json.index())
+                .node(json.node())
+                .reports(json.reports())
+                .startsMax(json.startsMax())
+                .waitMs(json.waitMs())
+                .leaving(json.isLeaving())
+                .build();
     }
 
     /** Each method sets what the method of {@link SessionRequest} with that name returns. Used by one thread. */

@@ -1,5 +1,7 @@
 package dev.steppe.api;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
 import dev.steppe.api.WorkerResponse.Status;
 import dev.steppe.base.Required;
 import dev.steppe.model.placement.AllocationId;
@@ -114,6 +116,34 @@ public final class SessionResponse {
     public String toString() {
         return status + " at " + index + ", start " + start + ", stop " + stop
                 + (message.isEmpty() ? "" : ": " + message);
+    }
+
+    record Json(
+            Status status,
+            long index,
+            long leaseMs,
+            boolean isStored,
+            List<Work> start,
+            List<AllocationId> stop,
+            List<AllocationId> unknown,
+            String message) {}
+
+    @JsonValue
+    Json toJson() {
+        return new Json(status, index, leaseMs, isStored, start, stop, unknown, message);
+    }
+
+    @JsonCreator
+    static SessionResponse fromJson(Json json) {
+        return builder(json.status())
+                .index(json.index())
+                .leaseMs(json.leaseMs())
+                .stored(json.isStored())
+                .start(json.start())
+                .stop(json.stop())
+                .unknown(json.unknown())
+                .message(json.message())
+                .build();
     }
 
     /** Each method sets what the method of {@link SessionResponse} with that name returns. Used by one thread. */

@@ -1,5 +1,7 @@
 package dev.steppe.api;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
 import dev.steppe.base.Required;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.placement.AllocationId;
@@ -186,6 +188,68 @@ public final class Work {
         return name + " (" + id + ")";
     }
 
+    record Json(
+            AllocationId id,
+            String name,
+            String namespace,
+            int ordinal,
+            long fence,
+            int attempt,
+            List<Part> tasks,
+            SortedMap<String, String> meta,
+            Held held,
+            boolean isService,
+            long minHealthyTimeMs,
+            long healthyDeadlineMs,
+            long lostAfterMs,
+            long stopAfterMs,
+            String handler,
+            Opaque input,
+            Map<String, Opaque> awaited) {}
+
+    @JsonValue
+    Json toJson() {
+        return new Json(
+                id,
+                name,
+                namespace,
+                ordinal,
+                fence,
+                attempt,
+                tasks,
+                meta,
+                held,
+                isService,
+                minHealthyTimeMs,
+                healthyDeadlineMs,
+                lostAfterMs,
+                stopAfterMs,
+                handler,
+                input,
+                awaited);
+    }
+
+    @JsonCreator
+    static Work fromJson(Json json) {
+        return builder(json.id(), json.name())
+                .namespace(json.namespace())
+                .ordinal(json.ordinal())
+                .fence(json.fence())
+                .attempt(json.attempt())
+                .tasks(json.tasks())
+                .meta(json.meta())
+                .held(json.held())
+                .service(json.isService())
+                .minHealthyTimeMs(json.minHealthyTimeMs())
+                .healthyDeadlineMs(json.healthyDeadlineMs())
+                .lostAfterMs(json.lostAfterMs())
+                .stopAfterMs(json.stopAfterMs())
+                .handler(json.handler())
+                .input(json.input())
+                .awaited(json.awaited())
+                .build();
+    }
+
     /** Each method sets what the method of {@link Work} with that name returns. Used by one thread. */
     public static final class Builder {
         private final AllocationId id;
@@ -358,6 +422,18 @@ public final class Work {
         @Override
         public String toString() {
             return name;
+        }
+
+        record Json(String name, SortedMap<String, String> env, SortedMap<String, String> meta, Opaque config) {}
+
+        @JsonValue
+        Json toJson() {
+            return new Json(name, env, meta, config);
+        }
+
+        @JsonCreator
+        static Part fromJson(Json json) {
+            return of(json.name(), json.env(), json.meta(), json.config());
         }
     }
 }

@@ -1,5 +1,7 @@
 package dev.steppe.api;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
 import dev.steppe.base.Required;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.placement.Allocation.Health;
@@ -145,6 +147,36 @@ public final class WorkReport {
     @Override
     public String toString() {
         return id + " " + (outcome == null ? "runs" : outcome.text()) + (message.isEmpty() ? "" : ": " + message);
+    }
+
+    record Json(
+            AllocationId id,
+            @Nullable Outcome outcome,
+            Health health,
+            boolean isFailing,
+            boolean isStopping,
+            String progress,
+            String message,
+            Opaque result,
+            boolean isPermanent) {}
+
+    @JsonValue
+    Json toJson() {
+        return new Json(id, outcome, health, isFailing, isStopping, progress, message, result, isPermanent);
+    }
+
+    @JsonCreator
+    static WorkReport fromJson(Json json) {
+        return builder(json.id())
+                .outcome(json.outcome())
+                .health(json.health())
+                .failing(json.isFailing())
+                .stopping(json.isStopping())
+                .progress(json.progress())
+                .message(json.message())
+                .result(json.result())
+                .permanent(json.isPermanent())
+                .build();
     }
 
     /** Each method sets what the method of {@link WorkReport} with that name returns. Used by one thread. */

@@ -122,7 +122,7 @@ public final class AclTables {
     /** Why the region cannot store the policy at its apply level; null if it can. */
     public static @Nullable Refusal levelRefusal(StateReads state, AclPolicy policy) {
         return !state.follows(ApplyRule.POLICIES_NAME_WORKERS)
-                        && policy.rules().stream().anyMatch(AclRule::isOfWorkers)
+                        && policy.rules().stream().anyMatch(AclRule::namesWorkers)
                 ? Refusal.of(RefusalCode.LEVEL_TOO_LOW, "store a policy for workers")
                 : null;
     }

@@ -79,7 +79,7 @@ final class Narrowing {
     /** Whether a region that lacks the policy gains no right by it. */
     static boolean onlyDenies(String policy) {
         return policyOf(policy).rules().stream()
-                .allMatch(rule -> rule.denies() || (rule.granted().isEmpty() && !rule.isOfWorkers()));
+                .allMatch(rule -> rule.denies() || (rule.granted().isEmpty() && !rule.namesWorkers()));
     }
 
     /** Whether {@code value} grants nothing that {@code bound} does not; false in doubt. Neither is empty. */

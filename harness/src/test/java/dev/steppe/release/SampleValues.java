@@ -11,6 +11,7 @@ import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -85,12 +86,31 @@ final class SampleValues {
                     arguments.add(argument(parameter, attempt, random));
                 }
                 Optional<Object> made = call(maker, arguments.toArray());
+                if (made.isPresent() && !type.isInstance(made.get())) {
+                    made = build(made.get(), attempt, random);
+                }
                 if (made.isPresent()) {
                     return made;
                 }
             }
         }
         return Optional.empty();
+    }
+
+    /** Calls each setter of the builder, and builds; empty if it refuses. */
+    private Optional<Object> build(Object builder, int attempt, Random random) {
+        List<Method> setters = Stream.of(builder.getClass().getMethods())
+                .filter(method -> method.getReturnType() == builder.getClass() && method.getParameterCount() == 1)
+                .sorted(Comparator.comparing(Method::toString))
+                .toList();
+        try {
+            for (Method setter : setters) {
+                setter.invoke(builder, argument(setter.getGenericParameterTypes()[0], attempt, random));
+            }
+            return Optional.of(builder.getClass().getMethod("build").invoke(builder));
+        } catch (ReflectiveOperationException | IllegalArgumentException refused) {
+            return Optional.empty();
+        }
     }
 
     private static Optional<Object> call(Executable maker, Object[] arguments) {
@@ -107,7 +127,8 @@ final class SampleValues {
     /** Those with the most parameters first. */
     private static List<Executable> makersOf(Class<?> type) {
         Stream<Method> factories = Stream.of(type.getDeclaredMethods())
-                .filter(method -> Modifier.isStatic(method.getModifiers()) && method.getReturnType() == type);
+                .filter(method -> Modifier.isStatic(method.getModifiers())
+                        && (method.getReturnType() == type || method.getName().equals("builder")));
         return Stream.<Executable>concat(Stream.of(type.getConstructors()), factories)
                 .filter(maker -> Modifier.isPublic(maker.getModifiers()))
                 .sorted(Comparator.comparing(Executable::getParameterCount)
@@ -134,6 +155,7 @@ final class SampleValues {
             case "byte" -> (byte) number;
             case "String" -> TEXTS.get(choice % TEXTS.size());
             case "Path" -> Path.of("/a");
+            case "Duration" -> Duration.ofMillis(number);
             default -> isOmitted ? null : other(plain, choice, random);
         };
     }

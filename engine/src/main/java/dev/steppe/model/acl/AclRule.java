@@ -65,7 +65,7 @@ public record AclRule(Scope scope, String label, String path, String level, List
 
     /** Whether this is a block {@code worker}: one of the scope {@code NODE} with a label. */
     @Internal
-    public boolean isOfWorkers() {
+    public boolean namesWorkers() {
         return scope == Scope.NODE && !label.isEmpty();
     }
 
@@ -97,7 +97,7 @@ public record AclRule(Scope scope, String label, String path, String level, List
 
     /** Which rule the block breaks; empty if none. */
     public String violation() {
-        if (!isOfWorkers()) {
+        if (!namesWorkers()) {
             return violationWithoutWorkers();
         } else if (!AclNames.isName(label, "-_.~:@+/*")) {
             return "invalid worker name '" + label + "': write the id of a node, in which * matches any text";

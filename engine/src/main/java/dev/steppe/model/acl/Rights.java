@@ -117,7 +117,7 @@ public final class Rights {
         Map<String, Grant> ofWorkers = new TreeMap<>();
         for (AclPolicy policy : policies) {
             for (AclRule rule : policy.rules()) {
-                Map<String, Grant> ofKind = rule.isOfWorkers()
+                Map<String, Grant> ofKind = rule.namesWorkers()
                         ? ofWorkers
                         : byLabel.computeIfAbsent(rule.scope(), scope -> new TreeMap<>());
                 ofKind.merge(rule.label() + " " + rule.path(), Grant.of(rule), Grant::plus);

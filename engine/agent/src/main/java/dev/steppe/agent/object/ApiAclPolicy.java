@@ -99,7 +99,7 @@ public record ApiAclPolicy(
                 block(policy, Scope.PLUGIN),
                 block(policy, Scope.SENTINEL),
                 orNull(policy.rules().stream()
-                        .filter(AclRule::isOfWorkers)
+                        .filter(AclRule::namesWorkers)
                         .map(rule -> new Block(rule.label(), rule.level(), null, null))
                         .toList()),
                 policy.source());
@@ -125,7 +125,7 @@ public record ApiAclPolicy(
 
     private static @Nullable List<Block> blocks(AclPolicy policy, Scope scope) {
         return orNull(policy.rules().stream()
-                .filter(rule -> rule.scope() == scope && !rule.isOfWorkers())
+                .filter(rule -> rule.scope() == scope && !rule.namesWorkers())
                 .map(rule -> new Block(
                         scope.hasLabel() ? rule.label() : null,
                         rule.level(),
