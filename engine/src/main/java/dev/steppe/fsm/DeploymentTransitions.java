@@ -203,17 +203,17 @@ final class DeploymentTransitions {
     }
 
     /**
-     * Whether the version has passed at count 0, while the stable one has had replicas here. A region that never had
-     * replicas knows no better version than the newest.
+     * Whether the version has passed without a healthy replica, while the stable one has had replicas here. A region
+     * that never had replicas knows no better version than the newest.
      */
     private static boolean isUntriedBesideTried(EntryTx entry, JobVersion row, Deployment deployment) {
         boolean isUntried = row.spec().multiregion() != null
                 && row.spec().type() == JobType.SERVICE
-                && deployment.hasNoGoal()
+                && deployment.hasProvenNothing()
                 && entry.state().follows(ApplyRule.REGIONS_RETURN_TO_WHAT_SERVED);
         JobVersion stable = isUntried ? entry.state().stableVersion(deployment.job()) : null;
         Deployment ofStable = stable == null ? null : FailedVersions.latestOf(stable, entry.state());
-        return ofStable != null && !ofStable.hasNoGoal();
+        return ofStable != null && !ofStable.hasProvenNothing();
     }
 
     /** Cancels every deployment of the job that is running, blocked or unblocking. */

@@ -97,7 +97,7 @@ final class VersionCommands {
                 && state.deploymentsOfJob(current.key()).stream()
                         .anyMatch(earlier -> earlier.isOf(current)
                                 && earlier.status() == DeploymentStatus.SUCCESSFUL
-                                && earlier.hasNoGoal());
+                                && earlier.hasProvenNothing());
     }
 
     static Admission.Request requestOf(Command.ScaleGroup command, TaskGroup group) {

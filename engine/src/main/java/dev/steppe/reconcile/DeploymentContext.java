@@ -35,7 +35,7 @@ record DeploymentContext(
         NONE,
         /** The version was given up: it gets no new allocations, and the newest stable version replaces what ends. */
         HALTED,
-        /** The version has passed its rollout at count 0, so its first allocations get a deployment. */
+        /** The version has passed its rollout without a healthy replica, so its next allocations get a deployment. */
         UNTRIED,
         /** The version is the stable one, and {@linkplain FailedVersions goes on} after its deployment has failed. */
         RETURNING
@@ -64,7 +64,7 @@ record DeploymentContext(
         if (latest.status() == DeploymentStatus.SUCCESSFUL) {
             boolean isUntried = job.spec().multiregion() != null
                     && job.spec().type() == JobType.SERVICE
-                    && latest.hasNoGoal()
+                    && latest.hasProvenNothing()
                     && rules.test(ApplyRule.REGIONS_RETURN_TO_WHAT_SERVED);
             return new DeploymentContext(
                     null, others, cancelId, isUntried ? Sequel.UNTRIED : Sequel.NONE, true, job.stable());

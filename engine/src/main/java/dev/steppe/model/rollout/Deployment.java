@@ -244,10 +244,16 @@ public record Deployment(
         return groups.stream().allMatch(GroupState::isComplete);
     }
 
-    /** Whether it wants no allocation, so that its success proves nothing about the version. */
+    /** Whether it wants no allocation. */
     @Internal
     public boolean hasNoGoal() {
         return !groups.isEmpty() && groups.stream().allMatch(group -> group.desiredTotal() == 0);
+    }
+
+    /** Whether no allocation has become healthy in it: it had no goal, or an operator has released it early. */
+    @Internal
+    public boolean hasProvenNothing() {
+        return !groups.isEmpty() && groups.stream().allMatch(group -> group.healthyCount() == 0);
     }
 
     /** The same deployment in another state, written by entry {@code index}. */

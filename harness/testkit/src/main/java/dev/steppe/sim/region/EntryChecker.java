@@ -158,7 +158,7 @@ final class EntryChecker {
         JobVersion row = after.jobVersion(SimJobs.APP, now.version().jobCreateIndex(), version);
         if (now.status() == DeploymentStatus.SUCCESSFUL) {
             require(
-                    row == null || row.stable() || now.hasNoGoal(),
+                    row == null || row.stable() || now.hasProvenNothing(),
                     "S9",
                     region,
                     "does not keep version " + version + " as stable");
