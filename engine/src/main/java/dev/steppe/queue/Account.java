@@ -60,6 +60,8 @@ final class Account {
     /** Whether it may have kept a demand from a node since it last grew. */
     private boolean hasRefused;
 
+    private boolean hasWaitEnded;
+
     /**
      * A reservation.
      *
@@ -363,6 +365,7 @@ final class Account {
         if (Objects.equals(before, next)) {
             return;
         }
+        hasWaitEnded |= before != null && before.isAwaited && (next == null || !next.isAwaited);
         boolean isSamePlace = before != null
                 && next != null
                 && before.need.equals(next.need)
@@ -439,19 +442,25 @@ final class Account {
         return ahead;
     }
 
-    /** Whether a holder ahead of {@code precedence} waits for room in it. */
-    boolean isAwaitedBefore(Precedence precedence) {
+    /**
+     * Whether a holder ahead of {@code precedence} waits for room in it, and shares a limited resource with the waiter.
+     */
+    boolean isAwaitedBefore(Waiter waiter, Precedence precedence) {
         for (Reserved other : reserved) {
-            if (other.isAwaited && other.precedence().isAheadOf(precedence)) {
+            if (other.isAwaited
+                    && other.precedence().isAheadOf(precedence)
+                    && budgetBeside(used).limitsBoth(other.waiter.partOf(id), waiter.partOf(id))) {
                 return true;
             }
         }
         return false;
     }
 
-    /** Whether any holder waits for room in it. */
-    boolean isAwaited() {
-        return reserved.stream().anyMatch(Reserved::isAwaited);
+    /** Whether a holder has stopped waiting for room in it since the last call. */
+    boolean takeEndOfWait() {
+        boolean hasEnded = hasWaitEnded;
+        hasWaitEnded = false;
+        return hasEnded;
     }
 
     boolean hasClaims() {

@@ -95,7 +95,7 @@ final class AccountReservation {
             return false;
         }
         for (Account account : parts.keySet()) {
-            if (isAwaiting && account.isAwaitedBefore(horizon.precedence())) {
+            if (isAwaiting && account.isAwaitedBefore(waiter, horizon.precedence())) {
                 return false;
             }
         }

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +56,7 @@ final class Competitors {
         }
     }
 
-    /** The candidates of one partition that have the same accounts, by position. */
+    /** The candidates of one partition that draw the same resources from the same accounts, by position. */
     static final class Line {
         final List<Account> accounts;
         final TreeSet<Candidate> all = new TreeSet<>(Candidate.ORDER);
@@ -96,7 +97,10 @@ final class Competitors {
 
     /** The line of a further waiter, which is no candidate yet. */
     Line join(Waiter waiter) {
-        List<Object> lineKey = List.of(waiter.demands.get(0).lane.partition(), waiter.accounts);
+        WaiterIndex.LaneKey lane = waiter.demands.get(0).lane;
+        // A candidate that waits for an account holds up its line, and a quota may limit only some named amounts.
+        Set<String> amountNames = waiter.accounts.isEmpty() ? Set.of() : lane.amountNames();
+        List<Object> lineKey = List.of(lane.partition(), waiter.accounts, amountNames);
         Line line = lines.computeIfAbsent(lineKey, unused -> new Line(lineKey, waiter.accounts));
         line.waiterCount++;
         return line;

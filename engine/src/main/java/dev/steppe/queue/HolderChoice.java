@@ -122,7 +122,7 @@ final class HolderChoice {
             return false;
         }
         for (Account account : candidate.line.accounts) {
-            if (account.isAwaitedBefore(candidate.reservation.precedence())) {
+            if (account.isAwaitedBefore(candidate.waiter, candidate.reservation.precedence())) {
                 awaited.add(account);
                 return true;
             }

@@ -305,9 +305,9 @@ final class ReservationTracker {
         claims.followTime(nowMs);
     }
 
-    /** The competitors that a waiting holder has kept from the account may reserve once no holder waits. */
+    /** The competitors that a waiting holder has kept from the account may reserve once that wait ends. */
     private void onCorrected(Account account) {
-        if (behindAccounts.containsKey(account) && !account.isAwaited()) {
+        if (account.takeEndOfWait() && behindAccounts.containsKey(account)) {
             Objects.requireNonNull(behindAccounts.remove(account)).forEach(this::unsettle);
         }
     }
@@ -336,7 +336,7 @@ final class ReservationTracker {
     private void replan(Candidate holder) {
         if (holder.reservation.awaitsAccount()
                 || holder.line.accounts.stream()
-                        .anyMatch(account -> account.isAwaitedBefore(holder.reservation.precedence()))) {
+                        .anyMatch(account -> account.isAwaitedBefore(holder.waiter, holder.reservation.precedence()))) {
             holders.displaced().remove(holder);
             unsettle(holder); // The next choice decides whether it may hold nodes.
         } else {

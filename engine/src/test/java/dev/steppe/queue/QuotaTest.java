@@ -90,6 +90,28 @@ final class QuotaTest {
     }
 
     @Test
+    void aJobReservesNodesBehindAJobThatAwaitsOnlyAnotherAmountOfItsQuota() {
+        world.reserve(ReservationConfig.BY_PRIORITY);
+        world.register(node("n", 4).withAmount("mbit", 100));
+        limit(QuotaLimit.NONE.withAmount("mbit", 1));
+        world.run(withBandwidth(batch("stream", 9, 0.5)).withPriority(70));
+        world.run(batch("small", 9, 1).withPriority(10));
+        world.run(batch("wide", 1, 3));
+
+        for (int i = 0; i < 3; i++) {
+            world.finish("small");
+        }
+
+        assertEquals(Set.of("stream", "wide"), world.running());
+    }
+
+    private static Job withBandwidth(Job job) {
+        TaskGroup group = job.groups().get(0);
+        return job.withGroups(
+                List.of(group.withTasks(List.of(group.tasks().get(0).withAmount("mbit", 1)))));
+    }
+
+    @Test
     void oneEndWakesOneJobAndWritesOnlyItsPlan() {
         world.register(node("a", 100), node("b", 100));
         limitCores(1);

@@ -99,6 +99,33 @@ public final class QuotaBudget {
         return true;
     }
 
+    /** Whether both needs include a resource that the account limits. */
+    public boolean limitsBoth(Usage first, Usage second) {
+        if (limitsBoth(limit.cpuMhz(), first.cpuMhz() + first.coreCount(), second.cpuMhz() + second.coreCount())
+                || limitsBoth(limit.coreCount(), first.coreCount(), second.coreCount())
+                || limitsBoth(limit.memoryMb(), first.memoryMb(), second.memoryMb())
+                || limitsBoth(limit.memoryMaxMb(), first.memoryMaxMb(), second.memoryMaxMb())) {
+            return true;
+        }
+        for (int i = 0; i < first.amounts().size(); i++) {
+            String name = first.amounts().nameAt(i);
+            if (limitsBoth(
+                    limit.amounts().get(name),
+                    first.amounts().amountAt(i),
+                    second.amounts().get(name))) {
+                return true;
+            }
+        }
+        return limit.devices().entrySet().stream()
+                .anyMatch(device -> device.getValue() != QuotaLimit.UNLIMITED
+                        && DeviceNames.mayCount(first, device.getKey())
+                        && DeviceNames.mayCount(second, device.getKey()));
+    }
+
+    private static boolean limitsBoth(long limit, long first, long second) {
+        return limit != QuotaLimit.UNLIMITED && first > 0 && second > 0;
+    }
+
     /** The plan stops a lost allocation. Its replacement needs room if jobs ahead have counted on its end. */
     public void releaseLost(Usage amounts) {
         release(amounts);
