@@ -110,12 +110,17 @@ public final class MoveProgress {
         return row.isTerminal() || !Successor.isConnected(state, row) || isLeaving(row);
     }
 
-    /** The waiting move in the phase that the leader has chosen, unless its allocation has ended or moves by now. */
+    /**
+     * The waiting move in the phase that the leader has chosen, unless its allocation has ended or moves by now, or no
+     * longer has to stop first.
+     */
     StoredMove begun(Allocation row, StoredMove move, Phase phase) {
         if (old != null) {
             return old.begun(row, move);
         }
-        return isGone(row) || MovesUnderWay.isIn(Phase.PAIRED, state, row.previous())
+        return isGone(row)
+                        || MovesUnderWay.isIn(Phase.PAIRED, state, row.previous())
+                        || (phase == Phase.PLACING_INSTEAD && Disruption.startsFirst(state, row))
                 ? move
                 : move.in(phase).holdingRoom(true);
     }

@@ -10,8 +10,11 @@ import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.move.StoredMove.Phase;
 import dev.steppe.pipeline.JobGate;
 import dev.steppe.reconcile.DisconnectTimeouts;
+import dev.steppe.reconcile.DisruptionBudget;
 import dev.steppe.reconcile.JobMoves;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateReads;
+import dev.steppe.state.VerifyView;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -90,11 +93,11 @@ public final class MoveRules {
         Allocation row = next.allocation();
         StoredMove move = Objects.requireNonNull(StoredMove.of(state, row.id()));
         return obstacleOfBegun(state, row, move) == null
-                && (!next.startsFirst() || Disruption.allowsTwoAtOnce(state, row));
+                && (next.startsFirst() ? Disruption.allowsTwoAtOnce(state, row) : mayStopFirst(state, row, move));
     }
 
     /** Whether the node of the allocation is being drained. */
-    public static boolean isDraining(StateReads state, Allocation row) {
+    public static boolean isDraining(VerifyView state, Allocation row) {
         NodeRow node = state.node(row.nodeId());
         return node != null && node.eligibility() == NodeRow.Eligibility.DRAINING;
     }
@@ -110,7 +113,27 @@ public final class MoveRules {
     }
 
     /** Whether the move may leave its group without a serving allocation. */
-    public static boolean allowsOutage(StateReads state, Allocation row, StoredMove move) {
+    public static boolean allowsOutage(VerifyView state, Allocation row, StoredMove move) {
         return move.terms().allowsOutage() && (!move.terms().isOfDrain() || isDraining(state, row));
+    }
+
+    /**
+     * Whether the move, which has begun, may stop its allocation first: it may be an outage, or another replica of the
+     * group serves. The budget does not ensure this, since it ignores an allocation whose health is open, and a gang
+     * that restarts whole. Below level 5, apply takes such a move back by itself.
+     */
+    public static boolean mayStopFirst(VerifyView state, Allocation row, StoredMove move) {
+        if (allowsOutage(state, row, move) || !state.follows(ApplyRule.REPLICAS_SHARE_ONE_BUDGET)) {
+            return true;
+        }
+        for (AllocationCursor other = state.cursorOfJob(row.slot().job()); other.nextLive(other.position() + 1); ) {
+            if (other.group().equals(row.slot().group())
+                    && DisruptionBudget.serves(other, state.node(other.nodeId()), state.allocationFields(other.id()))
+                    && MovesUnderWay.of(state, other.id()) == null
+                    && !MovesUnderWay.isOnTrial(state, other)) {
+                return true;
+            }
+        }
+        return false;
     }
 }

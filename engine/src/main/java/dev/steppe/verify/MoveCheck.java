@@ -3,6 +3,7 @@ package dev.steppe.verify;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Plan;
+import dev.steppe.move.MoveRules;
 import dev.steppe.move.MovesUnderWay;
 import dev.steppe.move.StoredMove;
 import dev.steppe.move.StoredMove.Phase;
@@ -37,16 +38,25 @@ final class MoveCheck {
                 && move.toNodeId().equals(context.places().nodeId(row));
     }
 
-    /** Why the whole plan is refused after its rows were verified: it would stop for a move, and place no successor. */
+    /**
+     * Why the whole plan is refused after its rows were verified: it would stop for a move, and place no successor or
+     * cause an outage that nobody has allowed.
+     */
     static @Nullable String refusal(PlanContext context) {
         List<Plan.Stop> stops = context.plan().stops();
         for (int i = 0; context.view().hasMoves() && i < stops.size(); i++) {
-            Plan.Stop stop = stops.get(i);
-            if (stop.reason() == Plan.StopReason.MIGRATING
-                    && MovesUnderWay.isIn(Phase.PLACING_INSTEAD, context.view(), stop.id())
-                    && !mustLeave(context, stop.id())
-                    && !hasSuccessor(context, stop.id())) {
-                return "allocation " + stop.id() + " is stopped for a move, and its target has no successor";
+            AllocationId id = stops.get(i).id();
+            StoredMove move =
+                    stops.get(i).reason() == Plan.StopReason.MIGRATING ? MovesUnderWay.of(context.view(), id) : null;
+            if (move == null || move.phase() != Phase.PLACING_INSTEAD || mustLeave(context, id)) {
+                continue;
+            }
+            if (!hasSuccessor(context, id)) {
+                return "allocation " + id + " is stopped for a move, and its target has no successor";
+            }
+            if (!MoveRules.mayStopFirst(
+                    context.view(), context.allocations().known(id).record(), move)) {
+                return "allocation " + id + " is stopped for a move, and no other replica of its group serves";
             }
         }
         return null;

@@ -12,8 +12,10 @@ import dev.steppe.feasible.PluginChecks;
 import dev.steppe.leader.retention.CollectionPolicy;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.MemberLoss;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.policy.Disconnect;
 import dev.steppe.model.job.policy.Update;
 import dev.steppe.model.node.DrainSpec;
 import dev.steppe.model.node.NodeStatus;
@@ -78,6 +80,12 @@ final class MoveRunnerTest {
         return Job.of(
                 "web",
                 TaskGroup.of("g", count, Task.of("t", "exec", cpuMhz, 10)).withUpdate(update));
+    }
+
+    private static Job stoppingFirst(Job job) {
+        TaskGroup group = job.groups().get(0);
+        Disconnect unique = new Disconnect(0, 0, false, Disconnect.Keep.BEST_SCORE);
+        return job.withGroups(List.of(group.withPolicies(group.policies().withDisconnect(unique))));
     }
 
     private PlanAttempt attemptOf(Evaluation evaluation) {
@@ -307,7 +315,7 @@ final class MoveRunnerTest {
 
     @Test
     void takesAMoveBackIfASiblingFailsBeforeItsPlan() {
-        List<Allocation> rows = run(web(2, 10, Update.NONE));
+        List<Allocation> rows = run(stoppingFirst(web(2, 10, Update.NONE)));
         change(ChangeMoves.Step.QUEUE, rows.subList(0, 1));
         change(ChangeMoves.Step.BEGIN_INSTEAD, rows.subList(0, 1));
         Plan plan = nextPlan();
@@ -318,6 +326,45 @@ final class MoveRunnerTest {
                 .plan());
         lead();
         assertEquals(1, countIn(MoveStatus.State.WAITING));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void keepsTheLastRunningReplicaIfItsHealthIsOpenOrItsGangRestartsWhole(boolean restartsWhole) {
+        Job job = web(2, 10, Update.NONE);
+        Job gang = job.withAllAtOnce(true).withMemberLoss(MemberLoss.RESTART);
+        world.nodes(EngineWorld.node("a", 1 << 24));
+        world.commit(planOf(world.submit(restartsWhole ? gang : stoppingFirst(job))));
+        world.nodes(EngineWorld.node("b", 1 << 24));
+        List<Allocation> rows = world.live(job.key());
+        world.report(rows.get(0), ClientStatus.RUNNING, restartsWhole ? Health.HEALTHY : Health.UNKNOWN);
+        world.report(rows.get(1), ClientStatus.RUNNING, Health.HEALTHY);
+        change(ChangeMoves.Step.QUEUE, rows.subList(0, 1));
+        lead();
+        Plan plan = nextPlan();
+        world.report(rows.get(1), ClientStatus.RUNNING, Health.UNHEALTHY);
+
+        assertEquals(0, world.commit(plan).placedCount());
+        assertNull(attemptOf(Objects.requireNonNull(world.view().evaluation(plan.evalId())))
+                .plan());
+        lead();
+        assertEquals(1, countIn(MoveStatus.State.WAITING));
+    }
+
+    @Test
+    void startsFirstIfAnUpdateThatAllowsItOvertakesTheBegin() {
+        List<Allocation> rows = run(stoppingFirst(web(2, 10, Update.NONE)));
+        change(ChangeMoves.Step.QUEUE, rows.subList(0, 1));
+        List<Command> late = new ArrayList<>();
+        runner.start(world.view());
+        runner.doWork(world.view(), world.nowMs(), late::add);
+        world.commit(planOf(world.submit(web(2, 10, Update.NONE))));
+
+        late.forEach(world::apply);
+        lead();
+
+        assertEquals(1, world.commit(nextPlan()).placedCount());
+        assertEquals(2, liveOn("a").size());
     }
 
     @Test
