@@ -29,17 +29,8 @@ public interface PayloadCodec<T extends @Nullable Object> {
     PayloadCodec<byte[]> BYTES = of(bytes -> Required.value("bytes", bytes), bytes -> bytes);
 
     /** No input, or no result. Its only value is null. */
-    PayloadCodec<@Nullable Void> NONE = new PayloadCodec<@Nullable Void>() {
-        @Override
-        public byte[] encode(@Nullable Void nothing) {
-            return new byte[0];
-        }
-
-        @Override
-        public @Nullable Void decode(byte[] bytes) {
-            return null;
-        }
-    };
+    @SuppressWarnings("NullAway") // It does not read the type argument, which allows null.
+    PayloadCodec<@Nullable Void> NONE = PayloadCodec.<@Nullable Void>of(nothing -> new byte[0], bytes -> null);
 
     /** One direction of a codec. */
     @FunctionalInterface

@@ -424,15 +424,15 @@ public final class Work {
             return name;
         }
 
-        record Json(String name, SortedMap<String, String> env, SortedMap<String, String> meta, Opaque config) {}
+        record PartJson(String name, SortedMap<String, String> env, SortedMap<String, String> meta, Opaque config) {}
 
         @JsonValue
-        Json toJson() {
-            return new Json(name, env, meta, config);
+        PartJson toJson() {
+            return new PartJson(name, env, meta, config);
         }
 
         @JsonCreator
-        static Part fromJson(Json json) {
+        static Part fromJson(PartJson json) {
             return of(json.name(), json.env(), json.meta(), json.config());
         }
     }
