@@ -189,11 +189,17 @@ final class OvertakingChecker {
                     .mapToLong(row -> JobDemand.endMs(row, view))
                     .filter(startMs -> startMs > view.logTimeMs())
                     .sorted()
-                    .filter(startMs -> fitsBeside(row -> outlasts(row, startMs)))
+                    .filter(this::canStartAt)
                     .limit(1)
                     .map(startMs -> startMs + IN_FLIGHT_MS)
                     .anyMatch(lateMs -> (endMs == 0 || endMs > lateMs)
                             && !fitsBeside(row -> row.id().equals(raised.id()) || outlasts(row, lateMs)));
+        }
+
+        /** Room in an account gives the job no start while its nodes are still full. */
+        private boolean canStartAt(long timeMs) {
+            Outlook then = Outlook.with(census, row -> outlasts(row, timeMs));
+            return demand.unusedNode(reservations.moves().restrict(then, job.key()), view.logTimeMs()) != null;
         }
 
         private boolean outlasts(Allocation row, long timeMs) {
