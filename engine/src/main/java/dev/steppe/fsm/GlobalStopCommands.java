@@ -70,7 +70,10 @@ public final class GlobalStopCommands {
         RolloutMembership rollout = null;
         for (Deployment deployment :
                 entry.state().deploymentsOfJob(command.stop().job())) {
-            rollout = deployment.version().jobVersion() == version ? deployment.membership() : rollout;
+            // An untried version may have a later deployment of this region alone.
+            if (deployment.version().jobVersion() == version && deployment.membership() != null) {
+                rollout = deployment.membership();
+            }
         }
         return rollout != null
                 && !rollout.regions().contains(command.fromRegion())

@@ -92,7 +92,9 @@ public final class MoveRules {
     public static boolean mayPlace(StateReads state, JobMoves.Next next) {
         Allocation row = next.allocation();
         StoredMove move = Objects.requireNonNull(StoredMove.of(state, row.id()));
+        NodeRow target = state.node(move.toNodeId());
         return obstacleOfBegun(state, row, move) == null
+                && (target == null || DisruptionBudget.isConnected(target))
                 && (next.startsFirst() ? Disruption.allowsTwoAtOnce(state, row) : mayStopFirst(state, row, move));
     }
 
