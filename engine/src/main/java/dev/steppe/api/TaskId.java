@@ -1,5 +1,7 @@
 package dev.steppe.api;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
 import dev.steppe.base.Internal;
 import dev.steppe.base.Invariant;
 import dev.steppe.model.job.Opaque;
@@ -98,5 +100,16 @@ public final class TaskId<O extends @Nullable Object> {
     @Override
     public String toString() {
         return text;
+    }
+
+    @JsonValue
+    String toJson() {
+        return text;
+    }
+
+    @JsonCreator
+    static TaskId<Object> fromJson(String text) {
+        String name = text.substring(0, Math.max(0, text.indexOf('/')));
+        return parse(TaskType.withoutCodecs(TaskShape.of(name)), text);
     }
 }

@@ -1,5 +1,7 @@
 package dev.steppe.api;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
 import dev.steppe.base.Internal;
 import dev.steppe.base.Required;
 import dev.steppe.model.job.Opaque;
@@ -112,5 +114,19 @@ public final class TaskRequest<O extends @Nullable Object> {
     @Override
     public String toString() {
         return id.toString();
+    }
+
+    record Json(TaskType<?, ?> type, Opaque input, String id, long startMs, List<TaskId<?>> awaited) {}
+
+    @JsonValue
+    Json toJson() {
+        return new Json(type, input, id.toString(), startMs, awaited);
+    }
+
+    /** It keeps its id, so that submitting it again makes no second task. */
+    @JsonCreator
+    static TaskRequest<Object> fromJson(Json json) {
+        TaskType<Object, Object> type = TaskType.withoutCodecs(json.type().shape());
+        return new TaskRequest<>(type, json.input(), type.id(json.id()), json.startMs(), List.copyOf(json.awaited()));
     }
 }

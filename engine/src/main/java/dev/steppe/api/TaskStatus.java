@@ -1,5 +1,7 @@
 package dev.steppe.api;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
 import dev.steppe.base.Internal;
 import dev.steppe.model.job.Opaque;
 import java.util.Locale;
@@ -99,5 +101,23 @@ public final class TaskStatus<O extends @Nullable Object> {
         };
         String detail = state == State.RUNNING ? progress : failure;
         return "task " + id + words + (detail.isEmpty() ? "" : ": " + detail);
+    }
+
+    record Json(String id, State state, int attempt, String progress, String failure, Opaque result) {}
+
+    @JsonValue
+    Json toJson() {
+        return new Json(id.toString(), state, attempt, progress, failure, result);
+    }
+
+    @JsonCreator
+    static TaskStatus<Object> fromJson(Json json) {
+        return new TaskStatus<>(
+                TaskId.fromJson(json.id()),
+                json.state(),
+                json.attempt(),
+                json.progress(),
+                json.failure(),
+                json.result());
     }
 }

@@ -1,5 +1,7 @@
 package dev.steppe.api;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
 import dev.steppe.base.Required;
 import dev.steppe.model.job.AmountRules;
 import dev.steppe.model.job.JobRules;
@@ -189,5 +191,59 @@ public final class TaskType<I extends @Nullable Object, O extends @Nullable Obje
     @Override
     public String toString() {
         return name();
+    }
+
+    /** JSON has no codecs. Such a type names and submits tasks, and refuses to convert their values. */
+    static TaskType<Object, Object> withoutCodecs(TaskShape shape) {
+        PayloadCodec<Object> none = PayloadCodec.of(
+                value -> {
+                    throw lackOfCodecs();
+                },
+                bytes -> {
+                    throw lackOfCodecs();
+                });
+        return new TaskType<>(shape, none, none);
+    }
+
+    private static IllegalStateException lackOfCodecs() {
+        return new IllegalStateException(
+                "it was read from JSON, without codecs: pass the id's text to your TaskType.id");
+    }
+
+    /** The time limit is text, since Jackson needs a module for a {@link Duration}. */
+    record Json(
+            String name,
+            Resources resources,
+            int gpuCount,
+            NamedAmounts amounts,
+            NamedAmounts limits,
+            int priority,
+            RetryPolicy retries,
+            String timeLimit) {}
+
+    @JsonValue
+    Json toJson() {
+        return new Json(
+                name(),
+                shape.resources(),
+                shape.gpuCount(),
+                shape.amounts(),
+                shape.limits(),
+                shape.priority(),
+                shape.retries(),
+                shape.timeLimit().toString());
+    }
+
+    @JsonCreator
+    static TaskType<Object, Object> fromJson(Json json) {
+        return withoutCodecs(new TaskShape(
+                json.name(),
+                json.resources(),
+                json.gpuCount(),
+                json.amounts(),
+                json.limits(),
+                json.priority(),
+                json.retries(),
+                Duration.parse(json.timeLimit())));
     }
 }

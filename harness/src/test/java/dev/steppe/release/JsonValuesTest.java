@@ -9,13 +9,19 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.steppe.api.ClusterMember;
 import dev.steppe.api.DryRun;
 import dev.steppe.api.EngineAnswer;
+import dev.steppe.api.PayloadCodec;
+import dev.steppe.api.TaskRequest;
+import dev.steppe.api.TaskStatus;
+import dev.steppe.api.TaskType;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.Opaque;
 import dev.steppe.model.placement.RebalanceGoal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.server.ServerConfig;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -74,6 +80,15 @@ final class JsonValuesTest {
     @Test
     void everyValueOfTheApiIsTheSameAfterWritingAndReading() throws Exception {
         SampleValues samples = new SampleValues();
+        TaskType<String, String> task = TaskType.of("render", PayloadCodec.TEXT, PayloadCodec.TEXT)
+                .withGpus(1)
+                .withTimeLimit(Duration.ofMinutes(1));
+        TaskRequest<String> request = task.request("frame").after(task.idOfKey("scene"));
+        samples.add(
+                task,
+                request,
+                request.id(),
+                new TaskStatus<>(request.id(), TaskStatus.State.SUCCEEDED, 2, "", "", Opaque.of("done")));
         Set<String> failing = new TreeSet<>();
         for (Class<?> type : MarkedApiTest.apiTypes()) {
             if (SampleValues.isValue(type)

@@ -68,6 +68,13 @@ final class SampleValues {
         }
     }
 
+    /** Gives samples that only their own types can make. */
+    void add(Object... values) {
+        for (Object value : values) {
+            samples.put(value.getClass(), Optional.of(value));
+        }
+    }
+
     /** Empty if no try succeeds, as for a type that needs a function. */
     Optional<Object> of(Class<?> type) {
         if (!samples.containsKey(type)) {
