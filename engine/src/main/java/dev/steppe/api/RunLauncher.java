@@ -17,14 +17,16 @@ final class RunLauncher {
 
     private final String nodeId;
     private final @Nullable Executor executor;
+    private final HandlerThreads threads;
     private final ArrayDeque<WorkRun> rejected = new ArrayDeque<>();
     private @Nullable Throwable rejection;
     private long nextWarningMs = Long.MIN_VALUE;
 
-    /** Without an executor, each run gets a new thread. */
+    /** Without an executor, the runs get the {@link HandlerThreads}. */
     RunLauncher(String nodeId, @Nullable Executor executor) {
         this.nodeId = nodeId;
         this.executor = executor;
+        threads = new HandlerThreads(nodeId, HandlerThreads.IDLE_MAX_MS);
     }
 
     /** Runs that wait already go first. */
@@ -39,7 +41,7 @@ final class RunLauncher {
         rejection = null;
         try {
             if (executor == null) {
-                new Thread(run, "steppe-task-" + run.work().name()).start();
+                threads.start(run.work().name(), run);
             } else {
                 executor.execute(run);
             }
@@ -68,6 +70,11 @@ final class RunLauncher {
                     rejection);
         }
         return rejected.isEmpty() ? Long.MAX_VALUE : nowMs + OFFER_PERIOD_MS;
+    }
+
+    /** Ends the worker's own threads, once all runs have ended. */
+    void close() {
+        threads.close();
     }
 
     /** Whether the executor will take no run any more. Any thread. */

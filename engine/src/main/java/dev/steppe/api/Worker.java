@@ -112,7 +112,7 @@ public final class Worker implements AutoCloseable {
         if (slot == null) {
             return new Builder(node, engine::exchange);
         }
-        Builder builder = new Builder(node, slot).stepped(slot.clockMs()).executor(Runnable::run);
+        Builder builder = new Builder(node, slot).stepped(slot.clockMs()).executor(HandlerThreads::runInPlace);
         builder.onStart = slot::drive;
         return builder;
     }
@@ -206,6 +206,7 @@ public final class Worker implements AutoCloseable {
         }
         dueMs = Math.min(session.onTime(nowMs()), launcher.offerAgain(nowMs()));
         if (session.isOver()) {
+            launcher.close();
             String fault = session.fault();
             if (fault == null) {
                 ended.complete(null);
@@ -322,9 +323,9 @@ public final class Worker implements AutoCloseable {
         }
 
         /**
-         * Runs the handlers on that executor, such as one of virtual threads; by default each gets a new thread. It
-         * should have a thread for all that fits on the node. Work that it rejects waits, and is offered again. The
-         * worker does not shut it down, and leaves if somebody else does.
+         * Runs the handlers on that executor, such as one of virtual threads; by default on threads that the worker
+         * reuses. It should have a thread for all that fits on the node. Work that it rejects waits, and is offered
+         * again. The worker does not shut it down, and leaves if somebody else does.
          */
         public Builder executor(Executor value) {
             executor = Required.value("executor", value);
