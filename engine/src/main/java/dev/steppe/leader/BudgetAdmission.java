@@ -3,6 +3,7 @@ package dev.steppe.leader;
 import dev.steppe.command.Command;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
+import dev.steppe.leader.retention.ComingRoom;
 import dev.steppe.leader.retention.Growth;
 import dev.steppe.leader.retention.ReportTrimmer;
 import dev.steppe.leader.retention.StateBudget;
@@ -20,11 +21,20 @@ import org.jspecify.annotations.Nullable;
  * rows, it counts what admitted work is about to add: the commands in flight, and for each evaluation that awaits a
  * planner the row that it leaves if no node is found. Owned by the leader agent.
  *
+ * <p>A request without room is refused only if collecting all history would not make that room; otherwise it is busy.
+ *
  * <p>{@code RowSize} and {@code JobSizes} estimate the rows, {@code GrowthTable} the commands, and
  * {@code EarlyCollection} frees room.
  */
 final class BudgetAdmission {
+    /**
+     * While this part of the budget is history that awaits its collection, new work leaves as much free below its mark.
+     * A state that is full of history thus stays below the mark, above which the next leader would spare that history.
+     */
+    private static final int MARGIN_SHARE = 16;
+
     private final StateBudget budget;
+    private final ComingRoom coming;
     private final IntSupplier unplannedCount;
     private final ReportTrimmer trimmer = new ReportTrimmer();
     private long inFlightBytes;
@@ -33,7 +43,8 @@ final class BudgetAdmission {
 
     private volatile long refusedCount;
 
-    BudgetAdmission(StateBudget budget, IntSupplier unplannedCount) {
+    BudgetAdmission(StateBudget budget, IntSupplier unplannedCount, ComingRoom coming) {
+        this.coming = coming;
         this.budget = budget;
         this.unplannedCount = unplannedCount;
     }
@@ -69,23 +80,37 @@ final class BudgetAdmission {
         long unplannedBytes = unplannedCount.getAsInt()
                 * (RowSize.QUEUED_BYTES
                         + (long) RowSize.CLASS_VERDICT_BYTES * view.content().nodeClassCount());
-        if (inFlightBytes + (growth.limit() == Growth.Limit.NEW_WORK ? unplannedBytes : 0) > roomBytes) {
-            // With this much room, only the backlog is in the way.
-            boolean isTransient =
-                    roomBytes > budget.bytes() / 8 && !view.config().pausesPlanning();
-            onResponse.accept(
-                    isTransient
-                            ? new GatewayMessage.Busy(requestId)
-                            : new GatewayMessage.Refused(requestId, refuse(view)));
-            return null;
+        boolean isNewWork = growth.limit() == Growth.Limit.NEW_WORK;
+        long lackingBytes = inFlightBytes + (isNewWork ? unplannedBytes : 0) - roomBytes;
+        long marginBytes = budget.bytes() / MARGIN_SHARE;
+        if (lackingBytes + (isNewWork && coming.endedBytes() > marginBytes ? marginBytes : 0) <= 0) {
+            return Responses.after(reserve(growth), onResponse);
         }
-        return Responses.after(reserve(growth), onResponse);
+        long historyBytes = Math.min(coming.possibleBytes(), view.sizeBytes());
+        boolean isOfBacklog = isOnlyBacklogInTheWay(roomBytes, view);
+        boolean isOfHistory = lackingBytes <= historyBytes || isOnlyBacklogInTheWay(roomBytes + historyBytes, view);
+        if (isOfHistory && !isOfBacklog) {
+            coming.demand();
+        }
+        onResponse.accept(
+                isOfBacklog || isOfHistory
+                        ? new GatewayMessage.Busy(requestId)
+                        : new GatewayMessage.Refused(requestId, refuse(view)));
+        return null;
     }
 
-    /** Why the state has no room for a command that cannot be delayed; null if it has. Reserves nothing. */
+    private boolean isOnlyBacklogInTheWay(long roomBytes, StateView view) {
+        return roomBytes > budget.bytes() / 8 && !view.config().pausesPlanning();
+    }
+
+    /**
+     * Why the state has no room for a command that cannot be delayed; null if it has. The command may borrow room that
+     * collection is about to free, up to an eighth of the budget. Reserves nothing.
+     */
     @Nullable
     Refusal refusal(Growth growth, StateView view) {
-        return growth.bytes() > 0 && inFlightBytes > roomBytes(growth, view) ? refuse(view) : null;
+        long borrowedBytes = Math.min(coming.endedBytes(), budget.bytes() / 8);
+        return growth.bytes() > 0 && inFlightBytes - borrowedBytes > roomBytes(growth, view) ? refuse(view) : null;
     }
 
     /** Counts an admitted command as in flight, until the result is run. */

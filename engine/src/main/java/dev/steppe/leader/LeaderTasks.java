@@ -51,6 +51,7 @@ final class LeaderTasks {
     private final BudgetAdmission admission;
     private final Consumer<Command> proposer = this::propose;
     private final Consumer<Command> deploymentProposer = this::proposeForDeployment;
+    private final Consumer<Command> collectionProposer = this::proposeForCollector;
     private final PeriodicJobs.Proposer launcher = new Launcher();
 
     private @Nullable StateView view;
@@ -73,7 +74,7 @@ final class LeaderTasks {
         periodic = new PeriodicJobs(wallClock);
         startTimes = new StartTimeWatcher(wallClock);
         garbageCollector = new GarbageCollector(retention, budget::bytes);
-        admission = new BudgetAdmission(budget, dispatcher::unplannedCount);
+        admission = new BudgetAdmission(budget, dispatcher::unplannedCount, garbageCollector.comingRoom());
         this.dispatcher = dispatcher;
         dispatcher.limitBy(budget);
         moves = new MoveRunner(dispatcher.checks(), dispatcher.scorers(), dispatcher::reservationsOn, searches);
@@ -266,10 +267,8 @@ final class LeaderTasks {
         periodic.doWork(launcher);
         startTimes.doWork(proposer);
         garbageCollector.onCycle(nowMs);
-        if (nowMs >= garbageCollector.nextDeadlineMs()) {
-            garbageCollector.onTime(nowMs, proposer);
-        }
-        int workCount = dispatcher.doWork(nowMs);
+        int workCount = garbageCollector.onTime(nowMs, collectionProposer);
+        workCount += dispatcher.doWork(nowMs);
         // After the dispatcher, whose queue answers new moves with the reservations that they must not delay.
         return view == null
                 ? workCount
@@ -283,6 +282,10 @@ final class LeaderTasks {
         } else {
             propose(command);
         }
+    }
+
+    private void proposeForCollector(Command command) {
+        proposals.proposeOnce(command, outcome -> garbageCollector.onOutcome(outcome, nowMs));
     }
 
     private void propose(Command command) {

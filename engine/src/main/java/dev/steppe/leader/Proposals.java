@@ -126,9 +126,17 @@ final class Proposals {
         offerAll();
     }
 
+    /**
+     * Proposes a command of the owner's tasks once. {@code onEnd} gets the outcome, or null if there is none, unless
+     * the leadership ends first.
+     */
+    void proposeOnce(Command command, Consumer<@Nullable CommandOutcome> onEnd) {
+        propose(command, new Followed(onEnd));
+    }
+
     /** Whether the command is of the owner's tasks, so that no request waits for its outcome. */
     private static boolean isOwn(OutcomeHandler handler) {
-        return handler == UNANSWERED || handler instanceof Repetition;
+        return handler == UNANSWERED || handler instanceof Repetition || handler instanceof Followed;
     }
 
     /**
@@ -342,6 +350,32 @@ final class Proposals {
                 awaited.removeFirst();
             }
             return isFirst;
+        }
+    }
+
+    /** See {@link #proposeOnce}. */
+    private final class Followed implements OutcomeHandler {
+        private final Consumer<@Nullable CommandOutcome> onEnd;
+        private final int leadership = endedLeadershipCount;
+
+        private Followed(Consumer<@Nullable CommandOutcome> onEnd) {
+            this.onEnd = onEnd;
+        }
+
+        @Override
+        public void applied(CommandOutcome outcome) {
+            end(outcome);
+        }
+
+        @Override
+        public void lost(Loss loss, String reason) {
+            end(null);
+        }
+
+        private void end(@Nullable CommandOutcome outcome) {
+            if (leadership == endedLeadershipCount) {
+                onEnd.accept(outcome);
+            }
         }
     }
 

@@ -10,6 +10,7 @@ import dev.steppe.gateway.GatewayMessage.Accepted;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Busy;
 import dev.steppe.gateway.GatewayMessage.Refused;
+import dev.steppe.leader.retention.ComingRoom;
 import dev.steppe.leader.retention.Growth;
 import dev.steppe.leader.retention.Growth.Limit;
 import dev.steppe.leader.retention.StateBudget;
@@ -38,7 +39,10 @@ final class BudgetAdmissionTest {
     private final StateBudget budget = new StateBudget(log);
     private final List<Answer> responses = new ArrayList<>();
     private int unplannedCount;
-    private final BudgetAdmission admission = new BudgetAdmission(budget, () -> unplannedCount);
+    private long endedBytes;
+    private long unseenBytes;
+    private int demandCount;
+    private final BudgetAdmission admission = new BudgetAdmission(budget, () -> unplannedCount, new History());
 
     @BeforeEach
     void limit() {
@@ -104,6 +108,43 @@ final class BudgetAdmissionTest {
         assertEquals(List.of(new Busy(7), new Refused(7, full(0, 80)), new Refused(7, full(0, 80))), responses);
     }
 
+    @Test
+    void isBusyInsteadOfRefusingIfHistoryWouldMakeTheRoom() {
+        long roomBytes = MARK_BYTES - log.view().sizeBytes();
+        endedBytes = 60;
+        unseenBytes = 40;
+
+        admit(roomBytes + 100, true);
+        admit(roomBytes + 101, true);
+
+        assertEquals(List.of(new Busy(7), new Refused(7, full(0, 80))), responses);
+        assertEquals(List.of(1, 1L), List.of(demandCount, admission.refusedCount()));
+    }
+
+    @Test
+    void keepsNewWorkASixteenthBelowItsMarkWhileAsMuchHistoryIsLeft() {
+        long bytes = MARK_BYTES - log.view().sizeBytes() - BUDGET_BYTES / 16;
+        endedBytes = BUDGET_BYTES / 16;
+        admit(bytes + 1, true).accept(new Accepted(7, 1, -1));
+        endedBytes++;
+
+        assertNull(admit(bytes + 1, true));
+        admit(bytes, true).accept(new Accepted(7, 2, -1));
+        assertNotNull(admit(BUDGET_BYTES - log.view().sizeBytes(), false));
+
+        assertEquals(List.of(new Accepted(7, 1, -1), new Busy(7), new Accepted(7, 2, -1)), responses);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100, 100", "99000000, 10485760"})
+    void lendsTheRoomOfHistoryToACommandThatCannotWait(long historyBytes, long lentBytes) {
+        long bytes = MARK_BYTES - log.view().sizeBytes() + lentBytes;
+        endedBytes = historyBytes;
+
+        assertNull(admission.refusal(new Growth(bytes, Limit.NEW_WORK), log.view()));
+        assertNotNull(admission.refusal(new Growth(bytes + 1, Limit.NEW_WORK), log.view()));
+    }
+
     @ParameterizedTest
     @CsvSource({"4, ''", "5, [dropped to save memory]"})
     void dropsAMessageBeyondTheBudgetUnlessItReplacesOneAsLong(int level, String expected) {
@@ -132,5 +173,22 @@ final class BudgetAdmissionTest {
 
     private Consumer<Answer> admit(long bytes, boolean isNewWork) {
         return admission.admit(new Growth(bytes, limitOf(isNewWork)), log.view(), 7, responses::add);
+    }
+
+    private final class History implements ComingRoom {
+        @Override
+        public long endedBytes() {
+            return endedBytes;
+        }
+
+        @Override
+        public long possibleBytes() {
+            return endedBytes + unseenBytes;
+        }
+
+        @Override
+        public void demand() {
+            demandCount++;
+        }
     }
 }

@@ -215,6 +215,54 @@ final class StateBudgetTest {
     }
 
     @Test
+    void isBusyAndNeverRefusesWhileJobsEndFasterThanTheyMayBeCollected() {
+        int busyCount = 0;
+        for (int number = 0; number < 200; number++) {
+            Job job = batch("job-" + number, SCRIPT_BYTES);
+            while (drive(engine.submit(job)) instanceof EngineAnswer.Busy) {
+                assertTrue(++busyCount < 200, "no room comes");
+                pass(100);
+            }
+            report(job.key(), ClientStatus.COMPLETE);
+            assertTrue(gauge("steppe_state_headroom_bytes") > BUDGET_BYTES / 32, "a new leader might spare it all");
+        }
+
+        assertTrue(busyCount > 0);
+        assertEquals(0, gauge("steppe_state_refusals_total"));
+    }
+
+    @Test
+    void refusesOnlyWhileTheStateIsFullOfUnfinishedWork() {
+        List<JobKey> jobs = fill(SCRIPT_BYTES);
+        Job next = batch("next", 3 * SCRIPT_BYTES);
+        report(jobs.get(0), ClientStatus.COMPLETE);
+        refused(engine.submit(next));
+
+        jobs.subList(1, 6).forEach(job -> report(job, ClientStatus.COMPLETE));
+        assertInstanceOf(EngineAnswer.Busy.class, drive(engine.submit(next)));
+        pass(5_000);
+
+        accepted(engine.submit(next));
+        refused(engine.submit(batch("large", 6 * SCRIPT_BYTES)));
+    }
+
+    @Test
+    void collectsForALargeRequestAlsoBelowTwoThirdsOfTheBudget() {
+        IntStream.range(0, 28).forEach(number -> end(batch("job-" + number, SCRIPT_BYTES), ClientStatus.COMPLETE));
+        pass(10_000);
+        assertEquals(28, server.view().jobCount());
+        Job large = service(10_000, "v1").withPlace(List.of("nowhere"), new TreeMap<>());
+
+        for (int busyCount = 0; drive(engine.submit(large)) instanceof EngineAnswer.Busy; busyCount++) {
+            assertTrue(busyCount < 10, "no room comes");
+            pass(100);
+        }
+
+        assertNotNull(server.view().job(large.key()));
+        assertNotNull(server.view().job(JobKey.of("job-27")));
+    }
+
+    @Test
     void collectsNoJobEarlyThatCanBeStartedAgain() {
         Lineage yearly = new Lineage(new Lineage.Periodic(true, List.of("0 0 1 1 *"), false, "UTC"), null, "", false);
         Lineage.Parameterized rule = new Lineage.Parameterized(Lineage.PayloadRule.OPTIONAL, List.of(), List.of());

@@ -2,6 +2,7 @@ package dev.steppe.leader.retention;
 
 import dev.steppe.metrics.StateUsage;
 import dev.steppe.state.StateView;
+import java.util.ArrayDeque;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -10,31 +11,51 @@ import org.jspecify.annotations.Nullable;
  * Near the budget, each pass takes the oldest third of the remaining history, until the state is small enough. After a
  * purge in a large state, a pass takes the rows that purged jobs have left. Owned by the collector. Time is log time.
  *
+ * <p>A pass reads all rows, so after one that has taken all history the collector rests. The rest ends early when so
+ * much history has become old enough that it pays for the next pass, as it does all the time at full speed.
+ *
  * <p>A state that is found full has not grown under this budget: it comes from an upgrade, a smaller heap or a restore.
  * Its rows keep their retention, so that the operator can choose between a larger heap and deleting them.
  */
-final class EarlyCollection {
+final class EarlyCollection implements ComingRoom {
     /** Rows stay so long in any case: a client that has submitted a job is about to read its evaluation. */
     static final long AGE_MIN_MS = 2_000;
     /** By then the tasks of a purged job have mostly ended. */
     static final long PURGE_DELAY_MS = 10_000;
     /** Passes that find all history gone take at most this part of the leader's time. */
     private static final int REST_FACTOR = 4;
+    /** No rest lasts while this part of the state is history that is old enough. */
+    private static final int WORTHWHILE_SHARE = 8;
+    /** By so much a row may be older than {@link #AGE_MIN_MS} before it counts as old enough. */
+    private static final long AGE_STEP_MS = 250;
 
     private final LongSupplier budgetBytes;
+    private final HistoryMeter meter = new HistoryMeter();
+    /** The entries that are not old enough yet, oldest first. */
+    private final ArrayDeque<Point> aging = new ArrayDeque<>();
     /** An entry that is at least {@link #AGE_MIN_MS} old. */
-    private long agedIndex;
-    /** The entry that will be that old at {@link #agingUntilMs}. */
-    private long agingIndex;
+    private Point aged = Point.NONE;
+    /** The entry up to which the current or last pass takes all history; null if it takes only a part. */
+    private @Nullable Point reaching;
+    /** The history that had ended by the last entry that a pass has reached, as {@link #meter} counts it. */
+    private long takenBytes;
+    /** The size of the state at {@link #unseenIndex}, until a pass has reached that entry. */
+    private long unseenBytes;
+    /** The last entry whose journal was not read. */
+    private long unseenIndex;
+
+    private long seenIndex;
 
     private long knownBudgetBytes;
     private long knownShiftIndex;
     private long foundFullIndex;
 
-    private long agingUntilMs;
     private long cutoffIndex;
     private long beganMs;
+    private long endedMs;
     private long restUntilMs;
+    private boolean isDemanded;
+    private boolean wasFruitless;
     private long purgeDueMs = Long.MAX_VALUE;
     private long lastPurgeMs;
 
@@ -46,6 +67,11 @@ final class EarlyCollection {
      */
     record Pass(long cutoffIndex, boolean isOfPurgedJobs) {}
 
+    /** An entry, when it was the newest, and how much history had ended by then. */
+    private record Point(long index, long atMs, long endedBytes) {
+        static final Point NONE = new Point(0, 0, 0);
+    }
+
     EarlyCollection(LongSupplier budgetBytes) {
         this.budgetBytes = budgetBytes;
     }
@@ -54,12 +80,48 @@ final class EarlyCollection {
     void start(StateView view, long nowMs) {
         knownBudgetBytes = StateBudget.UNLIMITED;
         foundFullIndex = 0;
-        agedIndex = 0;
-        agingIndex = view.index();
-        agingUntilMs = nowMs + AGE_MIN_MS;
+        aged = Point.NONE;
+        aging.clear();
+        aging.add(new Point(view.index(), nowMs, meter.endedBytes()));
+        takenBytes = meter.endedBytes();
+        missJournals(view);
+        isDemanded = false;
+        wasFruitless = false;
         cutoffIndex = 0;
-        restUntilMs = 0;
+        reaching = null;
         purgeDueMs = Long.MAX_VALUE;
+    }
+
+    /** Returns how many allocations and runs have ended since the view before, as far as the journal tells. */
+    int onView(StateView view) {
+        if (view.index() <= seenIndex) {
+            return 0;
+        } else if (view.journal().sinceIndex() != seenIndex) {
+            missJournals(view);
+        }
+        seenIndex = view.index();
+        return meter.add(view);
+    }
+
+    private void missJournals(StateView view) {
+        seenIndex = view.index();
+        unseenIndex = view.index();
+        unseenBytes = view.sizeBytes();
+    }
+
+    @Override
+    public long endedBytes() {
+        return meter.endedBytes() - takenBytes;
+    }
+
+    @Override
+    public long possibleBytes() {
+        return endedBytes() + unseenBytes;
+    }
+
+    @Override
+    public void demand() {
+        isDemanded = true;
     }
 
     void onPurge(StateView view, long nowMs) {
@@ -75,13 +137,17 @@ final class EarlyCollection {
         boolean isFound = bytes < knownBudgetBytes || view.shift().index() != knownShiftIndex;
         if (isFound && view.sizeBytes() > StateUsage.admissionMarkOf(bytes)) {
             foundFullIndex = view.index();
+            takenBytes = meter.endedBytes();
+            unseenBytes = 0;
         }
         knownBudgetBytes = bytes;
         knownShiftIndex = view.shift().index();
-        if (nowMs >= agingUntilMs) {
-            agedIndex = agingIndex;
-            agingIndex = view.index();
-            agingUntilMs = nowMs + AGE_MIN_MS;
+        while (!aging.isEmpty() && nowMs >= aging.getFirst().atMs() + AGE_MIN_MS) {
+            aged = aging.removeFirst();
+        }
+        Point newest = aging.isEmpty() ? aged : aging.getLast();
+        if (view.index() > newest.index() && nowMs >= newest.atMs() + AGE_STEP_MS) {
+            aging.add(new Point(view.index(), nowMs, meter.endedBytes()));
         }
     }
 
@@ -95,19 +161,47 @@ final class EarlyCollection {
     Pass begin(StateView view, long nowMs) {
         if (nowMs >= purgeDueMs) {
             purgeDueMs = nowMs < lastPurgeMs + PURGE_DELAY_MS ? lastPurgeMs + PURGE_DELAY_MS : Long.MAX_VALUE;
-            beganMs = nowMs;
-            return new Pass(agedIndex, true);
+            return new Pass(aged.index(), true);
         }
-        if (nowMs < restUntilMs || view.sizeBytes() <= StateUsage.collectionMarkOf(budgetBytes.getAsLong())) {
+        boolean isLarge = view.sizeBytes() > StateUsage.collectionMarkOf(budgetBytes.getAsLong());
+        if (!(isLarge || isDemanded) || isResting(view, nowMs)) {
             return null;
         }
+        // Counted from the newest entry, so that the cutoff reaches the aged entry in few passes. A request that waits
+        // must not wait for many passes through a past of which nothing is left.
+        long thirdIndex = cutoffIndex + (view.index() - cutoffIndex) / 3 + 1;
+        cutoffIndex = isDemanded && wasFruitless ? aged.index() : Math.min(aged.index(), thirdIndex);
+        reaching = cutoffIndex == aged.index() ? aged : null;
         beganMs = nowMs;
-        // Counted from the newest entry, so that the cutoff reaches the aged entry in few passes.
-        cutoffIndex = Math.min(agedIndex, cutoffIndex + (view.index() - cutoffIndex) / 3 + 1);
+        isDemanded = false;
         return new Pass(cutoffIndex, false);
     }
 
-    void end(long nowMs) {
-        restUntilMs = cutoffIndex == agedIndex ? Math.max(agingUntilMs, nowMs + REST_FACTOR * (nowMs - beganMs)) : 0;
+    private boolean isResting(StateView view, long nowMs) {
+        if (reaching == null || aged.endedBytes() - takenBytes > view.sizeBytes() / WORTHWHILE_SHARE) {
+            return false;
+        }
+        boolean isUrgent = isDemanded && aged.index() > cutoffIndex;
+        return nowMs < restUntilMs || (!isUrgent && nowMs < endedMs + AGE_MIN_MS);
+    }
+
+    /** How a pass has ended. */
+    enum Result {
+        COLLECTED,
+        FOUND_NOTHING,
+        /** A command was lost, so history is left. */
+        INCOMPLETE
+    }
+
+    /** Ends a pass that is not {@linkplain Pass#isOfPurgedJobs of purged jobs}. */
+    void end(Result result, long nowMs) {
+        Point reached = reaching;
+        if (reached != null && result != Result.INCOMPLETE) {
+            takenBytes = Math.max(takenBytes, reached.endedBytes());
+            unseenBytes = reached.index() >= unseenIndex ? 0 : unseenBytes;
+        }
+        wasFruitless = result == Result.FOUND_NOTHING;
+        endedMs = nowMs;
+        restUntilMs = nowMs + REST_FACTOR * (nowMs - beganMs);
     }
 }

@@ -3,6 +3,7 @@ package dev.steppe.leader.retention;
 import dev.steppe.base.Invariant;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.command.CommandOutcome;
 import dev.steppe.fsm.AllTables;
 import dev.steppe.keyvalue.AclTables;
 import dev.steppe.keyvalue.Receipts;
@@ -41,14 +42,23 @@ import org.jspecify.annotations.Nullable;
  * <p>A pass scans one table after the other, a few rows in each duty cycle, and continues where it stopped. It proposes
  * one bounded command at a time and waits until a view shows it, so that a long backlog never fills the log. A new
  * leader starts an unfinished pass again: collected rows are gone, and a pass has no other state.
+ *
+ * <p>That pace is too slow for a busy leader, whose duty cycles and commits each admit thousands of jobs. So all that
+ * ends during a pass gives it credit, for which it scans further rows and has several commands in flight. A finished
+ * job is read five times in a pass, and an early pass takes a third of the history: 15 looks for each job that it
+ * frees. The two ends of a job with one task earn 64, so collection is four times as fast as admission.
  */
 public final class GarbageCollector {
-    /** Rows scanned in one duty cycle. */
+    /** Rows scanned in one step. A duty cycle without credit makes one step. */
     static final int LOOKS_MAX_COUNT = 512;
     /** Rows of one command. */
     static final int BATCH_MAX_COUNT = 1_024;
-    /** A command that no view shows after this long is lost. */
-    private static final long WAIT_MAX_MS = 5_000;
+    /** The credit for an allocation or a run that has ended. */
+    static final int LOOKS_PER_END = 32;
+    /** Steps of one duty cycle, and commands in flight, while there is credit. */
+    static final int STEPS_MAX_COUNT = 32;
+    /** The pause after a command that the log has not taken. */
+    private static final long LOSS_PAUSE_MS = 5_000;
 
     /** An agent that restores a snapshot sends each chunk as soon as the one before is committed. */
     private static final long UPLOAD_PAUSE_MAX_MS = 240_000;
@@ -79,10 +89,16 @@ public final class GarbageCollector {
     private boolean hasProposed;
     private int nextOrdinal;
     private String lastKey = "";
-    /** Index of the view at which a command was proposed that no view shows yet; 0 = none. */
-    private long awaitedSinceIndex;
+    private boolean hasLost;
+    private boolean isTableDone;
+    /** The rows that the pass may scan beyond one step in each duty cycle. */
+    private long creditCount;
+    /** The commands without an outcome. */
+    private int openCount;
+    /** The entry of the last command that was applied. */
+    private long appliedIndex;
 
-    private long awaitedUntilMs;
+    private long pausedUntilMs;
     private long nextMs = Long.MAX_VALUE;
 
     /** The table being scanned. The remains of a job are scanned after it, and evaluations after their allocations. */
@@ -162,7 +178,9 @@ public final class GarbageCollector {
         stage = Stage.RESTING;
         isForced = false;
         earlyOutcomeIndex = 0;
-        awaitedSinceIndex = 0;
+        openCount = 0;
+        appliedIndex = 0;
+        pausedUntilMs = 0;
         batch.clear();
         nextMs = Long.MAX_VALUE;
     }
@@ -171,6 +189,24 @@ public final class GarbageCollector {
     public void published(StateView newView) {
         if (view != null) {
             view = newView;
+            int endCount = retention.intervalMs() == 0 ? 0 : early.onView(newView);
+            creditCount += (long) LOOKS_PER_END * endCount;
+        }
+    }
+
+    /** The room that early passes are about to free. */
+    public ComingRoom comingRoom() {
+        return retention.intervalMs() == 0 ? ComingRoom.NONE : early;
+    }
+
+    /** The outcome of a command of this leadership; null if it was lost. The next pass finds its rows again. */
+    public void onOutcome(@Nullable CommandOutcome outcome, long nowMs) {
+        openCount--;
+        if (outcome instanceof CommandOutcome.Done done) {
+            appliedIndex = Math.max(appliedIndex, done.index());
+        } else if (outcome == null) {
+            hasLost = true;
+            pausedUntilMs = nowMs + LOSS_PAUSE_MS;
         }
     }
 
@@ -222,31 +258,54 @@ public final class GarbageCollector {
         return nextMs;
     }
 
-    /** Does the work of one duty cycle; called when the time of {@link #nextDeadlineMs()} has come. */
-    public void onTime(long nowMs, Consumer<Command> proposals) {
+    /**
+     * Does the work of one duty cycle, if the time of {@link #nextDeadlineMs()} has come. Each command is followed by a
+     * call of {@link #onOutcome}.
+     *
+     * @return 1 if it is in a hurry and can go on at once, else 0
+     */
+    public int onTime(long nowMs, Consumer<Command> proposals) {
         StateView current = view;
-        if (current == null || nowMs < nextMs || isAwaited(current, nowMs)) {
-            return;
+        if (current == null || nowMs < nextMs || isWaiting(current, nowMs)) {
+            return 0;
         }
         if (stage == Stage.RESTING) {
             begin(current, nowMs);
         }
-        boolean isTableDone =
-                stage == Stage.KEY_VALUES ? scanKeyValues(current, nowMs, proposals) : scan(current, nowMs);
-        if (batch.rowCount() > 0 && (isTableDone || batch.rowCount() >= BATCH_MAX_COUNT)) {
-            propose(current, nowMs, proposals);
+        step(current, nowMs, proposals);
+        for (int i = 1; i < STEPS_MAX_COUNT && hasCredit() && !isWaiting(current, nowMs); i++) {
+            creditCount -= LOOKS_MAX_COUNT;
+            step(current, nowMs, proposals);
         }
-        if (isTableDone) {
+        boolean isInHurry = hasCredit() || (stage != Stage.RESTING && earlyPass != null);
+        return isInHurry && !isWaiting(current, nowMs) ? 1 : 0;
+    }
+
+    private void step(StateView current, long nowMs, Consumer<Command> proposals) {
+        if (!isTableDone) {
+            isTableDone = stage == Stage.KEY_VALUES ? scanKeyValues(current, nowMs, proposals) : scan(current, nowMs);
+        }
+        if (batch.rowCount() > 0 && (isTableDone || batch.rowCount() >= BATCH_MAX_COUNT)) {
+            proposeBatch(current, proposals);
+        }
+        if (isTableDone && isAllShown(current)) {
+            isTableDone = false;
             advance(current, nowMs, proposals);
         }
     }
 
-    /** Whether a command is in flight. The next pass finds the rows of a lost command again. */
-    private boolean isAwaited(StateView current, long nowMs) {
-        boolean isInFlight =
-                awaitedSinceIndex > 0 && lastMark(current).index() <= awaitedSinceIndex && nowMs < awaitedUntilMs;
-        awaitedSinceIndex = isInFlight ? awaitedSinceIndex : 0;
-        return isInFlight;
+    private boolean hasCredit() {
+        return stage != Stage.RESTING && creditCount >= LOOKS_MAX_COUNT;
+    }
+
+    /** The next table is scanned only on a view without the collected rows, which may have kept its rows. */
+    private boolean isWaiting(StateView current, long nowMs) {
+        return nowMs < pausedUntilMs
+                || ((hasCredit() && !isTableDone) ? openCount >= STEPS_MAX_COUNT : !isAllShown(current));
+    }
+
+    private boolean isAllShown(StateView current) {
+        return openCount == 0 && current.index() >= appliedIndex;
     }
 
     private void begin(StateView current, long nowMs) {
@@ -259,25 +318,28 @@ public final class GarbageCollector {
         isPassForced = isForced;
         isForced = false;
         hasProposed = false;
+        hasLost = false;
+        isTableDone = false;
+        creditCount = 0;
         stage = Stage.JOBS;
         nextOrdinal = 0;
+        lastKey = "";
         nextMs = nowMs;
     }
 
     /** Every command records the time of its entry. */
-    private void propose(StateView current, long nowMs, Consumer<Command> proposals) {
+    private void proposeBatch(StateView current, Consumer<Command> proposals) {
         Command.Collect command = new Command.Collect(
                 cutoffs, batch.jobs, batch.allocations, batch.evaluations, batch.deployments, batch.nodes);
         boolean decides = current.follows(ApplyRule.LEADERS_DECIDE) && batch.rowCount() > 0;
-        proposals.accept(decides ? command.decidedAt(batch.viewIndex, batch.silent) : command);
+        hasProposed = true;
+        propose(decides ? command.decidedAt(batch.viewIndex, batch.silent) : command, proposals);
         batch.clear();
-        awaitMark(current, nowMs);
     }
 
-    private void awaitMark(StateView current, long nowMs) {
-        hasProposed = true;
-        awaitedSinceIndex = current.index();
-        awaitedUntilMs = nowMs + WAIT_MAX_MS;
+    private void propose(Command command, Consumer<Command> proposals) {
+        openCount++;
+        proposals.accept(command);
     }
 
     private void advance(StateView current, long nowMs, Consumer<Command> proposals) {
@@ -286,17 +348,24 @@ public final class GarbageCollector {
             nextOrdinal = stage == Stage.NODES ? current.nodeCount() - 1 : 0;
             return;
         }
-        if (earlyPass != null) {
-            early.end(nowMs);
-        } else {
+        if (earlyPass == null) {
             regularMs = retention.intervalMs() > 0 ? nowMs + retention.intervalMs() : Long.MAX_VALUE;
             if (!hasProposed && lastMark(current).index() < current.index()) {
-                propose(current, nowMs, proposals); // An empty command still records the time, by which rows age.
+                proposeBatch(current, proposals); // An empty command still records the time, by which rows age.
             }
+        } else if (!earlyPass.isOfPurgedJobs()) {
+            early.end(result(), nowMs);
         }
         stage = Stage.RESTING;
         forcedIndex = isPassForced ? Math.max(forcedIndex + 1, current.index()) : forcedIndex;
         nextMs = isForced ? nowMs : regularMs;
+    }
+
+    private EarlyCollection.Result result() {
+        if (hasLost) {
+            return EarlyCollection.Result.INCOMPLETE;
+        }
+        return hasProposed ? EarlyCollection.Result.COLLECTED : EarlyCollection.Result.FOUND_NOTHING;
     }
 
     private static Stage after(Stage stage) {
@@ -363,11 +432,11 @@ public final class GarbageCollector {
             }
         }
         if (!deletions.isEmpty()) {
-            proposals.accept(new Command.WriteKeyValues(deletions));
+            propose(new Command.WriteKeyValues(deletions), proposals);
         }
         if (!forgotten.isEmpty()) {
-            proposals.accept(new Command.ForgetOutcomes(forgotten, outcomeCutoffIndex));
-            awaitMark(current, nowMs);
+            hasProposed = true;
+            propose(new Command.ForgetOutcomes(forgotten, outcomeCutoffIndex), proposals);
         }
         lastKey = page.isEmpty() ? "" : skipping(page.get(scannedCount - 1).key());
         return page.isEmpty();

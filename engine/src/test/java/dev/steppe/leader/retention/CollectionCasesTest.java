@@ -107,7 +107,8 @@ final class CollectionCasesTest {
                 settle();
                 collector.published(region.view());
                 while (collector.nextDeadlineMs() <= region.nowMs()) {
-                    collector.onTime(region.nowMs(), region::apply);
+                    collector.onTime(
+                            region.nowMs(), command -> collector.onOutcome(region.apply(command), region.nowMs()));
                     collector.published(region.view());
                 }
             }

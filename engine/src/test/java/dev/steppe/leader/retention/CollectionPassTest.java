@@ -2,6 +2,7 @@ package dev.steppe.leader.retention;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
@@ -74,14 +75,16 @@ final class CollectionPassTest {
 
         for (long forcedIndex : List.of(1, 2)) {
             idle.force(forcedIndex * 10_000);
-            IntStream.range(0, 6).forEach(table -> idle.onTime(forcedIndex * 10_000, proposals::add));
+            for (int table = 0; table < 6; table++) {
+                idle.onTime(forcedIndex * 10_000, command -> idle.onOutcome(new CommandOutcome.Done(0), 0));
+            }
             assertEquals(forcedIndex, idle.forcedIndex());
             assertEquals(Long.MAX_VALUE, idle.nextDeadlineMs());
         }
     }
 
     @Test
-    void scans512RowsACycleAndWaitsFiveSecondsForACommandOf1024() {
+    void scans512RowsACycleAndPausesFiveSecondsAfterALostCommandOf1024() {
         List<String> ids = IntStream.range(0, 1_025).mapToObj(i -> "down-" + i).toList();
         world.nodes(ids.stream().map(id -> EngineWorld.node(id, 1)).toArray(Node[]::new));
         world.status(NodeStatus.DOWN, ids.toArray(String[]::new));
@@ -91,6 +94,8 @@ final class CollectionPassTest {
         IntStream.range(0, 5).forEach(cycle -> collector.onTime(100, proposals::add));
         assertEquals(List.of(), proposals, "four empty tables and 512 nodes");
         collector.onTime(100, proposals::add);
+        collector.onTime(100, proposals::add);
+        collector.onOutcome(null, 100);
         collector.onTime(5_099, proposals::add);
         assertEquals(1, proposals.size());
         collector.onTime(5_100, proposals::add);
@@ -100,6 +105,75 @@ final class CollectionPassTest {
                 proposals.stream()
                         .map(command -> ((Command.Collect) command).nodes().size())
                         .toList());
+    }
+
+    @Test
+    void scans64RowsMoreForEachJobThatEndsWithoutWaitingForItsCommands() {
+        List<String> ids = IntStream.range(0, 5_000).mapToObj(i -> "down-" + i).toList();
+        world.nodes(ids.stream().map(id -> EngineWorld.node(id, 1)).toArray(Node[]::new));
+        world.status(NodeStatus.DOWN, ids.toArray(String[]::new));
+        collector.start(world.view(), 100);
+        collector.force(100);
+        IntStream.range(0, 4).forEach(table -> collector.onTime(100, proposals::add));
+
+        for (int i = 0; i < 40; i++) {
+            run(batch("job-" + i), ClientStatus.COMPLETE);
+            collector.published(world.view());
+        }
+        collector.onTime(100, proposals::add);
+        collector.onTime(100, proposals::add);
+
+        assertEquals(3, proposals.size(), "512 + 40 * 64 nodes, and then it waits");
+    }
+
+    @Test
+    void scansTheNextTableOnlyOnAViewThatShowsItsCommands() {
+        run(batch("done"), ClientStatus.COMPLETE);
+        collector.start(world.view(), world.nowMs());
+        collector.force(world.nowMs());
+
+        for (int cycle = 0; cycle < 20; cycle++) {
+            collector.onTime(world.nowMs(), command -> collector.onOutcome(world.apply(command), world.nowMs()));
+        }
+        runPass();
+
+        assertEquals(List.of(0, 0, 0), rowCounts("done"));
+    }
+
+    @Test
+    void restsNoLongerThanUntilAnEighthOfTheStateIsOldHistory() {
+        collector.start(world.view(), world.nowMs());
+        collector.comingRoom().demand();
+        collector.onCycle(world.nowMs());
+        world.pass(60_000); // So this pass is followed by a rest of four minutes.
+        runPass();
+        run(batch("done"), ClientStatus.COMPLETE);
+
+        for (int second = 0; second < 20; second++) {
+            collector.comingRoom().demand();
+            passSecond();
+        }
+
+        assertNull(world.view().job(JobKey.of("done")));
+        assertEquals(0, collector.comingRoom().possibleBytes());
+    }
+
+    @Test
+    void expectsTheRoomOfHistoryUntilAPassHasLostNoCommand() {
+        collector.start(world.view(), world.nowMs());
+        run(batch("done"), ClientStatus.COMPLETE);
+        collector.published(world.view());
+        long endedBytes = collector.comingRoom().endedBytes();
+
+        for (int cycle = 0; cycle < 200; cycle++) {
+            world.pass(5_000);
+            collector.comingRoom().demand();
+            collector.onCycle(world.nowMs());
+            collector.onTime(world.nowMs(), command -> collector.onOutcome(null, world.nowMs()));
+        }
+
+        assertNotEquals(0, endedBytes);
+        assertEquals(endedBytes, collector.comingRoom().endedBytes());
     }
 
     @Test
@@ -255,11 +329,15 @@ final class CollectionPassTest {
 
     private void collectEarly() {
         for (int second = 0; second < 20; second++) {
-            world.pass(1_000);
-            collector.published(world.view());
-            collector.onCycle(world.nowMs());
-            runPass();
+            passSecond();
         }
+    }
+
+    private void passSecond() {
+        world.pass(1_000);
+        collector.published(world.view());
+        collector.onCycle(world.nowMs());
+        runPass();
     }
 
     private void runPass() {
@@ -267,7 +345,7 @@ final class CollectionPassTest {
             collector.published(world.view());
             collector.onTime(world.nowMs(), command -> {
                 proposals.add(command);
-                world.apply(command);
+                collector.onOutcome(world.apply(command), world.nowMs());
             });
         }
     }

@@ -52,7 +52,7 @@ final class EarlyCollectionTest {
         List<Long> cutoffs = new ArrayList<>();
         for (int pass = 0; pass < 3; pass++) {
             cutoffs.add(early.begin(view, 2_000).cutoffIndex());
-            early.end(2_000);
+            early.end(EarlyCollection.Result.COLLECTED, 2_000);
         }
 
         assertEquals(List.of(51L, 85L, 90L), cutoffs);
@@ -65,10 +65,24 @@ final class EarlyCollectionTest {
     void restsFourTimesAsLongAsAPassTookThatFoundAllHistoryGone() {
         budgetBytes = 1;
         early.begin(view, 100);
-        early.end(1_100);
+        early.end(EarlyCollection.Result.COLLECTED, 1_100);
 
         assertNull(early.begin(view, 5_099));
         assertNotNull(early.begin(view, 5_100));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"COLLECTED, 51", "FOUND_NOTHING, 90"})
+    void takesAllHistoryForAWaitingRequestAfterAPassThatFoundNothing(EarlyCollection.Result result, long cutoffIndex) {
+        early.onTime(view, 2_000);
+        early.demand();
+        assertEquals(31, early.begin(view, 2_000).cutoffIndex());
+        early.end(result, 2_000);
+        assertNull(early.begin(view, 2_000));
+
+        early.demand();
+
+        assertEquals(cutoffIndex, early.begin(view, 2_000).cutoffIndex());
     }
 
     @ParameterizedTest

@@ -134,6 +134,7 @@ final class GarbageCollectorTest {
             collector.onTime(nowMs, command -> collected.add((Command.Collect) command)); // the command is lost
         }
         assertEquals(1, collected.size());
+        collector.onOutcome(null, nowMs);
         collected.clear();
         passUntil(nowMs + 2 * HOUR_MS);
         assertEquals(List.of(), view.allocationsOfJob(job.key()));
@@ -353,6 +354,7 @@ final class GarbageCollectorTest {
                         collected.add(collect);
                     }
                     apply(command);
+                    collector.onOutcome(new CommandOutcome.Done(view.index()), nowMs);
                 });
                 collector.published(view);
             }

@@ -1,0 +1,67 @@
+package dev.steppe.leader.retention;
+
+import dev.steppe.model.job.HeapSize;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.keyvalue.KeyValue;
+import dev.steppe.model.placement.Allocation.ClientStatus;
+import dev.steppe.pipeline.RunOutcomes;
+import dev.steppe.state.AllocationCursor;
+import dev.steppe.state.StateView;
+import dev.steppe.state.table.RowSize;
+import java.util.List;
+
+/**
+ * Measures how much history the journals have brought: the rows that have ended, and that an early pass will take once
+ * they are old enough. The bytes are an upper estimate. Too many only let a request wait for a pass before it is
+ * refused, whereas too few would refuse a request that is about to fit. Owned by the collector.
+ */
+final class HistoryMeter {
+    /** An allocation with a shape of its own. */
+    private static final int ALLOCATION_BYTES = 4 * RowSize.ALLOCATION_BYTES;
+
+    private long endedBytes;
+
+    /** The sum over all journals. */
+    long endedBytes() {
+        return endedBytes;
+    }
+
+    /** Reads the journal of the view; returns how many allocations and runs have ended in it. */
+    int add(StateView view) {
+        int endCount = 0;
+        for (AllocationCursor row = view.journal().allocationCursor(); row.next(); ) {
+            if (row.isTerminal()) {
+                endCount++;
+                // Finished batch work stays as long as its job, and counts when that ends.
+                boolean isFinishedWork = !row.isServerTerminal() && row.status().client() == ClientStatus.COMPLETE;
+                endedBytes += isFinishedWork ? 0 : ALLOCATION_BYTES;
+            }
+        }
+        List<String> keys = view.journal().keys();
+        for (int i = 0; i < keys.size(); i++) {
+            KeyValue outcome = keys.get(i).startsWith(RunOutcomes.TABLE.prefix()) ? view.keyValue(keys.get(i)) : null;
+            if (outcome != null) {
+                endCount++;
+                endedBytes += bytesOfRun(outcome, view);
+            }
+        }
+        return endCount;
+    }
+
+    /** A job that has not succeeded keeps its retention, and so does its outcome. */
+    private static long bytesOfRun(KeyValue outcome, StateView view) {
+        JobKey key = RunOutcomes.TABLE.keyOf(outcome.key());
+        JobVersion job = key == null ? null : view.job(key);
+        long outcomeBytes = RowSize.of(outcome.key(), outcome.value());
+        if (job == null) {
+            return outcomeBytes;
+        }
+        return RunOutcomes.isSuccess(outcome)
+                ? outcomeBytes
+                        + JobGrowth.ROWS_BYTES
+                        + HeapSize.of(job.spec())
+                        + (long) job.spec().totalCount() * RowSize.ALLOCATION_BYTES
+                : 0;
+    }
+}
