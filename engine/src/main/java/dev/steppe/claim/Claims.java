@@ -145,6 +145,11 @@ public final class Claims {
         return byOrdinal.length;
     }
 
+    /** Moves hold no node from this ordinal on. */
+    public int holdsEndOrdinal() {
+        return holds.length;
+    }
+
     /** True only if both have the same claims on every node. */
     @SuppressWarnings("ReferenceEquality") // Equal arrays only cost another comparison.
     public boolean sharesNodesWith(Claims other) {

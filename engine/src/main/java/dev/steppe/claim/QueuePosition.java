@@ -26,9 +26,13 @@ public record QueuePosition(int priority, double sizeMs, long firstEvalId) imple
      * as its wait if that began earlier.
      */
     public static QueuePosition of(Evaluation evaluation, StateView view) {
+        return of(evaluation, view.job(evaluation.job()));
+    }
+
+    /** The same for a caller that has the current version of the job; null if there is none. */
+    public static QueuePosition of(Evaluation evaluation, @Nullable JobVersion job) {
         long sinceId = evaluation.blockage().since().evalId();
         long firstEvalId = sinceId == 0 ? evaluation.id() : sinceId;
-        JobVersion job = view.job(evaluation.job());
         long submitIndex = job == null ? Long.MAX_VALUE : job.indexes().jobModifyIndex();
         return new QueuePosition(
                 priorityOf(evaluation, job),

@@ -72,6 +72,10 @@ final class DistinctRules implements LiveVisitor {
         return inOrder.isEmpty();
     }
 
+    boolean hasProperty() {
+        return !isEmpty() && inOrder.stream().anyMatch(DistinctRule.Property.class::isInstance);
+    }
+
     /** Sets the plan that the next calls refer to. Call it again whenever the plan has changed. */
     void use(ProposedRows newProposal) {
         proposal = newProposal;

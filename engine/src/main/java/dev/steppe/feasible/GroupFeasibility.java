@@ -193,6 +193,16 @@ public final class GroupFeasibility {
         return families.census().survey(this, cache, fleet);
     }
 
+    /** Whether a node that the {@link #survey} admits may be infeasible although the job has no allocation on it. */
+    public boolean mayRefuseAnyNode() {
+        return placementConstraints.mayRefuseAnyNode();
+    }
+
+    /** Whether a node that the {@link #survey} admits may be infeasible at all. */
+    public boolean mayRefuseFurtherNodes() {
+        return !placementConstraints.isEmpty();
+    }
+
     /**
      * The infeasible candidates of the survey. Checks each candidate if the group has volumes or distinct constraints.
      */

@@ -114,6 +114,11 @@ public final class PlacementConstraints {
         return volumes.isEmpty() && distinctRules.isEmpty() && neighbourRules == null && confinement == null;
     }
 
+    /** Whether it has a requirement other than {@code distinct_hosts}. */
+    boolean mayRefuseAnyNode() {
+        return !volumes.isEmpty() || distinctRules.hasProperty() || neighbourRules != null || confinement != null;
+    }
+
     @Nullable
     Confinement confinement() {
         return confinement;

@@ -8,6 +8,7 @@ import dev.steppe.leader.broker.Lease;
 import dev.steppe.metrics.Stage;
 import dev.steppe.metrics.StageTimer;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.planner.EvaluationRun;
 import dev.steppe.planner.EvaluationRun.PlanOutcome;
@@ -70,8 +71,10 @@ final class PlannerAgent implements WakeableAgent {
     private final WakeupSignal signal = new WakeupSignal();
     private final Mailbox<PlannerMessage> inbox = new Mailbox<>(4 * LEASES_MAX, signal);
     private final Consumer<PlannerMessage> delivery = this::deliver;
-    /** Leases not started yet: by priority, then in the order of their delivery. */
+    /** Leases of pending evaluations that are not started yet: by priority, then in the order of their delivery. */
     private final PriorityQueue<Work> waiting = new PriorityQueue<>(PlannerAgent::compare);
+    /** The same for woken jobs, which {@linkplain Lease#goesBefore go before} later submissions. */
+    private final PriorityQueue<Work> woken = new PriorityQueue<>(PlannerAgent::compare);
     /** Started leases that are to be planned, in this order. */
     private final ArrayDeque<Work> started = new ArrayDeque<>();
     /** Leases that wait for the plans in flight. */
@@ -177,7 +180,7 @@ final class PlannerAgent implements WakeableAgent {
     }
 
     private boolean hasLeasesToPlan() {
-        return !waiting.isEmpty() || !started.isEmpty() || !aside.isEmpty();
+        return !nextToStart().isEmpty() || !started.isEmpty() || !aside.isEmpty();
     }
 
     @Override
@@ -233,7 +236,18 @@ final class PlannerAgent implements WakeableAgent {
             renewFor(appended.get());
         }
         StageTimer timer = spareTimers.isEmpty() ? new StageTimer(clock) : spareTimers.pop();
-        waiting.add(new Work(granted.leaseClaim(), planner, timer));
+        Work work = new Work(granted.leaseClaim(), planner, timer);
+        (work.lease.evaluation().status() == Evaluation.Status.BLOCKED ? woken : waiting).add(work);
+    }
+
+    /** The queue whose first lease is started next; empty if none waits. */
+    private PriorityQueue<Work> nextToStart() {
+        boolean isWokenFirst = !woken.isEmpty()
+                && (waiting.isEmpty()
+                        || Lease.goesBefore(
+                                woken.element().lease.evaluation(),
+                                waiting.element().lease.evaluation()));
+        return isWokenFirst ? woken : waiting;
     }
 
     /** The caches of a planner compare indexes of rows, which mean something else after a restore or a rollback. */
@@ -255,6 +269,7 @@ final class PlannerAgent implements WakeableAgent {
 
     private void forgetAll() {
         waiting.clear();
+        woken.clear();
         for (ArrayDeque<Work> leases : List.of(started, aside, unsent, submitted, ended)) {
             leases.forEach(work -> work.run.abandoned());
             leases.clear();
@@ -381,8 +396,10 @@ final class PlannerAgent implements WakeableAgent {
         if (appended.get().uncommitted().config().pausesPlanning()) {
             return;
         }
-        while (started.isEmpty() && !waiting.isEmpty() && mayPass(waiting.element(), view)) {
-            Work next = waiting.remove();
+        while (started.isEmpty()
+                && !nextToStart().isEmpty()
+                && mayPass(nextToStart().element(), view)) {
+            Work next = nextToStart().remove();
             if (next.leaseClaim.claim()) {
                 next.timer.start(next.lease.readyNs());
                 next.timer.end(Stage.QUEUE);

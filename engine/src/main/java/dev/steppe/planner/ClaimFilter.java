@@ -18,6 +18,7 @@ import dev.steppe.rank.PlacementSearch;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import dev.steppe.state.proposal.ProposedState;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.NavigableSet;
@@ -40,6 +41,7 @@ final class ClaimFilter {
     private final QueuePosition position;
     private final PlacementSearch search;
     private final ProposedState proposal;
+    private final GrantedNodes grantedNodes;
     private final Predicate<Precedence> binds;
     private final Int2IntHashMap placedCounts = new Int2IntHashMap(0); // by ordinal, on claimed nodes
     /** How many more allocations may go to nodes that are granted at the job's own priority. */
@@ -58,8 +60,14 @@ final class ClaimFilter {
     private NodeAmounts lastNeed = NodeAmounts.NONE;
 
     private ClaimFilter(
-            Claims claims, JobVersion job, QueuePosition position, PlacementSearch search, ProposedState proposal) {
+            Claims claims,
+            JobVersion job,
+            QueuePosition position,
+            PlacementSearch search,
+            ProposedState proposal,
+            GrantedNodes grantedNodes) {
         this.claims = claims;
+        this.grantedNodes = grantedNodes;
         version = job;
         this.job = job.key();
         this.position = position;
@@ -69,15 +77,15 @@ final class ClaimFilter {
         shareLeft = Integer.MAX_VALUE;
     }
 
-    private void readGrants(Job spec, GrantedNodes granted) {
-        NavigableSet<Integer> own = granted.of(job);
+    private void readGrants(Job spec) {
+        NavigableSet<Integer> own = grantedNodes.of(job);
         if (claims.hasShares() && !spec.allAtOnce()) {
             shareLeft = 0;
             own.forEach(ordinal -> shareLeft += grantedOn(ordinal));
         }
         // A grant does not name its group, and a gang is packed as a whole.
         boolean isPlainBatch = spec.type().runsToCompletion() && spec.groups().size() == 1 && !spec.allAtOnce();
-        if (isPlainBatch && granted.nodeCount() - own.size() > PASSED_MAX) {
+        if (isPlainBatch && grantedNodes.nodeCount() - own.size() > PASSED_MAX) {
             ownNodes = own.iterator();
             passOwnNode();
         }
@@ -116,9 +124,9 @@ final class ClaimFilter {
         if (claims.isEmpty() || job == null || job.spec().type().isOnEveryNode()) {
             return null;
         }
-        ClaimFilter filter = new ClaimFilter(claims, job, position, search, proposal);
+        ClaimFilter filter = new ClaimFilter(claims, job, position, search, proposal, granted);
         granted.show(claims);
-        filter.readGrants(job.spec(), granted);
+        filter.readGrants(job.spec());
         return filter;
     }
 
@@ -135,6 +143,25 @@ final class ClaimFilter {
         boolean wasNarrower = sparesLaterJobs && hasSpared;
         sparesLaterJobs &= !hasSpared;
         return wasNarrower;
+    }
+
+    /** Whether {@link #refusal} may also concern other nodes than the {@link #claimedNodes}. */
+    boolean mayRefuseAnyNode() {
+        return claims.future() != null;
+    }
+
+    /** The nodes with a grant, a reservation or the hold of a move. Read-only. */
+    BitSet claimedNodes() {
+        if (claims.holdsEndOrdinal() == 0) {
+            return grantedNodes.claimed();
+        }
+        BitSet nodes = (BitSet) grantedNodes.claimed().clone();
+        for (int ordinal = 0; ordinal < claims.holdsEndOrdinal(); ordinal++) {
+            if (claims.holdOn(ordinal) != null) {
+                nodes.set(ordinal);
+            }
+        }
+        return nodes;
     }
 
     /** Why the next allocation, of {@code group}, must not use the node; null if it may. */

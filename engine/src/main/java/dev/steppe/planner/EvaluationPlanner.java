@@ -173,6 +173,11 @@ final class EvaluationPlanner implements ReconcileInput.NodeState, PlanDraft.Ter
     }
 
     @Override
+    public boolean explainsNodes() {
+        return explanations != null;
+    }
+
+    @Override
     public JobMoves.@Nullable Next nextMove() {
         return moves.next();
     }

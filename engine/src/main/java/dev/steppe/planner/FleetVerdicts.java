@@ -8,11 +8,11 @@ import dev.steppe.feasible.FleetFeasibility;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.NodeRow;
-import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.Restriction.Claim;
 import dev.steppe.model.reason.CodedReason;
 import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.rank.PlacementSearch;
+import dev.steppe.rank.ShortageCounts;
 import dev.steppe.rank.Shortages;
 import dev.steppe.rank.Wish;
 import dev.steppe.rank.score.GroupRequest;
@@ -23,8 +23,6 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -64,6 +62,7 @@ final class FleetVerdicts {
         FilteredNodes refusals = terms.feasibility().refusals();
         if (wanted.where().only().isEmpty()) {
             Shortages shortages = search.shortages(wanted, refusals.admitted());
+            search.countVisits(refusals.admitted().length);
             FleetVerdicts verdicts = new FleetVerdicts(proposal, terms, refusals, shortages, wanted, search);
             for (int i = 0; terms.claims() != null && i < refusals.admitted().length; i++) {
                 Claim claim = shortages.hasCapacity(i) ? terms.claimOn(refusals.admitted()[i]) : null;
@@ -168,20 +167,12 @@ final class FleetVerdicts {
         return lacks;
     }
 
-    /** The verdicts as counts, for {@code unplacedCount} allocations; {@code budgets} are the reasons beyond nodes. */
-    GroupFailure failure(int unplacedCount, List<CodedReason> budgets) {
-        SortedMap<CodedReason, Integer> exhaustedBy = new TreeMap<>(shortages.counts());
-        budgets.forEach(reason -> exhaustedBy.put(reason, 0));
-        return GroupFailure.of(
-                groupContext.group().name(),
-                unplacedCount,
-                fleet.candidateCount(),
-                filteredNodes.byReason(),
-                exhaustedBy,
-                new GroupFailure.Detail(
-                        fleet.poolNodeCount(),
-                        fleet.availableIn(),
-                        filteredNodes.byClass(),
-                        filteredNodes.admittedByClass(place -> !shortages.hasCapacity(place))));
+    /** The verdicts as counts. */
+    FleetCounts counts() {
+        return new FleetCounts(
+                groupContext,
+                new ShortageCounts(filteredNodes.byReason(), filteredNodes.byClass()),
+                new ShortageCounts(
+                        shortages.counts(), filteredNodes.admittedByClass(place -> !shortages.hasCapacity(place))));
     }
 }

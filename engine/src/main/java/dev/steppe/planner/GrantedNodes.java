@@ -3,6 +3,7 @@ package dev.steppe.planner;
 import dev.steppe.claim.Claims;
 import dev.steppe.claim.NodeClaim;
 import dev.steppe.model.job.JobKey;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class GrantedNodes {
     private final Map<JobKey, NavigableSet<Integer>> byJob = new HashMap<>(); // never iterated
+    private final BitSet claimed = new BitSet();
     private Claims shown = Claims.NONE;
     private int nodeCount;
 
@@ -27,6 +29,7 @@ final class GrantedNodes {
             if (claims.on(ordinal) != shown.on(ordinal)) {
                 remove(ordinal, shown.on(ordinal));
                 add(ordinal, claims.on(ordinal));
+                claimed.set(ordinal, claims.on(ordinal) != null);
             }
         }
         shown = claims;
@@ -61,5 +64,10 @@ final class GrantedNodes {
     /** The number of nodes with a grant for any job. */
     int nodeCount() {
         return nodeCount;
+    }
+
+    /** The nodes with a grant or a reservation. Read-only, and valid until the next {@link #show}. */
+    BitSet claimed() {
+        return claimed;
     }
 }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** What a {@link PlanDraft} notes about a group that lacked a node. */
@@ -29,13 +30,22 @@ final class GroupTally {
     /** Why the accounts first refused an allocation; null if they have not. */
     AccountBudget.@Nullable Shortage shortage;
 
-    /** The terms and the verdicts of all nodes when the first allocation of the group found no node. */
-    record Failure(GroupContext terms, FleetVerdicts verdicts) {}
+    /**
+     * The terms and the nodes when the first allocation of the group found no node.
+     *
+     * @param verdicts null if the nodes were only counted
+     */
+    record Failure(
+            GroupContext terms,
+            Supplier<FleetCounts> counts,
+            @Nullable FleetVerdicts verdicts) {}
 
     /** Null if every allocation has a node. */
     @Nullable
     GroupFailure report() {
-        return failure == null ? null : failure.verdicts().failure(Math.max(unplacedCount, expectedCount), reasons());
+        return failure == null
+                ? null
+                : failure.counts().get().failure(Math.max(unplacedCount, expectedCount), reasons());
     }
 
     private List<CodedReason> reasons() {

@@ -66,6 +66,7 @@ final class PlanDraft {
     private long sizeBytes;
     private String lastGroup = "";
     private boolean needsLessThanRequested;
+    private boolean keepsVerdicts;
 
     /** Provides the placement terms of a planner. */
     interface TermsSource {
@@ -80,6 +81,9 @@ final class PlanDraft {
 
         /** The move whose successor the plan is to place; null if there is none. */
         JobMoves.@Nullable Next nextMove();
+
+        /** Whether the {@link PlanDraft#verdicts} of single nodes are wanted, and not only their counts. */
+        boolean explainsNodes();
     }
 
     /**
@@ -92,6 +96,7 @@ final class PlanDraft {
         this.source = source;
         this.limits = limits;
         this.isGuess = isGuess;
+        keepsVerdicts = source.explainsNodes();
     }
 
     /** Adds the stops, which must come first, and frees their resources and their part of the accounts. */
@@ -146,6 +151,7 @@ final class PlanDraft {
         for (int i = 0; i < wanted.size(); i++) {
             // The rest of a group that has begun mostly gets a few freed slots.
             wantedCount += wanted.get(i).ordinal() == 0 ? wanted.get(i).count() : 1;
+            keepsVerdicts |= !wanted.get(i).onlyNodeId().isEmpty(); // Its failure corrects the verdict of that node.
         }
         planVersion = version;
         expectedCount = (int) Math.max(0, Math.min(wantedCount, Math.min(left, EXPECTED_MAX)));
@@ -433,6 +439,7 @@ final class PlanDraft {
     void expectFailure(GroupContext now, int count) {
         now.feasibility().use(proposal, 0);
         GroupTally tally = tallyOf(now.group().name());
+        keepsVerdicts = true;
         tally.failure = failureOf(now, now.request(0, Wish.Where.ANYWHERE, false));
         tally.expectedCount = count;
     }
@@ -446,14 +453,19 @@ final class PlanDraft {
         if (tally.failure == null) {
             tally.failure = failureOf(now, request);
         } else if (!wanted.onlyNodeId().isEmpty()) {
-            tally.failure.verdicts().recheck(request, search);
+            Objects.requireNonNull(tally.failure.verdicts()).recheck(request, search);
         }
         tally.failedVersions.add(wanted.version().version());
         fullNodeId = fullNodeId.isEmpty() ? wanted.onlyNodeId() : fullNodeId;
     }
 
     private GroupTally.Failure failureOf(GroupContext now, Wish request) {
-        return new GroupTally.Failure(now, FleetVerdicts.of(proposal, now, request, search));
+        FleetCounts counts = keepsVerdicts ? null : FleetCounts.of(now, request, search, proposal);
+        if (counts != null) {
+            return new GroupTally.Failure(now, () -> counts, null);
+        }
+        FleetVerdicts verdicts = FleetVerdicts.of(proposal, now, request, search);
+        return new GroupTally.Failure(now, verdicts::counts, verdicts);
     }
 
     private GroupTally tallyOf(String group) {
@@ -596,12 +608,15 @@ final class PlanDraft {
         return failed;
     }
 
-    /** The verdicts of all nodes when the first allocation of the group found no node; empty if all were placed. */
+    /**
+     * The verdicts of all nodes when the first allocation of the group found no node; empty if all were placed. Only if
+     * the source {@link TermsSource#explainsNodes}.
+     */
     List<NodeVerdict> verdicts(String group) {
         GroupTally tally = tallies.get(group);
         return tally == null || tally.failure == null
                 ? List.of()
-                : tally.failure.verdicts().verdicts();
+                : Objects.requireNonNull(tally.failure.verdicts()).verdicts();
     }
 
     /** The first node without capacity among those where an allocation must run on that very node; empty if none. */

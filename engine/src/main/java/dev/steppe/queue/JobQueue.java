@@ -90,8 +90,12 @@ public final class JobQueue {
         return true;
     }
 
-    /** Follows the view that comes directly after the last one. Call it before reporting the view's evaluations. */
-    public void onView(StateView after) {
+    /**
+     * Follows the view that comes directly after the last one. Call it before reporting the view's evaluations.
+     *
+     * @return whether rules have changed by which jobs compete
+     */
+    public boolean onView(StateView after) {
         StateView before = Objects.requireNonNull(view);
         view = after;
         idleRowCount = matcher != null && waiters.isEmpty()
@@ -111,14 +115,13 @@ public final class JobQueue {
             pastUse.onView(before, after, haveLimitsChanged);
         }
         BitSet changedHolds = holds.onView(before, after);
+        boolean haveRulesChanged = haveSettingsChanged || haveQuotasChanged || changesRules(before, after);
         if (matcher == null) {
-            return;
+            return haveRulesChanged;
         }
         boolean maySizesChange = haveLimitsChanged || before.nodeHash() != after.nodeHash();
         if (isIdle(after)
-                || haveSettingsChanged
-                || haveQuotasChanged
-                || changesRules(before, after)
+                || haveRulesChanged
                 || FreedNodes.isRenumbered(before, after)
                 || (maySizesChange && !QueueOrder.of(policy, after).equals(matcher.order()))) {
             matcher = null;
@@ -128,6 +131,7 @@ public final class JobQueue {
                 matcher.onHolds(holds.byOrdinal(), changedHolds);
             }
         }
+        return haveRulesChanged;
     }
 
     /**

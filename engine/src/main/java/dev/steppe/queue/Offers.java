@@ -83,7 +83,9 @@ final class Offers {
         serveNodes();
         serveGrown();
         entered.sort(Demand.ORDER);
-        entered.forEach(this::serveShapeOf);
+        for (int i = 0; i < entered.size(); i++) { // A job that is woken may let a new leader read another one.
+            serveShapeOf(entered.get(i));
+        }
         serveGrown();
         unserved.clear();
         chosen = null;

@@ -49,6 +49,7 @@ final class NodeSearch {
     private final IntArrayList changed = new IntArrayList();
     private final NodeColumnCache columns = new NodeColumnCache();
     private final NodeVectorsCache vectors = new NodeVectorsCache(this);
+    private final ShortageCensusCache censuses = new ShortageCensusCache();
     private IntFunction<String> pools = ordinal -> Job.DEFAULT_POOL;
     private @Nullable String[] poolOfClass = {};
     private int nodeCount;
@@ -114,6 +115,7 @@ final class NodeSearch {
         changed.clear();
         columns.show(nodes, changed);
         vectors.discardPlan();
+        censuses.discardPlan();
         if (isMoved.length < columns.capacityCount()) {
             isMoved = Arrays.copyOf(isMoved, columns.capacityCount());
             near.grow(columns.capacityCount());
@@ -136,6 +138,7 @@ final class NodeSearch {
         near = new NodeIndex(aside);
         far = new NodeIndex(aside);
         vectors.clear();
+        censuses.clear();
         poolOfClass = new String[0];
         aside.clear();
         isMoved = new boolean[0];
@@ -210,6 +213,11 @@ final class NodeSearch {
     /** The indexes for groups that need more than CPU and memory. */
     NodeVectorsCache vectors() {
         return vectors;
+    }
+
+    /** The counts of what nodes lack. */
+    ShortageCensusCache censuses() {
+        return censuses;
     }
 
     /** Whether there is an index. */
@@ -486,6 +494,7 @@ final class NodeSearch {
         }
         columns.add(ordinal, sign, amount);
         vectors.touch(ordinal);
+        censuses.touch(ordinal);
         arrange(ordinal);
     }
 }

@@ -19,6 +19,7 @@ import dev.steppe.state.StateView;
 import dev.steppe.state.proposal.PlanPlacements;
 import dev.steppe.state.proposal.ProposedState;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -147,6 +148,7 @@ public final class PlacementSearch {
         forgetGroups();
         nodes.show(newest.nodes());
         rows.clear();
+        nodes.censuses().clear();
         PlacementSearch next = new PlacementSearch(nodes, partitions, rows, newReader, newVictims, scorers);
         if (!spareMarks.isEmpty()) {
             next.spareMarks.add(spareMarks.get(0)); // Most jobs have one group.
@@ -427,6 +429,23 @@ public final class PlacementSearch {
     }
 
     /**
+     * The same as counts, at the cost of the nodes that have changed since the last call with this array. Null if
+     * {@link #shortages} is cheaper this time, as for few nodes.
+     *
+     * @param ordinals ascending and never written; another array once the registration of one of its nodes has changed
+     * @param except some of these ordinals, which are not counted
+     */
+    public @Nullable ShortageCounts countShortages(Wish request, int[] ordinals, BitSet except) {
+        if (nodes.isFew(ordinals.length)) {
+            return null;
+        }
+        GroupTerms terms = termsOf(request);
+        return nodes.censuses()
+                .of(ordinals, terms.assignable().needsNoParts() ? null : terms.needs(), nodes.nodeCount())
+                .count(terms, attempt(), except);
+    }
+
+    /**
      * What the node lacks for the request: {@code network: …}, {@code devices: …}, {@code cores}, {@code max allocation
      * exceeded}, {@code cpu}, {@code memory} or {@code disk}, the first in this order; null if the request fits.
      * Constraints and readiness are not checked.
@@ -514,6 +533,11 @@ public final class PlacementSearch {
     /** How many nodes were looked at since this search was created. */
     public long visitedCount() {
         return nodes.visitedCount();
+    }
+
+    /** The caller has looked at so many nodes, which {@link #visitedCount} then includes. */
+    public void countVisits(int count) {
+        nodes.countVisits(count);
     }
 
     /** How often a node was read to follow a new view since this search was created. */

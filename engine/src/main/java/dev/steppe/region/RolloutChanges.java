@@ -43,8 +43,8 @@ final class RolloutChanges {
         toTell.clear();
         seenIndex = view.index();
         view.forEachOpenDeployment(deployment -> toTell.add(deployment.id()));
-        view.forEachJob(spec -> !view.deploymentsOfJob(spec.key()).isEmpty(), job -> {
-            Deployment newest = RegionViews.rolloutDeployment(view, job.key(), "");
+        view.forEachDeployedJob(job -> {
+            Deployment newest = RegionViews.rolloutDeployment(view, job, "");
             if (newest != null && newest.status().isTerminal() && mayConcernOthers(newest)) {
                 toTell.add(newest.id());
             }

@@ -486,6 +486,18 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
         rows.forEach(visitor);
     }
 
+    /** Visits the keys of the jobs that have a version and a deployment, ordered. */
+    public final void forEachDeployedJob(Consumer<JobKey> visitor) {
+        List<JobKey> keys = new ArrayList<>();
+        forEachJobRow(job -> {
+            if (job.deployments().rowCount() > 0 && job.spec() != null) {
+                keys.add(job.key());
+            }
+        });
+        keys.sort(null);
+        keys.forEach(visitor);
+    }
+
     /** Visits the row of every job, in order of appearance. */
     final void forEachJobRow(Consumer<JobRow> visitor) {
         Rows<Object> rows = jobRows();
@@ -553,6 +565,19 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
         JobRow job = jobRow(key);
         return job == null
                 || (job.allocations().rowCount() == 0 && job.deployments().rowCount() == 0);
+    }
+
+    /** The current version of a job that {@link #isUnplaced} and has just one open evaluation; null for any other. */
+    public final @Nullable JobVersion unplacedJobWithOneEvaluation(JobKey key) {
+        JobRow job = jobRow(key);
+        if (job == null || job.allocations().rowCount() > 0 || job.deployments().rowCount() > 0) {
+            return null;
+        }
+        OrdinalRun run = job.evaluations();
+        int first = evaluations().nextOpenPlace(run, 0);
+        return first != Rows.ABSENT && evaluations().nextOpenPlace(run, first + 1) == Rows.ABSENT
+                ? job.current()
+                : null;
     }
 
     /** The number of the job's allocations that {@code filter} accepts; it must not move the cursor. */

@@ -25,6 +25,7 @@ import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeStatus;
+import dev.steppe.model.placement.Blockage;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
@@ -146,6 +147,24 @@ final class PlannerAgentTest {
                         .map(entry -> ((Command.CommitPlans) entry).plans().size())
                         .toList());
         assertFalse(planner.isDormant());
+    }
+
+    @Test
+    void startsAWokenJobBeforeTheLaterSubmissionsThatItHolds() {
+        log.submit(ServerFixture.job(WEB, 1));
+        Evaluation first = log.newestEvaluation(WEB);
+        List.of("a", "b").forEach(id -> grant(ServerFixture.job(JobKey.of(id), 1)));
+        Evaluation woken = first.toBuilder()
+                .id(Evaluation.idAt(log.view().index(), 9))
+                .status(Evaluation.Status.BLOCKED)
+                .blockage(Blockage.NONE.withSince(new Blockage.Since(first.id(), 0)))
+                .build();
+        LeaseClaim claim = new LeaseClaim(new Lease(woken, ++lastToken, 0, 0, null, 50));
+        assertTrue(planner.post(new PlannerMessage.LeaseGranted(claim, log.term)));
+
+        planner.doWork();
+
+        assertEquals(List.of("web", "a", "b"), jobsAt("LEASED"));
     }
 
     @Test

@@ -14,8 +14,10 @@ import dev.steppe.planner.GatedJob;
 import dev.steppe.planner.Shortfall;
 import dev.steppe.queue.JobQueue;
 import dev.steppe.queue.QueueView;
+import dev.steppe.queue.UnreadWaiters;
 import dev.steppe.state.StateView;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -39,8 +41,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>See {@code engine/docs/jobs/queue.md}.
  *
- * <p>Evaluations are leased by job priority, then by age. An evaluation that was scheduled for a time, such as the end
- * of a reschedule delay, is not cancelled for another one.
+ * <p>Evaluations are leased in the order of {@link ReadyEvaluations}. An evaluation that was scheduled for a time, such
+ * as the end of a reschedule delay, is not cancelled for another one.
  *
  * <p>A lease is extended while its planner submits plans. An unfinished evaluation is delivered again, and after the
  * last delivery it fails and gets a follow-up, staggered to avoid a rush; {@link BrokerConfig} has the times. A
@@ -49,17 +51,23 @@ import org.jspecify.annotations.Nullable;
 public final class EvalBroker {
     private static final long ASIDE_MS = 1_000;
 
+    /** So many jobs of an earlier leader's queue are read in a duty cycle, which takes about a millisecond. */
+    private static final int READ_MAX = 128;
+
     private final BrokerConfig config;
     private final BrokerOutput output;
     private final NanoClock clock;
     private final Long2ObjectHashMap<TrackedEvaluation> byId = new Long2ObjectHashMap<>();
     private final Map<JobKey, JobEvaluations> jobs = new HashMap<>(); // look-up only, never iterated
-    private final TreeSet<TrackedEvaluation> ready = new TreeSet<>(TrackedEvaluation.READY_ORDER);
+    private final ReadyEvaluations ready = new ReadyEvaluations();
     private final TreeSet<TrackedEvaluation> timers = new TreeSet<>(TrackedEvaluation.TIMER_ORDER);
     /** Of the evaluations that the current view concludes, for the blocked evaluations that follow in it. */
     private final Map<JobKey, Shortfall> shortfalls = new TreeMap<>();
 
     private final JobQueue queue;
+    private final UnreadWaiters unread;
+    private @Nullable StateView newest; // null while this server follows
+    private long newestMs;
     private long resetIndex;
     private long lastToken;
 
@@ -71,18 +79,41 @@ public final class EvalBroker {
     /** The same with a clock for {@link Lease#readyNs}, on which no decision depends, and the planners' checks. */
     public EvalBroker(BrokerConfig config, BrokerOutput output, NanoClock clock, PluginChecks checks) {
         queue = new JobQueue(this::wake, checks);
+        unread = new UnreadWaiters(checks, this::readWaiter);
         this.clock = clock;
         this.config = config;
         this.output = output;
     }
 
-    /** Forgets everything and starts from the open evaluations of {@code view}. */
+    /** Forgets everything and starts from the open evaluations of {@code view}, except the {@link UnreadWaiters}. */
     public void lead(StateView view, long nowMs) {
         follow();
         resetIndex = view.index();
         queue.reset(view);
-        view.forEachOpenEvaluation(row -> observe(row, nowMs));
-        view.forEachOpenEvaluation(row -> cancelEndedWait(row, view, nowMs));
+        newest = view;
+        newestMs = nowMs;
+        List<Evaluation> urgent = unread.start(view);
+        urgent.forEach(row -> observe(row, nowMs));
+        urgent.forEach(row -> cancelEndedWait(row, view, nowMs));
+    }
+
+    /** Returns false if the evaluation has been read or concluded since the election. */
+    private boolean readWaiter(long evalId) {
+        Evaluation row =
+                byId.containsKey(evalId) ? null : Objects.requireNonNull(newest).evaluation(evalId);
+        if (row == null || row.status() != Status.BLOCKED) {
+            return false;
+        }
+        observe(row, newestMs);
+        return true;
+    }
+
+    /** A new evaluation of a job is planned from the job's place in the queue, and may end its wait. */
+    private void readWaiterOf(JobKey job, StateView view) {
+        Evaluation blocked = jobs.containsKey(job) ? null : view.blockedEvaluationOf(job);
+        if (blocked != null && blocked.createIndex() <= resetIndex) {
+            readWaiter(blocked.id());
+        }
     }
 
     /**
@@ -106,21 +137,31 @@ public final class EvalBroker {
         ready.clear();
         timers.clear();
         queue.reset(null);
+        unread.clear();
+        newest = null;
     }
 
     /** Follows the view that comes directly after the last one. */
     public void onView(StateView view, long nowMs) {
-        queue.onView(view);
+        newest = view;
+        newestMs = nowMs;
+        boolean haveRulesChanged = queue.onView(view);
         for (long evalId : view.journal().evaluations()) {
             Evaluation row = view.evaluation(evalId);
             if (row != null) {
+                if (!unread.isEmpty()) {
+                    readWaiterOf(row.job(), view);
+                }
                 observe(row, nowMs);
-                if (row.status() == Status.PENDING && queue.size() > 0) {
+                if (row.status() == Status.PENDING && (queue.size() > 0 || !unread.isEmpty())) {
                     enterReleased(row.job(), view, nowMs);
                 }
             }
         }
         shortfalls.clear();
+        if (haveRulesChanged) {
+            unread.read(Integer.MAX_VALUE); // Jobs of one cohort may differ now.
+        }
     }
 
     /**
@@ -175,12 +216,14 @@ public final class EvalBroker {
      * @return what planners must work on from now on; null = on the newest view, as no job waits
      */
     public @Nullable QueueView dispatch(long nowMs) {
+        newestMs = nowMs;
+        unread.read(queue.hasBacklog() ? 0 : READ_MAX);
         return queue.dispatch(nowMs);
     }
 
-    /** See {@link JobQueue#hasBacklog}. */
+    /** Whether {@link #dispatch} has left work that it would do at once if it were called again. */
     public boolean hasBacklog() {
-        return queue.hasBacklog();
+        return queue.hasBacklog() || !unread.isEmpty();
     }
 
     /** See {@link JobQueue#takeWrites}. */
@@ -216,8 +259,9 @@ public final class EvalBroker {
      * delivery is counted against them. Call it before {@link #lease}.
      */
     public void setAside(Predicate<Evaluation> mustWait, long nowMs) {
-        while (!ready.isEmpty() && mustWait.test(ready.first().row())) {
-            TrackedEvaluation waiter = ready.first();
+        for (TrackedEvaluation waiter = ready.peek();
+                waiter != null && mustWait.test(waiter.row());
+                waiter = ready.peek()) {
             ready.remove(waiter);
             waiter.phase = Phase.REDELIVERY;
             arm(waiter, nowMs + ASIDE_MS);
@@ -226,7 +270,7 @@ public final class EvalBroker {
 
     /** Leases the next evaluation from {@code nowMs} on; null if none is ready. */
     public @Nullable Lease lease(long nowMs) {
-        TrackedEvaluation next = ready.pollFirst();
+        TrackedEvaluation next = ready.poll();
         if (next == null) {
             return null;
         }
@@ -312,7 +356,7 @@ public final class EvalBroker {
         return queue.size();
     }
 
-    /** Number of open evaluations, in any phase. */
+    /** Number of open evaluations that have been read, in any phase. */
     public int trackedCount() {
         return byId.size();
     }
@@ -425,6 +469,7 @@ public final class EvalBroker {
         if (job.holder == null) {
             enqueue(tracked, job);
         }
+        unread.onWoken(evalId);
     }
 
     private void conclude(TrackedEvaluation known, Evaluation row, JobEvaluations job, long nowMs) {
@@ -465,6 +510,7 @@ public final class EvalBroker {
             job.blocked = null;
             job.isWakePending = false;
             queue.remove(tracked.row().job());
+            unread.onLeft(tracked.row().id());
         }
     }
 

@@ -25,4 +25,15 @@ public record Lease(
     public QueuePosition position() {
         return waitingAs == null ? new QueuePosition(evaluation.priority(), evaluation.id()) : waitingAs;
     }
+
+    /**
+     * Whether a woken job is planned before a pending evaluation: by priority, then by age. The job is as old as the
+     * first evaluation that found no node for it. Its blocked one is younger than all submissions that waited then.
+     */
+    public static boolean goesBefore(Evaluation woken, Evaluation pending) {
+        long sinceId = woken.blockage().since().evalId();
+        return woken.priority() != pending.priority()
+                ? woken.priority() > pending.priority()
+                : (sinceId == 0 ? woken.id() : sinceId) < pending.id();
+    }
 }

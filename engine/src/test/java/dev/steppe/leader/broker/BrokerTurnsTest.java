@@ -8,6 +8,7 @@ import dev.steppe.claim.QueuePosition;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
+import dev.steppe.model.placement.Blockage;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.planner.Shortfall;
@@ -15,7 +16,9 @@ import dev.steppe.state.StateSamples;
 import dev.steppe.state.StateStore;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -256,6 +259,49 @@ final class BrokerTurnsTest implements BrokerOutput {
         broker.wake(1);
 
         assertEquals(Long.MAX_VALUE, broker.nextDeadlineMs());
+    }
+
+    /** Blocks and wakes the job, which first found no node with the evaluation {@code sinceId}. */
+    private void wake(long id, String job, long sinceId) {
+        Evaluation row = EvalBrokerTest.blocked(id, job, 1, 1);
+        broker.observe(
+                row.toBuilder()
+                        .blockage(Blockage.NONE.withSince(new Blockage.Since(sinceId, 0)))
+                        .build(),
+                0);
+        broker.wake(id);
+    }
+
+    private List<Long> leaseAll() {
+        return Stream.generate(() -> broker.lease(0))
+                .takeWhile(Objects::nonNull)
+                .map(lease -> lease.evaluation().id())
+                .toList();
+    }
+
+    @Test
+    void leasesAWokenJobBeforeLaterSubmissionsButNotBeforeEarlierOrMoreImportantOnes() {
+        broker.observe(EvalBrokerTest.pending(1, "earlier", 50), 0);
+        broker.observe(EvalBrokerTest.pending(4, "later", 50), 0);
+        broker.observe(EvalBrokerTest.pending(5, "important", 60), 0);
+        wake(6, "first", 2);
+        wake(7, "second", 3);
+
+        assertEquals(List.of(5L, 1L, 6L, 7L, 4L), leaseAll());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"50, 64", "40, 200"})
+    void letsSubmissionsOfEqualPriorityTakeTurnsWithAFloodOfWokenJobs(int priority, int wokenFirstCount) {
+        for (int i = 1; i <= 200; i++) {
+            broker.observe(EvalBrokerTest.pending(1_000 + i, "new" + i, priority), 0);
+            wake(2_000 + i, "woken" + i, i);
+        }
+
+        List<Long> ids = leaseAll();
+
+        assertEquals(wokenFirstCount, ids.indexOf(1_001L));
+        assertEquals(priority == 50 ? 128 : 64, ids.indexOf(2_065L));
     }
 
     @Test
