@@ -2,6 +2,7 @@ package dev.steppe.leader;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.command.DecisionFields;
 import dev.steppe.command.NodeReport;
 import dev.steppe.fsm.CommandRules;
 import dev.steppe.leader.job.DependencyWatcher;
@@ -15,6 +16,7 @@ import dev.steppe.leader.retention.GarbageCollector;
 import dev.steppe.leader.retention.GrowthTable;
 import dev.steppe.leader.retention.StateBudget;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.node.Node;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.retention.Retention;
 import dev.steppe.rebalance.DrainSearch;
@@ -172,6 +174,12 @@ final class LeaderTasks {
         } else if (command instanceof Command.PurgeJob
                 || (command instanceof Command.DeregisterJob stop && stop.purge())) {
             garbageCollector.onPurge(nowMs);
+        } else if (command instanceof Command.RegisterNodes register
+                && heartbeats != null
+                && register.options().get(DecisionFields.OF_WORKER)) {
+            for (Node node : register.nodes()) {
+                heartbeats.onWorkerRegistration(node.id(), nowMs);
+            }
         }
     }
 

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * as ready when heartbeats return ({@code engine/docs/operate/nodes.md#heartbeats}). Time is log time. Owned by the
  * leader agent.
  *
- * <p>No node goes down without a lease that ended under this leader: a heartbeat, a registration and the beginning of
- * the leadership each start one.
+ * <p>No node goes down without a lease that ended under this leader: a heartbeat, the first registration, the
+ * registration by a worker and the beginning of the leadership each start one.
  *
  * <p>Each response sets the next interval between the minimum and twice the minimum, which spreads the heartbeats out;
  * embedders and senders of {@code Beat} use the minimum. Queued heartbeats are honoured, and a pause of the leader
@@ -238,6 +238,17 @@ public final class HeartbeatMonitor {
             nextMs = Math.min(nextMs, dueMs(lease)); // A first heartbeat ends the long time after a failover.
         }
         propose(proposals);
+    }
+
+    /**
+     * A worker is about to register its node, to open a session. Its first heartbeat follows two commits later, and the
+     * lease of its predecessor may end before that.
+     */
+    public void onWorkerRegistration(String nodeId, long nowMs) {
+        NodeLease lease = byId.get(nodeId);
+        if (lease != null && lease.isCounted() && lease.declaredMs == NodeLease.NEVER) {
+            lease.heardMs = nowMs;
+        }
     }
 
     /** Whether one of the nodes was proposed as down or disconnected, and no view has shown that yet. */

@@ -88,6 +88,21 @@ final class HeartbeatMonitorTest {
     }
 
     @Test
+    void theRegistrationOfAWorkerStartsALeaseUnlessTheNodeIsBeingLost() {
+        monitor.start(store.view(), 0);
+        join("a", 0);
+        monitor.onWorkerRegistration("a", SILENCE_MS - 1);
+        monitor.onTime(2 * SILENCE_MS - 2, proposals::add);
+        assertEquals(List.of(), taken());
+        monitor.onTime(2 * SILENCE_MS - 1, proposals::add);
+        assertEquals(List.of(status(NodeStatus.DOWN, "a")), taken());
+
+        monitor.onWorkerRegistration("a", 2 * SILENCE_MS);
+        monitor.onTime(2 * SILENCE_MS + 5_000, proposals::add);
+        assertEquals(List.of(status(NodeStatus.DOWN, "a")), taken(), "the lost proposal is repeated");
+    }
+
+    @Test
     void waitsLongUnderANewLeaderForTheFirstHeartbeatOnly() {
         put("a", NodeStatus.READY);
         put("b", NodeStatus.READY);
