@@ -43,6 +43,8 @@ final class MoveChecker {
     private final Findings findings;
     private final SortedMap<AllocationId, Request> requests = new TreeMap<>();
     private final SortedSet<AllocationId> underWay = new TreeSet<>();
+    /** The successors whose predecessors shared their names with other allocations, so that they may take free ones. */
+    private final SortedSet<AllocationId> mayBeRenamed = new TreeSet<>();
     /** The stored moves that have failed since the last success on their target, without forced ones. */
     private final SortedSet<AllocationId> failed = new TreeSet<>();
 
@@ -57,13 +59,17 @@ final class MoveChecker {
     void check(AppliedEntry entry) {
         noteRequests(entry);
         noteRaces(entry);
-        for (Allocation row : entry.after().journal().allocationRows()) {
+        List<Allocation> rows = entry.after().journal().allocationRows();
+        rows.stream()
+                .filter(row -> entry.before().allocation(row.id()) == null)
+                .forEach(row -> checkPlaced(entry, row));
+        for (Allocation row : rows) {
             Allocation old = entry.before().allocation(row.id());
-            if (old == null) {
-                checkPlaced(entry, row);
-            } else if (!old.isTerminal() && isStoppedForMove(old, row)) {
+            if (old == null || old.isTerminal()) {
+                continue;
+            } else if (isStoppedForMove(old, row)) {
                 checkMoved(entry, old, row);
-            } else if (!old.isTerminal() && row.status().cause() == StopCause.MOVE_GIVEN_UP) {
+            } else if (row.status().cause() == StopCause.MOVE_GIVEN_UP) {
                 checkGivenUp(entry.after(), row);
             }
         }
@@ -158,10 +164,20 @@ final class MoveChecker {
             return;
         }
         Allocation previous = entry.after().allocation(previousId);
+        if (previous != null && sharesName(entry.before(), previous)) {
+            mayBeRenamed.add(row.id());
+        }
         if (previous != null && !previous.isTerminal() && JobBudget.isConnected(entry.after(), previous)) {
             boolean isOnTarget = row.nodeId().equals(requestOf(previousId).toNodeId());
             findings.check(isOnTarget || row.origin().canary(), "PL30", "a successor is not on its target", row);
         }
+    }
+
+    private static boolean sharesName(StateView view, Allocation row) {
+        return view.allocationsOfJob(row.slot().job()).stream()
+                .anyMatch(other -> other.slot().equals(row.slot())
+                        && !other.isTerminal()
+                        && !other.id().equals(row.id()));
     }
 
     private void checkMoved(AppliedEntry entry, Allocation old, Allocation row) {
@@ -170,7 +186,7 @@ final class MoveChecker {
         if (request == null
                 || successor == null
                 || !successor.nodeId().equals(request.toNodeId())
-                || !successor.slot().equals(row.slot())) {
+                || !(successor.slot().equals(row.slot()) || mayBeRenamed.contains(successor.id()))) {
             findings.check(false, "PL30", "stopped for a move without a successor on the target", row);
         } else if (successor.createIndex() == entry.index()) {
             checkStoppedFirst(entry, old, successor, request);
