@@ -228,7 +228,7 @@ class Worker:
         request = {
             **self._identity,
             "index": str(self._index),
-            "node": None if self._is_open else self._node,
+            **({} if self._is_open else {"node": self._node}),
             "reports": self._reports(),
             "waitMs": int(wait * 1000),
             "leaving": is_leaving,

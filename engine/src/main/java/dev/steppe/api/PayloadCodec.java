@@ -19,7 +19,7 @@ public interface PayloadCodec<T extends @Nullable Object> {
 
     /** UTF-8. Other bytes do not decode. */
     PayloadCodec<String> TEXT = of(
-            text -> Required.value("text", text).getBytes(StandardCharsets.UTF_8),
+            text -> TaskId.utf8("text", text),
             bytes -> StandardCharsets.UTF_8
                     .newDecoder()
                     .decode(ByteBuffer.wrap(bytes))

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import dev.steppe.base.Internal;
 import dev.steppe.base.Invariant;
+import dev.steppe.base.Required;
 import dev.steppe.model.job.Opaque;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -53,7 +54,7 @@ public final class TaskId<O extends @Nullable Object> {
             throw new IllegalArgumentException("the key of a task of type " + type + " is empty");
         }
         try {
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(key.getBytes(StandardCharsets.UTF_8));
+            byte[] hash = MessageDigest.getInstance("SHA-256").digest(utf8("key", key));
             return new TaskId<>(type, type.name() + "/" + LETTERS.encodeToString(Arrays.copyOf(hash, KEY_HASH_BYTES)));
         } catch (NoSuchAlgorithmException e) {
             throw Invariant.broken("every JVM has this algorithm", String.valueOf(e));
@@ -65,6 +66,16 @@ public final class TaskId<O extends @Nullable Object> {
             throw new IllegalArgumentException("\"" + text + "\" is not the id of a task of type " + type);
         }
         return new TaskId<>(type, text);
+    }
+
+    /** Refuses half of a surrogate pair, which would silently become a question mark. */
+    static byte[] utf8(String name, String text) {
+        byte[] bytes = Required.value(name, text).getBytes(StandardCharsets.UTF_8);
+        if (!new String(bytes, StandardCharsets.UTF_8).equals(text)) {
+            throw new IllegalArgumentException(
+                    "the " + name + " has half of a surrogate pair, which UTF-8 cannot hold");
+        }
+        return bytes;
     }
 
     static boolean isOf(TaskType<?, ?> type, String text) {

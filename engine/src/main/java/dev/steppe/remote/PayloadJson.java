@@ -10,6 +10,8 @@ import java.util.Base64;
  * twice the bytes, apart from the frame. Stateless.
  */
 final class PayloadJson {
+    static final String HALF_PAIR = "has half of a surrogate pair; send such bytes as {\"base64\": \"...\"}";
+
     private PayloadJson() {}
 
     static Object write(Opaque payload) {
@@ -33,16 +35,21 @@ final class PayloadJson {
         return new JsonOutput().put("base64", Base64.getEncoder().encodeToString(bytes));
     }
 
+    /** Whether it is a text with half of a surrogate pair, for which UTF-8 has no bytes. */
+    static boolean isBrokenText(JsonInput payload) {
+        return payload.isPresent()
+                && payload.isText()
+                && !Opaque.of(payload.text()).text().equals(payload.text());
+    }
+
     /** No bytes if it is absent. */
     static Opaque read(JsonInput payload) {
         if (!payload.isPresent()) {
             return Opaque.NONE;
+        } else if (isBrokenText(payload)) {
+            throw payload.malformed(HALF_PAIR);
         } else if (payload.isText()) {
-            Opaque bytes = Opaque.of(payload.text());
-            if (!bytes.text().equals(payload.text())) {
-                throw payload.malformed("has half of a surrogate pair; send such bytes as {\"base64\": \"...\"}");
-            }
-            return bytes;
+            return Opaque.of(payload.text());
         } else if (!payload.isObject()) {
             throw payload.malformed("must be a string, or {\"base64\": \"...\"}");
         }

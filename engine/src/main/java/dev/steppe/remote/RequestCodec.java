@@ -79,12 +79,18 @@ final class RequestCodec {
 
     private static WorkReport readReport(JsonInput in) {
         WorkReport.Builder report = WorkReport.builder(in.field("id").id());
-        JsonInput outcome = in.field("outcome");
-        return report.outcome(outcome.isPresent() ? outcome.constant(Outcome.values()) : null)
-                .result(PayloadJson.read(in.field("result")))
-                .message(in.field("message").textOr(""))
-                .permanent(in.field("permanent").flag())
-                .progress(in.field("progress").textOr(""))
+        JsonInput stated = in.field("outcome");
+        Outcome outcome = stated.isPresent() ? stated.constant(Outcome.values()) : null;
+        JsonInput result = in.field("result");
+        report.message(in.field("message").textOr(""))
+                .permanent(in.field("permanent").flag());
+        if (outcome == Outcome.SUCCEEDED && PayloadJson.isBrokenText(result)) {
+            // The data of one task must not end its worker, and then the next one.
+            report.outcome(Outcome.FAILED).permanent(true).message("its result " + PayloadJson.HALF_PAIR);
+        } else {
+            report.outcome(outcome).result(PayloadJson.read(result));
+        }
+        return report.progress(in.field("progress").textOr(""))
                 .stopping(in.field("stopping").flag())
                 .health(in.field("health").or(Health.UNKNOWN, health -> health.constant(Health.values())))
                 .failing(in.field("failing").flag())

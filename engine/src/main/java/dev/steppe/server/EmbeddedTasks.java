@@ -178,7 +178,7 @@ final class EmbeddedTasks implements TaskQueue {
     @Override
     public <O extends @Nullable Object> CompletableFuture<Optional<TaskStatus<O>>> status(TaskId<O> id) {
         Required.value("id", id);
-        return parts.leader.current().thenApply(published -> {
+        return parts.leader.currentAcrossElections().thenApply(published -> {
             StateView view = parts.changes.newest(published); // An await may have ended on a view that is newer still.
             StateView readable = parts.sender.require(rights -> rights.allows(Capability.READ_JOB, namespace), view);
             return Optional.ofNullable(TaskJobs.statusOf(namespace, id, readable));

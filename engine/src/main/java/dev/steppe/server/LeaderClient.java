@@ -35,6 +35,7 @@ final class LeaderClient {
     private static final String BUSY = "the engine is busy: try again later";
     private static final Executor LATER = Delays.after(50);
     private static final int POLLS_MAX_COUNT = 40;
+    private static final long ELECTION_WAIT_NS = 10_000_000_000L;
 
     private final RegionServer server;
     private final OpenRequests requests;
@@ -130,6 +131,22 @@ final class LeaderClient {
         return isAlone && server.hasSettledLead()
                 ? completed(server.view())
                 : read(GatewayMessage.Read::new, this::viewAfter);
+    }
+
+    /** The same, and repeated for up to ten seconds: a read fails at once if its leader dies. */
+    CompletableFuture<StateView> currentAcrossElections() {
+        return currentUntil(System.nanoTime() + ELECTION_WAIT_NS);
+    }
+
+    private CompletableFuture<StateView> currentUntil(long deadlineNs) {
+        return current().exceptionallyCompose(fault -> {
+            if (isAlone || !server.isRunning() || System.nanoTime() - deadlineNs >= 0) {
+                return CompletableFuture.failedFuture(fault);
+            }
+            CompletableFuture<Long> pause = newFuture();
+            LATER.execute(() -> complete(pause, () -> deadlineNs));
+            return pause.thenCompose(this::currentUntil);
+        });
     }
 
     private Optional<StateView> viewAfter(Answer response) {

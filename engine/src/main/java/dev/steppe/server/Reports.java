@@ -44,6 +44,7 @@ final class Reports {
     static String progressOf(WorkReport report) {
         String text = report.hasEnded() ? "" : report.progress();
         int end = Math.min(text.length(), ReportItem.PROGRESS_MAX_CHARS);
+        end -= end < text.length() && Character.isSurrogatePair(text.charAt(end - 1), text.charAt(end)) ? 1 : 0;
         // The log has UTF-8, in which half of a pair would come back as another character, and so stay news.
         return new String(text.substring(0, end).getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
     }

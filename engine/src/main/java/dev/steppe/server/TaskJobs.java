@@ -239,7 +239,9 @@ final class TaskJobs {
     }
 
     private static String endedAs(String outcome) {
-        return "the attempt has ended as " + outcome;
+        return outcome.equals(Outcome.TIMED_OUT.text())
+                ? "it has reached its time limit"
+                : "the attempt has ended as " + outcome;
     }
 
     private static <O extends @Nullable Object> TaskStatus<O> underWay(TaskId<O> id, JobKey key, StateView view) {

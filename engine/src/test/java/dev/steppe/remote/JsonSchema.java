@@ -96,9 +96,20 @@ final class JsonSchema {
             case "additionalProperties" ->
                 !(argument instanceof Map<?, ?> schema)
                         || ((Map<?, ?>) value).values().stream().allMatch(item -> accepts(schema, item));
+            case "dependentSchemas" -> hasDependencies((Map<?, ?>) argument, (Map<?, ?>) value);
             case "default" -> true;
             default -> throw new AssertionError("the keyword " + keyword + " is not checked");
         };
+    }
+
+    /** A dependent schema declares only the fields that it restricts. */
+    private boolean hasDependencies(Map<?, ?> byField, Map<?, ?> fields) {
+        return byField.keySet().stream().filter(fields::containsKey).allMatch(name -> {
+            Map<?, ?> schema = (Map<?, ?>) byField.get(name);
+            Map<Object, Object> restricted = new LinkedHashMap<>(fields);
+            restricted.keySet().retainAll(((Map<?, ?>) schema.get("properties")).keySet());
+            return accepts(schema, restricted);
+        });
     }
 
     private boolean hasOnly(Map<?, ?> declared, Map<?, ?> fields) {

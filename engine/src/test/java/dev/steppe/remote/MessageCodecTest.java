@@ -32,6 +32,18 @@ final class MessageCodecTest {
                 .getBytes(StandardCharsets.UTF_8);
     }
 
+    @Test
+    void aResultWithHalfOfASurrogatePairFailsOnlyItsTask() {
+        WorkReport end = RequestCodec.decode(
+                        json("{HEAD, 'reports': [{ID, 'outcome': 'succeeded', 'result': '\\ud800'}]}"))
+                .reports()
+                .get(0);
+
+        assertEquals(Outcome.FAILED, end.outcome());
+        assertTrue(end.isPermanent());
+        assertTrue(end.message().startsWith("its result has half of a surrogate pair"), end.message());
+    }
+
     private static String refusalOf(byte[] body, int httpStatus) {
         Reply reply = WorkerProtocol.serve(body, request -> fail("the request was passed on"))
                 .join();
@@ -96,8 +108,8 @@ final class MessageCodecTest {
     @Test
     void ignoresUnknownFieldsOfAResponse() {
         SessionResponse response = ResponseCodec.decode(
-                json(
-                        "{'version': 1, 'status': 'accepted', 'new': [1], 'start': [{ID, 'name': 'a', 'namespace': 'b', 'new': 1}]}"));
+                json("{'version': 1, 'status': 'accepted', 'new': [1], 'start': [{ID, 'name': 'a', 'namespace':"
+                        + " 'b', 'new': 1}]}"));
         assertEquals("a", response.start().get(0).name());
     }
 

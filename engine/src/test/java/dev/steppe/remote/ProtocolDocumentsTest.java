@@ -12,6 +12,7 @@ import dev.steppe.api.WorkReport;
 import dev.steppe.api.WorkerResponse.Status;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.Allocation.Outcome;
+import dev.steppe.model.placement.AllocationId;
 import dev.steppe.remote.WorkerProtocol.Reply;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -75,6 +76,14 @@ final class ProtocolDocumentsTest {
         assertTrue(schema.accepts("request", tree(golden("request"))));
         assertTrue(schema.accepts("response", tree(golden("response"))));
         assertEquals(List.of(), schema.unusedFields());
+    }
+
+    @Test
+    void theSchemaRefusesWhatAnOutcomeCannotHave() throws IOException {
+        String head = "{\"id\": \"" + new AllocationId(1, 2) + "\", \"outcome\": ";
+        assertFalse(schema.accepts("report", JsonSchema.parse(head + "\"failed\", \"result\": \"a\"}")));
+        assertFalse(schema.accepts("report", JsonSchema.parse(head + "\"succeeded\", \"permanent\": true}")));
+        assertTrue(schema.accepts("report", JsonSchema.parse(head + "\"failed\", \"permanent\": true}")));
     }
 
     /** Fails when a message gains a value that would be lost on the wire. */

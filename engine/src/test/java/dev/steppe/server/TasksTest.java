@@ -494,7 +494,7 @@ final class TasksTest {
         }
 
         assertEquals(
-                "task " + id + " has failed in attempt 1: the attempt has ended as timed out",
+                "task " + id + " has failed in attempt 1: it has reached its time limit",
                 status(id).toString());
     }
 
@@ -575,6 +575,8 @@ final class TasksTest {
                 IllegalArgumentException.class, () -> JOIN.id(SHOUT.idOfKey("k").toString()));
         assertThrows(IllegalArgumentException.class, () -> SHOUT.id("shout/a,b"));
         assertThrows(IllegalArgumentException.class, () -> SHOUT.request(null));
+        assertThrows(IllegalArgumentException.class, () -> SHOUT.request("a\ud800"));
+        assertThrows(IllegalArgumentException.class, () -> SHOUT.idOfKey("a\ud800"));
         assertThrows(IllegalArgumentException.class, () -> SHOUT.request("a").withKey(""));
         assertThrows(IllegalArgumentException.class, () -> SHOUT.withPriority(0));
         assertThrows(IllegalArgumentException.class, () -> SHOUT.withLimit("licences", -1));

@@ -35,6 +35,9 @@ final class FinishedJobs {
         if (needed.contains(key) || !isFinished(view, versions)) {
             return false;
         }
+        if (versions.get(0).spec().hasHandler() && versions.get(0).indexes().modifyIndex() > sinceIndex) {
+            return true; // A canceled task may have no allocation.
+        }
         for (AllocationCursor row = view.cursorOfJob(key); row.next(); ) {
             if (row.modifyIndex() > sinceIndex) {
                 return true;
@@ -45,6 +48,9 @@ final class FinishedJobs {
 
     private static boolean isFinished(StateView view, List<JobVersion> versions) {
         JobVersion job = versions.get(0);
+        if (job.spec().hasHandler()) { // Nobody starts a task again, however it has ended.
+            return ProgressReader.outcomeOf(view, job) != Progress.Outcome.UNFINISHED;
+        }
         return versions.size() == 1
                 && !job.stopped()
                 && job.spec().totalCount() > 0

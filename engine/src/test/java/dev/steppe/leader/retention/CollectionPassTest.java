@@ -11,6 +11,8 @@ import dev.steppe.command.CommandOutcome;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.SpecSettings;
+import dev.steppe.model.job.policy.Reschedule;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation.ClientStatus;
@@ -152,6 +154,29 @@ final class CollectionPassTest {
         world.view().forEachJob(job -> kept.add(job.key().id()));
         assertEquals(Set.of("before-the-budget", "needed", "waiter", "stopped"), Set.copyOf(kept));
         assertEquals(1, world.view().allocationCountOf(JobKey.of("stopped")));
+    }
+
+    @Test
+    void takesEarlyATaskHoweverItHasEnded() {
+        budgetBytes = 1;
+        collector.start(world.view(), world.nowMs());
+        collector.onCycle(world.nowMs());
+        run(task("failed"), ClientStatus.FAILED);
+        world.apply(new Command.Submit(task("canceled"), Command.ANY_INDEX, 0));
+        conclude(world.apply(new Command.StopJob(JobKey.of("canceled"))));
+        run(task("running"), ClientStatus.RUNNING);
+
+        collectEarly();
+
+        List<String> kept = new ArrayList<>();
+        world.view().forEachJob(job -> kept.add(job.key().id()));
+        assertEquals(List.of("running"), kept);
+    }
+
+    private static Job task(String id) {
+        Job job = batch(id);
+        return job.withGroups(List.of(job.groups().get(0).withReschedule(Reschedule.NEVER)))
+                .withSettings(job.settings().with(SpecSettings.HANDLER, "h"));
     }
 
     @Test

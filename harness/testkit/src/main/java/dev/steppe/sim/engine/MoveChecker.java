@@ -65,11 +65,9 @@ final class MoveChecker {
                 .forEach(row -> checkPlaced(entry, row));
         for (Allocation row : rows) {
             Allocation old = entry.before().allocation(row.id());
-            if (old == null || old.isTerminal()) {
-                continue;
-            } else if (isStoppedForMove(old, row)) {
+            if (old != null && !old.isTerminal() && isStoppedForMove(old, row)) {
                 checkMoved(entry, old, row);
-            } else if (row.status().cause() == StopCause.MOVE_GIVEN_UP) {
+            } else if (old != null && !old.isTerminal() && row.status().cause() == StopCause.MOVE_GIVEN_UP) {
                 checkGivenUp(entry.after(), row);
             }
         }
