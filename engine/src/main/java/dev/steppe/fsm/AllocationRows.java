@@ -163,6 +163,11 @@ final class AllocationRows {
      * Ends an allocation that is shutting down although its client has not reported its end, and frees what it holds.
      */
     static void endShutdown(EntryTx entry, AllocationEdit row, ClientStatus client) {
+        endShutdown(entry, row, client, entry.nowMs());
+    }
+
+    /** The same for an allocation whose loss counts from {@code lostAtMs}. */
+    static void endShutdown(EntryTx entry, AllocationEdit row, ClientStatus client, long lostAtMs) {
         if (row.isOverdue()) {
             TimeLimits.end(entry, row);
             return;
@@ -170,7 +175,7 @@ final class AllocationRows {
         AllocationDraft draft = row.draft(entry.index());
         if (client == ClientStatus.LOST) {
             History history = row.history();
-            draft.history(history.withStates(withServerState(entry, history, client), history.followUpEvalId()));
+            draft.history(history.withStates(withServerState(history, client, lostAtMs), history.followUpEvalId()));
         }
         draft.status(withClient(row.status(), client)).modifyTimeMs(entry.nowMs());
         write(entry, row);
@@ -208,8 +213,12 @@ final class AllocationRows {
     }
 
     private static List<History.ServerState> withServerState(EntryTx entry, History history, ClientStatus client) {
+        return withServerState(history, client, entry.nowMs());
+    }
+
+    private static List<History.ServerState> withServerState(History history, ClientStatus client, long atMs) {
         List<History.ServerState> states = new ArrayList<>(history.states());
-        states.add(new History.ServerState(client, entry.nowMs()));
+        states.add(new History.ServerState(client, atMs));
         return states;
     }
 }

@@ -229,10 +229,15 @@ final class NodeCommands {
         }
     }
 
-    /** Loses all allocations that are shutting down on a node that is being removed. */
+    /**
+     * Loses all allocations that are shutting down on a node that is being removed. The wait for a silent shutdown goes
+     * on as the wait for a lost allocation, and ends at the same time.
+     */
     static void loseShutdowns(EntryTx entry, NodeRow node) {
         for (Allocation row : entry.state().shuttingDownOn(node.ordinal())) {
-            AllocationRows.endShutdown(entry, AllocationRows.named(entry, row.id()), ClientStatus.LOST);
+            boolean isAwaited = node.status() == NodeStatus.DOWN && isAwaitedInSilence(entry, row);
+            long lostAtMs = isAwaited ? row.history().modifyTimeMs() : entry.nowMs();
+            AllocationRows.endShutdown(entry, AllocationRows.named(entry, row.id()), ClientStatus.LOST, lostAtMs);
         }
     }
 

@@ -180,7 +180,12 @@ public final class MoveCommands {
         } else if (row.isTerminal()) {
             return ReasonCode.ALLOCATION_ENDING.reason();
         }
-        return MoveRules.isMoving(state, row) ? ReasonCode.ALREADY_MOVING.reason() : null;
+        if (MoveRules.isMoving(state, row)) {
+            return ReasonCode.ALREADY_MOVING.reason();
+        }
+        // A forced move begins at once, and would take the replacement of a silent allocation for its own successor.
+        Allocation replacement = isPaced ? null : Successor.of(state, row);
+        return replacement == null || replacement.isTerminal() ? null : ReasonCode.NOT_RECONNECTED.reason();
     }
 
     private static void store(ApplyTx entry, List<Change> moves, Function<AllocationId, Terms> terms) {

@@ -74,7 +74,9 @@ public final class MoveProgress {
         if (successor != null
                 && successor.createIndex() == entry.index()
                 && successor.nodeId().equals(move.toNodeId())) {
-            put(row.id(), move.in(row.isTerminal() ? Phase.STARTING : Phase.PAIRED));
+            // A predecessor that has failed meanwhile is stopped by the rule for pairs.
+            boolean isStopped = old == null ? row.isServerTerminal() : row.isTerminal();
+            put(row.id(), move.in(isStopped ? Phase.STARTING : Phase.PAIRED));
             settle(row.id()); // A later plan of the entry may have evicted the successor.
         } else if (old != null) {
             old.settlePlacing(row, move);

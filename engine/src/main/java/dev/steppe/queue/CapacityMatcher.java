@@ -323,6 +323,11 @@ final class CapacityMatcher {
         parts.calendar().forget(waiter.job);
     }
 
+    /** See {@link Rivals#setExtending}. */
+    void onExtensions(Set<String> namespaces) {
+        reservations.onExtensions(namespaces);
+    }
+
     /** Settles reservations and offers; jobs down to {@code lowestArrival} in priority are being planned. */
     void match(int lowestArrival, long newNowMs) {
         nowMs = Math.max(nowMs, newNowMs);

@@ -11,6 +11,7 @@ import dev.steppe.keyvalue.Quota;
 import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.planner.Shortfall;
@@ -20,6 +21,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +53,9 @@ public final class JobQueue {
     private @Nullable PastUse pastUse; // null while it does not count
     private QueuePolicy policy = QueuePolicy.NONE;
     private int lowestArrival = Integer.MAX_VALUE;
+    /** The namespaces whose jobs may have asked for a higher time limit. Each change makes a new set. */
+    private Set<String> extendingNamespaces = Set.of();
+
     private long idleRowCount;
 
     /**
@@ -65,6 +71,7 @@ public final class JobQueue {
     public void reset(@Nullable StateView newView) {
         waiters.clear();
         extensions.clear();
+        extendingNamespaces = Set.of();
         view = newView;
         indexes = null;
         matcher = null;
@@ -139,6 +146,7 @@ public final class JobQueue {
     public void add(Evaluation blocked, @Nullable Shortfall shortfall, @Nullable Claims failedUnder, long nowMs) {
         StateView current = Objects.requireNonNull(view);
         if (extensions.add(blocked, shortfall, failedUnder)) {
+            onExtension(blocked.job());
             removeWaiter(blocked.job());
             return;
         }
@@ -191,9 +199,28 @@ public final class JobQueue {
         return waiters.size();
     }
 
-    /** An evaluation of this priority is about to be planned. */
-    public void onArrival(int priority) {
-        lowestArrival = Math.min(lowestArrival, priority);
+    /** The evaluation is about to be planned. */
+    public void onArrival(Evaluation row) {
+        lowestArrival = Math.min(lowestArrival, row.priority());
+        if (!waiters.isEmpty()
+                && row.type() == JobType.BATCH
+                && row.trigger() == Evaluation.Trigger.JOB_REGISTER
+                && !extendingNamespaces.contains(row.job().namespace())
+                && hasEarlierVersion(row.job())) {
+            onExtension(row.job());
+        }
+    }
+
+    private boolean hasEarlierVersion(JobKey key) {
+        JobVersion job = Objects.requireNonNull(view).job(key);
+        return job != null && job.version() > 0;
+    }
+
+    private void onExtension(JobKey job) {
+        if (!extendingNamespaces.contains(job.namespace())) {
+            extendingNamespaces = new TreeSet<>(extendingNamespaces);
+            extendingNamespaces.add(job.namespace());
+        }
     }
 
     /** The position from which the job of {@code evaluation} competes for claimed nodes; null if no job waits. */
@@ -236,6 +263,7 @@ public final class JobQueue {
         if (waiters.isEmpty()) {
             indexes = matcher == null ? null : indexes;
             lowestArrival = Integer.MAX_VALUE;
+            extendingNamespaces = extensions.isEmpty() ? Set.of() : extendingNamespaces;
             published = holds.viewOfTheirOwn();
             wakeExtensions(Claims.NONE, nowMs);
             return published;
@@ -248,6 +276,7 @@ public final class JobQueue {
             matcher.onHolds(holds.byOrdinal(), holds.ordinals());
             published = null;
         }
+        matcher.onExtensions(extendingNamespaces);
         matcher.match(Math.min(lowestArrival, Math.min(extensions.lowestPriority(), holds.lowestPriority())), nowMs);
         if (published == null
                 || holds.isOwnView(published)

@@ -182,6 +182,11 @@ final class ReservationTracker {
         }
     }
 
+    /** See {@link Rivals#setExtending}. */
+    void onExtensions(Set<String> namespaces) {
+        haveTurnsChanged |= rivals.setExtending(namespaces);
+    }
+
     void onView(StateView view) {
         budget.onRows(view.journal().rowCount());
         rivals.forgetExtremes();

@@ -26,6 +26,8 @@ final class Rivals {
     /** The namespaces to which a holder yields whatever the shares, until these change; look-up only. */
     private final Map<Candidate, Set<String>> concessions = new HashMap<>();
 
+    private Set<String> extending = Set.of();
+
     /** The two rivals with the smallest shares, and the two with the largest: one of each may be the candidate's. */
     private static final class Extremes {
         private final List<String> smallest = new ArrayList<>(3);
@@ -63,6 +65,20 @@ final class Rivals {
             forgetExtremes();
         }
         return isGone;
+    }
+
+    /**
+     * The namespaces whose jobs may ask for a higher time limit. They need have no waiters, but a smaller share
+     * reserves against them too. Returns whether that is news.
+     */
+    @SuppressWarnings("ReferenceEquality") // Each change makes a new set.
+    boolean setExtending(Set<String> namespaces) {
+        if (!hasShares() || namespaces == extending) {
+            return false;
+        }
+        extending = namespaces;
+        forgetExtremes();
+        return true;
     }
 
     /** What the namespace uses has changed. */
@@ -141,6 +157,11 @@ final class Rivals {
         for (String namespace : waiterCounts.keySet()) {
             keepIfExtreme(namespace, found.smallest, arena, 1);
             keepIfExtreme(namespace, found.largest, arena, -1);
+        }
+        for (String namespace : extending) {
+            if (!waiterCounts.containsKey(namespace)) {
+                keepIfExtreme(namespace, found.largest, arena, -1);
+            }
         }
         return found;
     }

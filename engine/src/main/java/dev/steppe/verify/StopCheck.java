@@ -181,9 +181,20 @@ final class StopCheck {
         if (!stop.lost() || row.status().client() == ClientStatus.UNKNOWN) {
             return null;
         }
+        if (hasFinishedItsWork(context, row)) {
+            return "allocation " + stop.id() + " is marked as lost, but has succeeded";
+        }
         NodeRow node = context.view().node(row.nodeId());
         boolean isNodeGone =
                 node == null || node.status() == NodeStatus.DOWN || node.status() == NodeStatus.DISCONNECTED;
         return isNodeGone ? null : "allocation " + stop.id() + " is marked as lost, but its node is not down";
+    }
+
+    private static boolean hasFinishedItsWork(PlanContext context, AllocationCursor row) {
+        return row.hasSucceeded()
+                && !row.isServerTerminal()
+                && !context.isJobGone()
+                && context.job().spec().type().runsToCompletion()
+                && context.view().follows(ApplyRule.SUCCESSES_ARE_NOT_LOST);
     }
 }

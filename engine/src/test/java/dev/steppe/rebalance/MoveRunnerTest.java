@@ -12,6 +12,7 @@ import dev.steppe.feasible.PluginChecks;
 import dev.steppe.leader.retention.CollectionPolicy;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.MemberLoss;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
@@ -272,6 +273,54 @@ final class MoveRunnerTest {
 
         assertEquals(1, plan.stops().size());
         assertEquals(rows, world.live(JobKey.of("web")));
+    }
+
+    @Test
+    void stopsAPredecessorThatFailsWhileItsSuccessorIsPlanned() {
+        List<Allocation> rows = run(web(1, 10, Update.NONE));
+        change(ChangeMoves.Step.QUEUE, rows);
+        change(ChangeMoves.Step.BEGIN, rows);
+        Plan plan = nextPlan();
+        world.report(rows.get(0), ClientStatus.FAILED, Health.UNKNOWN);
+
+        world.commit(plan);
+
+        assertEquals(1, liveOn("b").size());
+        assertTrue(world.view().allocation(rows.get(0).id()).isServerTerminal());
+    }
+
+    @Test
+    void refusesToForceAMoveOfASilentAllocationThatHasAReplacement() {
+        Job job = web(1, 10, Update.NONE);
+        TaskGroup group = job.groups().get(0);
+        Disconnect patient = new Disconnect(3_600_000, 0, true, Disconnect.Keep.BEST_SCORE);
+        List<Allocation> rows =
+                run(job.withGroups(List.of(group.withPolicies(group.policies().withDisconnect(patient)))));
+        world.status(NodeStatus.DISCONNECTED, "a");
+        world.commit(nextPlan());
+        assertEquals(1, liveOn("b").size());
+
+        change(ChangeMoves.Step.FORCE, rows);
+
+        assertNull(StoredMove.of(world.view(), rows.get(0).id()));
+    }
+
+    @Test
+    void commitsNoLossOfWorkThatHasSucceededMeanwhile() {
+        Job job = web(1, 10, Update.NONE).withType(JobType.BATCH);
+        world.nodes(EngineWorld.node("a", 100));
+        world.commit(planOf(world.submit(job)));
+        Allocation work = liveOn("a").get(0);
+        world.nodes(EngineWorld.node("b", 100));
+        world.status(NodeStatus.DISCONNECTED, "a");
+        Plan plan = nextPlan();
+        world.report(work, ClientStatus.COMPLETE, Health.UNKNOWN);
+
+        world.commit(plan);
+
+        assertEquals(1, plan.stops().size());
+        assertEquals(List.of(), liveOn("b"));
+        assertFalse(world.view().allocation(work.id()).isServerTerminal());
     }
 
     @Test

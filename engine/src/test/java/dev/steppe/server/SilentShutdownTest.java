@@ -9,6 +9,7 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.Disconnect;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.History;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -54,6 +55,20 @@ final class SilentShutdownTest extends MoveScene {
                         .orElseThrow()
                         .status()
                         .client());
+    }
+
+    @Test
+    void doesNotBeginTheWaitAgainWhenTheNodeIsCollected() {
+        AllocationId id = stopOnSilentNode(30_000).id();
+        long downMs = engine().view().allocation(id).orElseThrow().history().modifyTimeMs();
+        idle(Duration.ofSeconds(20));
+
+        engine().collect();
+        idle(Duration.ofSeconds(1));
+
+        assertEquals(
+                List.of(new History.ServerState(Allocation.ClientStatus.LOST, downMs)),
+                engine().view().allocation(id).orElseThrow().history().states());
     }
 
     @Test

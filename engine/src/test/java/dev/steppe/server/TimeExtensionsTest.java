@@ -125,6 +125,21 @@ final class TimeExtensionsTest {
     }
 
     @Test
+    void aSmallerShareHoldsAgainstANamespaceWithoutWaitingJobs() {
+        Scarce.CPU.provide(manual, "a");
+        manual.must(manual.engine.setReservation(ReservationConfig.BY_PRIORITY));
+        manual.must(manual.engine.setWeight("shop", 1));
+        manual.submit(timed("short", 1, Scarce.CPU.needing(2), 30));
+        manual.submit(timed("big", 1, Scarce.CPU.needing(4), 30).withKey(new JobKey("shop", "big")));
+
+        manual.submit(timed("short", 1, Scarce.CPU.needing(2), 120));
+        manual.pass(10_000);
+
+        assertEquals(List.of(0L), versions("short"));
+        assertEquals(List.of(Reason.TIME_LIMIT), manual.reasons("short"));
+    }
+
+    @Test
     void aHigherPriorityPassesTheReservation() {
         backfill(Scarce.CPU);
         manual.submit(timed("short", 1, Scarce.CPU.needing(2), 120).withPriority(95));

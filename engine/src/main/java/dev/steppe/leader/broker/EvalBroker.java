@@ -346,7 +346,7 @@ public final class EvalBroker {
         tracked.phase = Phase.READY;
         tracked.readyNs = clock.nanoTime();
         ready.add(tracked);
-        queue.onArrival(tracked.row().priority());
+        queue.onArrival(tracked.row());
     }
 
     /**

@@ -481,6 +481,11 @@ public enum ApplyRule {
      * Before, it is lost with its node, and its successor starts beside it.
      */
     SILENT_SHUTDOWNS_ARE_AWAITED(5),
+    /**
+     * A plan that loses a batch allocation is refused if the allocation has succeeded meanwhile. Before, the plan stops
+     * it, and its work is done again.
+     */
+    SUCCESSES_ARE_NOT_LOST(5),
     /** Moves and outcomes store their reasons as codes with arguments. Before, they stored English sentences. */
     REASONS_ARE_CODES(5),
     /**
