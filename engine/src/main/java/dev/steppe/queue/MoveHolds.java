@@ -124,6 +124,7 @@ final class MoveHolds {
             changedNodeIds.addAll(kept.keySet());
         }
         if (!ranked.isEmpty() && after.journal().hasJobs() && hasPriorityChanged(before, after)) {
+            rereadPurged(after);
             changedNodeIds.addAll(nodes.keySet());
             changedNodeIds.addAll(kept.keySet());
         }
@@ -136,6 +137,15 @@ final class MoveHolds {
     private boolean hasPriorityChanged(StateView before, StateView after) {
         return after.journal().jobs().stream()
                 .anyMatch(job -> ranked.contains(job) && priorityOf(job, before, 0) != priorityOf(job, after, 0));
+    }
+
+    /** No successor of a purged job arrives, and the leader ends its moves only later. */
+    private void rereadPurged(StateView current) {
+        items.keySet().stream()
+                .filter(id -> specOf(Objects.requireNonNull(items.get(id)).job, current) == null)
+                .sorted()
+                .toList()
+                .forEach(id -> read(id, current));
     }
 
     private static int priorityOf(JobKey key, StateView current, int ifAbsent) {
@@ -175,8 +185,10 @@ final class MoveHolds {
                     NodeAmounts.of(row, current),
                     group == null ? List.of() : NodeAmounts.of(group).staticPorts(),
                     row.slot().job());
-            items.put(id, item);
-            count(item, 1);
+            if (job != null || item.hasArrived()) {
+                items.put(id, item);
+                count(item, 1);
+            }
         }
     }
 

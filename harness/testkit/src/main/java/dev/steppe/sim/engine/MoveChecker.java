@@ -6,6 +6,7 @@ import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.node.Drains;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
@@ -39,6 +40,8 @@ import org.jspecify.annotations.Nullable;
 final class MoveChecker {
     private static final int PER_TARGET_MAX = 3;
     private static final int FAILURES_MAX = 3;
+    /** What the leader decides is applied within this time. */
+    private static final long IN_FLIGHT_MS = 1_000;
 
     private final Findings findings;
     private final SortedMap<AllocationId, Request> requests = new TreeMap<>();
@@ -327,7 +330,8 @@ final class MoveChecker {
                         other != null && other.slot().job().equals(row.slot().job()))
                 .filter(other -> !other.isTerminal() || !isHealthyOrGone(view, successorOf(view, other)))
                 .toList();
-        boolean isOfDrain = requestOf(row.id()).isOfDrain() || JobBudget.isDrained(view, row);
+        boolean isOfDrain =
+                requestOf(row.id()).isOfDrain() || JobBudget.isDrained(view, row) || hasDrainJustEnded(view, row);
         if (isOfDrain) {
             moving = NodeUsage.ofGroup(moving, row.slot().job(), row.slot().group());
         }
@@ -346,6 +350,13 @@ final class MoveChecker {
                 "PL31",
                 "too many moves of a job are under way",
                 moving);
+    }
+
+    /** The end of the drain has overtaken the leader's decision. */
+    private static boolean hasDrainJustEnded(StateView view, Allocation row) {
+        Drains.Ended last =
+                Objects.requireNonNull(view.node(row.nodeId())).drains().last();
+        return last != null && last.endTimeMs() >= view.logTimeMs() - IN_FLIGHT_MS;
     }
 
     private static boolean isHealthyOrGone(StateView view, @Nullable Allocation row) {
