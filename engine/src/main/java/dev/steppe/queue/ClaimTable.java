@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Whatever gives capacity back also offers its node, so no wake-up is lost. Owned by {@link JobQueue}.
  */
 final class ClaimTable {
+    private static final int BLOCK_NODES = 256;
     private static final NodeClaim[] NO_CLAIMS = new NodeClaim[0];
     private static final Comparator<Reservation> RESERVATION_ORDER =
             Comparator.comparing(Reservation::precedence, Precedence.ORDER);
@@ -36,7 +37,11 @@ final class ClaimTable {
     private final BitSet offered = new BitSet();
     private final BitSet changed = new BitSet(); // since the last snapshot
     private final long firstIndex;
+    /** No lower ordinal is offered. Without it, serving a whole fleet would take quadratic time. */
+    private int offeredFrom;
+
     private long[] freedIndexes = new long[0];
+    private long[] latestInBlock = new long[0]; // the greatest of each BLOCK_NODES freedIndexes
     private @Nullable NodeClaim[] snapshot = NO_CLAIMS;
 
     /** Capacity for {@code count} allocations of a demand. */
@@ -76,21 +81,43 @@ final class ClaimTable {
     void freed(int ordinal, long viewIndex) {
         if (ordinal >= freedIndexes.length) {
             freedIndexes = Arrays.copyOf(freedIndexes, 2 * ordinal + 1);
+            latestInBlock = Arrays.copyOf(latestInBlock, 2 * ordinal / BLOCK_NODES + 1);
         }
         freedIndexes[ordinal] = viewIndex;
-        offered.set(ordinal);
+        latestInBlock[ordinal / BLOCK_NODES] = viewIndex;
+        offer(ordinal);
     }
 
     long freedIndex(int ordinal) {
         return Math.max(firstIndex, ordinal < freedIndexes.length ? freedIndexes[ordinal] : 0);
     }
 
+    /** The nodes that have gained capacity, or were closed, after the view at {@code viewIndex}. A new set. */
+    BitSet freedAfter(long viewIndex, int nodeCount) {
+        BitSet nodes = new BitSet(0);
+        if (firstIndex > viewIndex) {
+            nodes.set(0, nodeCount);
+            return nodes;
+        }
+        for (int block = 0; block < latestInBlock.length; block++) {
+            int end = latestInBlock[block] > viewIndex ? Math.min(freedIndexes.length, (block + 1) * BLOCK_NODES) : 0;
+            for (int ordinal = block * BLOCK_NODES; ordinal < end; ordinal++) {
+                if (freedIndexes[ordinal] > viewIndex) {
+                    nodes.set(ordinal);
+                }
+            }
+        }
+        return nodes;
+    }
+
     void offer(int ordinal) {
         offered.set(ordinal);
+        offeredFrom = Math.min(offeredFrom, ordinal);
     }
 
     void offer(int fromOrdinal, int toOrdinal) {
         offered.set(fromOrdinal, toOrdinal);
+        offeredFrom = Math.min(offeredFrom, fromOrdinal);
     }
 
     boolean isOffered(int ordinal) {
@@ -103,8 +130,9 @@ final class ClaimTable {
 
     /** Removes and returns a node that has to be offered; -1 if there is none. */
     int nextOffered() {
-        int ordinal = offered.nextSetBit(0);
+        int ordinal = offered.nextSetBit(offeredFrom);
         if (ordinal >= 0) {
+            offeredFrom = ordinal;
             offered.clear(ordinal);
         }
         return ordinal;
@@ -213,7 +241,7 @@ final class ClaimTable {
                 grant.count--;
                 changed.set(ordinal);
                 if (!placed.origin().isOf(needs.version())) {
-                    offered.set(ordinal); // Another version of the job may need less than was granted.
+                    offer(ordinal); // Another version of the job may need less than was granted.
                 }
                 return grant;
             }
@@ -235,7 +263,7 @@ final class ClaimTable {
                     || needs == null
                     || !needs.parts().isEverywhere()
                     || !grant.demand.lane.reclaim().isNone()) {
-                offered.set(grant.ordinal);
+                offer(grant.ordinal);
             }
         }
         waiter.grants.clear();
@@ -287,7 +315,7 @@ final class ClaimTable {
         }
         changed.set(ordinal);
         if (mayAdmitMore) {
-            offered.set(ordinal);
+            offer(ordinal);
         }
     }
 

@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The cost of an offer does not grow with the queue, except for these waiters if they are ahead of the winner: those
  * with constraints on unique attributes or with taken ports or devices, once for each set of requirements; updates that
  * may replace their own allocations; gangs of distinct sizes; and those that wait for a volume, each of which costs a
- * planning attempt. Removing a node, or changing a setting of the queue or a quota, rebuilds the index.
+ * planning attempt. The first job of a new size costs a pass over the nodes, unless it is plain batch work for which no
+ * node had room. Removing a node, or changing a setting of the queue or a quota, rebuilds the index.
  */
 public final class JobQueue {
     private final LongConsumer wake;

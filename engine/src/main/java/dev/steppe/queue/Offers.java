@@ -2,6 +2,9 @@ package dev.steppe.queue;
 
 import dev.steppe.claim.NodeAmounts;
 import dev.steppe.feasible.GroupFeasibility;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.state.StateView;
 import java.util.BitSet;
 import java.util.HashSet;
@@ -255,7 +258,9 @@ final class Offers {
         }
         StateView view = parts.view();
         GroupFeasibility feasibility = parts.reader().feasibility(needs, view);
-        BitSet open = parts.reader().openNodes(needs, feasibility, view);
+        BitSet open = hasFoundNoRoom(sample)
+                ? claims.freedAfter(sample.waiter.row.snapshotIndex(), view.nodeCount())
+                : parts.reader().openNodes(needs, feasibility, view);
         int priority = sample.lane.reclaim().priority();
         NodeAmounts need = sample.shape.need().amounts();
         for (int ordinal = open.nextSetBit(0); ordinal >= 0 && first != null; ordinal = open.nextSetBit(ordinal + 1)) {
@@ -271,6 +276,29 @@ final class Offers {
                 }
             }
         }
+    }
+
+    /**
+     * Whether the blocked evaluation shows that no feasible node had room for the demand, claimed or not. Then only the
+     * nodes that have gained capacity since can have any.
+     */
+    private boolean hasFoundNoRoom(Demand demand) {
+        Evaluation row = demand.waiter.row;
+        JobVersion job = parts.view().job(row.job());
+        if (job == null
+                || job.indexes().jobModifyIndex() > row.snapshotIndex()
+                || row.failures().size() != 1
+                || demand.isAllAtOnce()
+                || !demand.lane.reclaim().isNone()
+                || !parts.reader().isPlain(demand.waiter)
+                || !parts.view().isUnplaced(row.job())) {
+            return false;
+        }
+        GroupFailure failure = row.failures().get(0);
+        return job.spec().groups().size() == 1
+                && !DemandReader.isUnexplained(row)
+                && failure.restrictions().isEmpty()
+                && failure.nodesFiltered() + failure.nodesExhausted() == failure.nodesEvaluated();
     }
 
     private @Nullable Demand admittedLike(Demand sample) {

@@ -122,6 +122,36 @@ final class WakeUpTest {
         return JobFixture.group("web", 1, Update.NONE, "a").withTasks(List.of(Task.of("server", "exec", cpuMhz, 256)));
     }
 
+    /** The queue follows the fleet for a larger job, and has offered the node before the small one waits. */
+    @Test
+    void wakesAJobOfANewSizeForANodeThatCameFreeWhileItWasPlanned() {
+        world.register(600, 1);
+        world.run(QueueWorld.batch("full", 600, 1), QueueWorld.batch("large", 1, 2));
+        world.beforeNextAnswer(() -> {
+            world.end(world.view().liveAllocationsOn(world.ordinalOf("n555")).get(0));
+            world.settle();
+        });
+
+        world.run(QueueWorld.batch("small", 1, 1));
+
+        assertEquals("n555", world.live("small").get(0).nodeId());
+    }
+
+    @Test
+    void wakesAJobOfANewSizeForANodeWhoseClaimEndedWhileItWasPlanned() {
+        QueueActions.reserve(0, true).apply(world);
+        world.register(1, 2);
+        world.run(QueueWorld.batch("half", 1, 1), QueueWorld.batch("holder", 1, 2), QueueWorld.batch("huge", 1, 3));
+        world.beforeNextAnswer(() -> {
+            QueueActions.stop("default", "holder").apply(world);
+            world.settle();
+        });
+
+        world.run(QueueWorld.batch("small", 1, 1));
+
+        assertEquals(Set.of("half", "small"), world.running());
+    }
+
     @Test
     void wakesNobodyForAClassThatIsRuledOut() {
         Constraint linux = new Constraint("${attr.kernel.name}", Constraint.Operator.EQUAL, "linux");
