@@ -11,6 +11,8 @@ import dev.steppe.raft.api.machine.SnapshotImage;
 import dev.steppe.raft.api.machine.SnapshotSource;
 import dev.steppe.runtime.BlockingAgent;
 import dev.steppe.runtime.Mailbox;
+import dev.steppe.runtime.WakeableAgent;
+import dev.steppe.runtime.WakeupSignal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,7 +49,8 @@ public final class Archive implements AutoCloseable {
     private static final int ROW_HEAP_BYTES = 256;
 
     private final ArchiveWriter writer;
-    private final Mailbox<ArchiveRequest> mailbox = new Mailbox<>(PIECES_MAX);
+    private final WakeupSignal signal = new WakeupSignal();
+    private final Mailbox<ArchiveRequest> mailbox = new Mailbox<>(PIECES_MAX, signal);
     /** Requests that found the mailbox full after the agent had ended. */
     private final List<ArchiveRequest> left = new ArrayList<>();
 
@@ -292,7 +295,7 @@ public final class Archive implements AutoCloseable {
         }
     }
 
-    private final class WritingAgent implements BlockingAgent {
+    private final class WritingAgent implements BlockingAgent, WakeableAgent {
         private volatile boolean hasEnded;
 
         @Override
@@ -303,6 +306,16 @@ public final class Archive implements AutoCloseable {
         @Override
         public void onClose() {
             hasEnded = true;
+        }
+
+        @Override
+        public WakeupSignal wakeupSignal() {
+            return signal;
+        }
+
+        @Override
+        public boolean isDormant() {
+            return true;
         }
 
         @Override

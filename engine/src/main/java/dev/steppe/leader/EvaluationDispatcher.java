@@ -232,6 +232,11 @@ final class EvaluationDispatcher {
         return claim == null ? List.of() : claim.reservations();
     }
 
+    /** Log time at which the next delayed evaluation is due; {@code Long.MAX_VALUE} = none. */
+    long nextDeadlineMs() {
+        return broker.nextDeadlineMs();
+    }
+
     /** Runs one duty cycle at log time {@code newNowMs}; returns the amount of work. */
     int doWork(long newNowMs) {
         nowMs = newNowMs;

@@ -3,7 +3,10 @@ package dev.steppe.leader;
 import dev.steppe.base.InvariantBroken;
 import dev.steppe.claim.Claims;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.keyvalue.KeyValue;
+import dev.steppe.pipeline.RunOutcomes;
 import dev.steppe.planner.JobInspection;
 import dev.steppe.planner.Planner;
 import dev.steppe.queue.QueueReport;
@@ -69,13 +72,23 @@ final class JobExaminer {
         int ordinal = content.jobFrom(slice.fromOrdinal());
         while (ordinal != StateContent.NONE && rowCount < SLICE_ROWS && isIdle.getAsBoolean()) {
             JobVersion job = view.job(content.jobKeyAt(ordinal));
-            rowCount += JOB_ROWS + (job == null ? 0 : examine(job, slice, model, findings));
+            if (job != null && isHistory(job, view)) {
+                rowCount++;
+            } else {
+                rowCount += JOB_ROWS + (job == null ? 0 : examine(job, slice, model, findings));
+            }
             ordinal = content.jobFrom(ordinal + 1);
         }
         if (ordinal == StateContent.NONE) {
             planner = null;
         }
         return new Report(slice, findings, ordinal, rowCount);
+    }
+
+    /** No evaluation changes a batch job whose success is stored, and an idle engine may keep many such jobs. */
+    private static boolean isHistory(JobVersion job, StateView view) {
+        KeyValue outcome = job.spec().type() == JobType.BATCH ? RunOutcomes.row(view, job.key(), job) : null;
+        return outcome != null && RunOutcomes.isSuccess(outcome) && !view.isUnderWay(job.key());
     }
 
     /** Returns the cost. */

@@ -35,6 +35,7 @@ import dev.steppe.runtime.WakeableAgent;
 import dev.steppe.runtime.WakeupSignal;
 import dev.steppe.state.StateView;
 import java.util.SortedMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.agrona.concurrent.EpochClock;
@@ -241,6 +242,14 @@ public final class LeaderAgent implements WakeableAgent {
                 && deferredResponses.isEmpty()
                 && !proposals.isWaiting()
                 && !proxyRights.isWaiting();
+    }
+
+    @Override
+    public long untilDueNs() {
+        if (!leading) {
+            return Long.MAX_VALUE;
+        }
+        return TimeUnit.MILLISECONDS.toNanos(cadence.isHolding() ? 1 : leaderTasks.sleepMaxMs());
     }
 
     @Override
@@ -559,7 +568,7 @@ public final class LeaderAgent implements WakeableAgent {
                 + deferredResponses.doWork(published.get().index(), clockMs);
     }
 
-    /** A leader is never dormant, so it notices within a millisecond that reports are due. */
+    /** A leader that holds reports back notices within a millisecond that they are due. */
     private int proposeReports(boolean sharesForce) {
         if (!cadence.isHolding()) {
             return 0;

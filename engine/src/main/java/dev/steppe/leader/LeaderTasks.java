@@ -250,6 +250,20 @@ final class LeaderTasks {
         }
     }
 
+    /**
+     * How long the leader may sleep after a duty cycle without work. The deadlines of jobs and nodes are on time, a
+     * pass of the collector goes on every millisecond, and no sleep counts as a pause, in which nodes do not time out.
+     */
+    long sleepMaxMs() {
+        long dueMs = Math.min(dispatcher.nextDeadlineMs(), garbageCollector.nextDeadlineMs());
+        dueMs = Math.min(dueMs, Math.min(deployments.nextDeadlineMs(), drainer.nextDeadlineMs()));
+        dueMs = Math.min(dueMs, timeLimits.nextDeadlineMs());
+        if (heartbeats != null) {
+            dueMs = Math.min(dueMs, Math.min(heartbeats.nextDeadlineMs(), nowMs + heartbeats.pauseMs() / 4));
+        }
+        return Math.max(1, Math.min(Math.max(dueMs, nowMs) - nowMs, startTimes.untilDueMs()));
+    }
+
     /** Runs one duty cycle at log time {@code newNowMs}; returns the amount of work. */
     int doWork(long newNowMs) {
         nowMs = newNowMs;

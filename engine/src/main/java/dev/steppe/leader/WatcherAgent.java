@@ -8,6 +8,7 @@ import dev.steppe.runtime.Mailbox;
 import dev.steppe.runtime.WakeableAgent;
 import dev.steppe.runtime.WakeupSignal;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -18,8 +19,6 @@ import java.util.function.Supplier;
  */
 final class WatcherAgent implements WakeableAgent {
     private static final int DRAIN_MAX = 64;
-    /** A deadline that is this close is awaited by polling. */
-    private static final long NEAR_MS = 50;
 
     /**
      * A failure of the plugin.
@@ -64,7 +63,13 @@ final class WatcherAgent implements WakeableAgent {
 
     @Override
     public boolean isDormant() {
-        return deadlineMs > raft.entryTimeMs() + NEAR_MS;
+        return true;
+    }
+
+    @Override
+    public long untilDueNs() {
+        // Log time counts whole milliseconds, and stands still when the leadership has ended.
+        return TimeUnit.MILLISECONDS.toNanos(Math.max(1, deadlineMs - raft.entryTimeMs()));
     }
 
     @Override

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * and the old worker ends with its task. Both threads start with the first task. Any thread.
  *
  * <p>Access modes: a worker is marked as idle before it reads the queue again, and a task is added before
- * {@code isClosed} is read.
+ * {@code isClosed} is read. Likewise the supervisor is marked as asleep before it reads the queue again. It is woken
+ * when a task is added while the worker is not idle, and when the worker begins a task with another behind it.
  */
 final class CallbackThreads implements AutoCloseable {
     /** A worker that is parked or blocked in one task for so long is replaced. */
@@ -32,7 +33,8 @@ final class CallbackThreads implements AutoCloseable {
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final List<Thread> workerThreads = new CopyOnWriteArrayList<>();
     private volatile @Nullable Worker worker;
-    private @Nullable Thread supervisor; // guarded by this
+    private volatile @Nullable Thread supervisor; // written under this
+    private volatile boolean isSupervisorAsleep;
     private volatile boolean isClosed;
 
     /** {@code runner} runs each task. */
@@ -49,6 +51,8 @@ final class CallbackThreads implements AutoCloseable {
             start();
         } else if (current.isIdle) {
             LockSupport.unpark(current.thread);
+        } else if (isSupervisorAsleep) {
+            wakeSupervisor();
         }
         if (isClosed && tasks.remove(task)) {
             runner.accept(task);
@@ -63,8 +67,9 @@ final class CallbackThreads implements AutoCloseable {
     private synchronized void start() {
         if (supervisor == null && !isClosed) {
             startWorker();
-            supervisor = threads.newThread(this::supervise);
-            supervisor.start();
+            Thread thread = threads.newThread(this::supervise);
+            supervisor = thread;
+            thread.start();
         }
     }
 
@@ -79,14 +84,34 @@ final class CallbackThreads implements AutoCloseable {
     private void supervise() {
         int stalledCount = 0;
         while (!isClosed || !tasks.isEmpty()) {
+            sleepWhileNoTaskWaits();
             Runnable next = tasks.peek();
-            LockSupport.parkNanos(this, CHECK_NS);
+            awaitCheck();
             Worker current = worker;
             stalledCount = next != null && next == tasks.peek() ? stalledCount + 1 : 0;
             if (current != null && stalledCount >= current.allowedCheckCount()) {
                 stalledCount = 0;
                 startWorker();
             }
+        }
+    }
+
+    private void sleepWhileNoTaskWaits() {
+        isSupervisorAsleep = true;
+        // It does not sleep again after a wake-up, or a busy worker would wake it for each task.
+        if (tasks.isEmpty() && !isClosed) {
+            LockSupport.park(this);
+        }
+        isSupervisorAsleep = false;
+    }
+
+    /** A late wake-up must not shorten the time, or a worker that has just begun its task would be replaced. */
+    private void awaitCheck() {
+        long startNs = System.nanoTime();
+        long leftNs = CHECK_NS;
+        while (leftNs > 0 && !(isClosed && tasks.isEmpty())) {
+            LockSupport.parkNanos(this, leftNs);
+            leftNs = CHECK_NS - (System.nanoTime() - startNs);
         }
     }
 
@@ -100,13 +125,15 @@ final class CallbackThreads implements AutoCloseable {
         }
         if (supervising != null) {
             workerThreads.forEach(LockSupport::unpark);
+            wakeSupervisor();
             awaitEnd(supervising, Long.MAX_VALUE);
             long startNs = System.nanoTime();
             workerThreads.forEach(thread -> awaitEnd(thread, END_WAIT_NS - (System.nanoTime() - startNs)));
         }
     }
 
-    private synchronized void wakeSupervisor() {
+    private void wakeSupervisor() {
+        isSupervisorAsleep = false;
         LockSupport.unpark(supervisor);
     }
 
@@ -137,6 +164,9 @@ final class CallbackThreads implements AutoCloseable {
                 boolean isLastRound = isClosed;
                 Runnable task = tasks.poll();
                 if (task != null) {
+                    if (isSupervisorAsleep && !tasks.isEmpty()) {
+                        wakeSupervisor();
+                    }
                     runner.accept(task);
                 } else if (isLastRound) {
                     wakeSupervisor();

@@ -183,6 +183,19 @@ final class JobSweepTest {
     }
 
     @Test
+    void plansNoBatchJobThatHasSucceeded() {
+        run(job("web", 1, 500).withType(JobType.BATCH));
+        Allocation row = region.view().allocationsOfJob(WEB).get(0);
+        region.write(Command.Report.of("n1", List.of(new ReportItem(row.id(), ClientStatus.COMPLETE, Health.UNKNOWN))));
+        pass(10_000);
+        long rowCount = sweptRowCount();
+
+        pass(300_000);
+
+        assertEquals(1, sweptRowCount() - rowCount);
+    }
+
+    @Test
     void paysForALargeJobWithAPause() {
         register(IntStream.range(0, 2_000).mapToObj(i -> "node-" + i).toArray(String[]::new));
         IntStream.range(0, 3).forEach(i -> run(job("system-" + i, 1, 10).withType(JobType.SYSTEM)));

@@ -67,6 +67,30 @@ final class LeaderTasksTest {
     }
 
     @Test
+    void marksANodeAsDownOnTimeThoughItSleepsAsLongAsItMay() {
+        server.lead().ask(BEAT);
+        long startMs = log.nowMs;
+
+        for (int i = 0; i < 50 && status("n1") == NodeStatus.READY; i++) {
+            server.pass(server.leader.untilDueNs() / 1_000_000);
+        }
+
+        assertEquals(NodeStatus.DOWN, status("n1"));
+        assertEquals(2_000, log.nowMs - startMs);
+    }
+
+    @Test
+    void sleepsOnlyAMillisecondDuringAPassOfTheCollector() {
+        server.lead();
+        assertTrue(server.leader.untilDueNs() > 100_000_000);
+
+        server.post(new GatewayMessage.Collect(7));
+        server.leader.doWork();
+
+        assertEquals(1_000_000, server.leader.untilDueNs());
+    }
+
+    @Test
     void holdsNeitherItsOwnPauseNorItsQueueAgainstANode() {
         server.lead().ask(BEAT);
         server.pass(60_000);

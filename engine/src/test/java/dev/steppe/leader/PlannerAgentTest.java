@@ -413,9 +413,9 @@ final class PlannerAgentTest {
         assertSame(renewed, planner.planner());
     }
 
-    /** The job costs 19 rows, and the two jobs of the past 39. */
+    /** The job costs 19 rows, the stopped service of the past 20, and its finished batch job 1. */
     @ParameterizedTest
-    @CsvSource({"false, 58", "true, 0"})
+    @CsvSource({"false, 40", "true, 0"})
     void examinesJobsOnlyWithoutOtherWork(boolean isBusy, long rowCount) {
         log.place(ServerFixture.job(WEB, 1));
         if (isBusy) {

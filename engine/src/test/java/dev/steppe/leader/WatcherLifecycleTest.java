@@ -32,13 +32,11 @@ final class WatcherLifecycleTest {
     }
 
     @Test
-    void staysAwakeNearADeadlineAndCallsThePluginAtIt() {
+    void sleepsUntilADeadlineAndCallsThePluginAtIt() {
         plugin.deadlineMs = log.nowMs + 51;
         deliver(START);
-        assertTrue(agent.isDormant());
-        log.nowMs += 1;
-        assertFalse(agent.isDormant());
-        log.nowMs += 49;
+        assertEquals(51_000_000, agent.untilDueNs());
+        log.nowMs += 50;
         assertEquals(0, agent.doWork());
         log.nowMs += 1;
 

@@ -25,8 +25,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AgentHost implements AutoCloseable {
     private static final long ROUND_WAIT_NS = 50_000;
-    private static final long DORMANT_NS = 20_000_000;
-    private static final long SIGNALLED_NS = 1_000_000;
+    private static final long DORMANT_MIN_NS = 20_000_000;
+    private static final long DORMANT_MAX_NS = 500_000_000;
+    private static final long SIGNALLED_MIN_NS = 1_000_000;
+    private static final long SIGNALLED_MAX_NS = 200_000_000;
+    /** A thread sleeps for this part of the time that it has been idle. */
+    private static final int IDLE_SHARE = 2;
     /** Instead of a time to sleep: the idle strategy decides. */
     private static final long POLL = -1;
     /** Rounds without work before a thread may sleep: spinning and yielding cost less than being woken. */
@@ -299,6 +303,7 @@ public final class AgentHost implements AutoCloseable {
                     && agents.stream()
                             .allMatch(agent -> agent instanceof WakeableAgent && !(agent instanceof BlockingAgent));
             int idleCount = 0;
+            long sleptNs = 0;
             while (isRunning()) {
                 boolean isRaised = isAnyRaised(signals);
                 // A round of idle agents costs far more than a look at their signals.
@@ -310,8 +315,10 @@ public final class AgentHost implements AutoCloseable {
                     workCount = round(agents);
                 }
                 idleCount = workCount > 0 ? 0 : Math.min(idleCount, SLEEP_AFTER_ROUNDS) + 1;
-                long sleepNs = maySleep && idleCount > SLEEP_AFTER_ROUNDS ? sleepNs(agents) : POLL;
+                sleptNs = workCount > 0 || isRaised ? 0 : sleptNs;
+                long sleepNs = maySleep && idleCount > SLEEP_AFTER_ROUNDS ? sleepNs(agents, sleptNs) : POLL;
                 if (sleepNs != POLL) {
+                    sleptNs += sleepNs;
                     LockSupport.parkNanos(sleepNs);
                 } else {
                     idleStrategy.idle(workCount);
@@ -326,9 +333,15 @@ public final class AgentHost implements AutoCloseable {
     /**
      * How long the thread of these idle agents sleeps unless it is signalled, or {@link #POLL}. Agents that are
      * signalled gain nothing from shorter sleeps, each of which costs two context switches.
+     *
+     * <p>The sleep grows with {@code sleptNs}, the time since the last work or signal. A timer that an agent has set
+     * before is thus late by half of its length at most, and no agent has to know all of its timers: one of 40 ms fires
+     * within 60 ms. An agent that is not dormant is late by 200 ms at most. For a timer that must be on time, it has
+     * {@link WakeableAgent#untilDueNs}.
      */
-    static long sleepNs(List<Agent> agents) {
-        long sleepNs = DORMANT_NS;
+    static long sleepNs(List<Agent> agents, long sleptNs) {
+        long shareNs = sleptNs / IDLE_SHARE;
+        long sleepNs = Math.max(DORMANT_MIN_NS, Math.min(shareNs, DORMANT_MAX_NS));
         for (int i = 0; i < agents.size(); i++) {
             if (!(agents.get(i) instanceof WakeableAgent agent)) {
                 return POLL;
@@ -337,7 +350,7 @@ public final class AgentHost implements AutoCloseable {
                 if (agent instanceof BlockingAgent) {
                     return POLL; // Its strategy parks for longer.
                 }
-                sleepNs = Math.min(sleepNs, SIGNALLED_NS);
+                sleepNs = Math.min(sleepNs, Math.max(SIGNALLED_MIN_NS, Math.min(shareNs, SIGNALLED_MAX_NS)));
             }
             sleepNs = Math.min(sleepNs, Math.max(0, agent.untilDueNs()));
         }

@@ -11,7 +11,8 @@ import org.agrona.concurrent.YieldingIdleStrategy;
 public enum IdleChoice {
     /**
      * Spins, then yields, then parks up to 1 ms: the default. A {@link WakeableAgent} is woken by its signal; for other
-     * agents the first work after a pause may be delayed by that much.
+     * agents the first work after a pause may be delayed by that much. A thread that has only wakeable agents parks
+     * longer as it stays idle.
      */
     BACK_OFF {
         @Override

@@ -11,8 +11,9 @@ public interface WakeableAgent extends Agent {
     WakeupSignal wakeupSignal();
 
     /**
-     * Whether the agent has nothing to do until it is signalled. Its thread then stops polling and sleeps for up to 20
-     * ms, unless it was told to yield or spin. Called on that thread, after a duty cycle without work.
+     * Whether the agent has nothing to do until it is signalled. Its thread then sleeps for 20 to 500 ms instead of 1
+     * to 200 ms, the longer the more it has been idle, unless it was told to yield or spin. Called on that thread,
+     * after a duty cycle without work.
      */
     default boolean isDormant() {
         return false;

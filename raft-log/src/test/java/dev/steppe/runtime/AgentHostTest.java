@@ -14,6 +14,7 @@ import org.agrona.concurrent.Agent;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 @Tag("portable")
@@ -84,11 +85,21 @@ class AgentHostTest {
     void sleepsUntilTheFirstOfItsAgentsIsDue() {
         Sleeper early = new Sleeper();
         List<Agent> agents = List.of(new Sleeper(), early);
-        assertEquals(20_000_000, AgentHost.sleepNs(agents));
+        assertEquals(20_000_000, AgentHost.sleepNs(agents, 0));
         early.untilDueNs = 300_000;
-        assertEquals(300_000, AgentHost.sleepNs(agents));
+        assertEquals(300_000, AgentHost.sleepNs(agents, 0));
         early.untilDueNs = -1;
-        assertEquals(0, AgentHost.sleepNs(agents), "an agent that is late does not sleep");
+        assertEquals(0, AgentHost.sleepNs(agents, 0), "an agent that is late does not sleep");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 1, 20", "10, 5, 20", "100, 50, 50", "600, 200, 300", "86400000, 200, 500"})
+    void sleepsForHalfOfTheTimeThatItHasBeenIdle(long sleptMs, long awakeMs, long dormantMs) {
+        Sleeper awake = new Sleeper();
+        awake.isDormant = false;
+
+        assertEquals(awakeMs * 1_000_000, AgentHost.sleepNs(List.of(new Sleeper(), awake), sleptMs * 1_000_000));
+        assertEquals(dormantMs * 1_000_000, AgentHost.sleepNs(List.of(new Sleeper()), sleptMs * 1_000_000));
     }
 
     /** Has nothing to do but for its messages. */
@@ -98,6 +109,7 @@ class AgentHostTest {
         private final Semaphore asked = new Semaphore(0);
         private final CountDownLatch cycles = new CountDownLatch(100);
         private long untilDueNs = Long.MAX_VALUE;
+        private boolean isDormant = true;
 
         @Override
         public int doWork() {
@@ -113,7 +125,7 @@ class AgentHostTest {
         @Override
         public boolean isDormant() {
             asked.release();
-            return true;
+            return isDormant;
         }
 
         @Override

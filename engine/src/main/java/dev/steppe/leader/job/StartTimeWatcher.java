@@ -66,4 +66,9 @@ public final class StartTimeWatcher {
             proposals.accept(new Command.SettleDependencies(due).reaching(nowMs));
         }
     }
+
+    /** The time until the next start; {@code Long.MAX_VALUE} = none. */
+    public long untilDueMs() {
+        return starts.nextMs() == DeadlineQueue.NEVER ? Long.MAX_VALUE : starts.nextMs() - wallClock.time();
+    }
 }

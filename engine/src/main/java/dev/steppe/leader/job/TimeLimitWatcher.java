@@ -95,4 +95,9 @@ public final class TimeLimitWatcher {
             proposals.accept(new Command.TimeOutAllocations(due.subList(from, Math.min(due.size(), from + IDS_MAX))));
         }
     }
+
+    /** Log time at which the next limit ends; {@code Long.MAX_VALUE} = none. */
+    public long nextDeadlineMs() {
+        return deadlines.nextMs();
+    }
 }

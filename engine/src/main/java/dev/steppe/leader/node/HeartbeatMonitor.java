@@ -309,6 +309,11 @@ public final class HeartbeatMonitor {
         }
     }
 
+    /** See {@link HeartbeatConfig#pauseMs}. */
+    public long pauseMs() {
+        return config.pauseMs();
+    }
+
     /** Called in each duty cycle: a long pause of the leader agent is not held against the nodes. */
     public void onCycle(long nowMs) {
         long pauseMs = nowMs - ranMs - config.pauseMs();

@@ -196,8 +196,8 @@ final class ConsensusAgent<R> implements WakeableAgent {
         workCount += takeReads();
         workCount += takeCommands();
         if (nowNs >= core.nextDeadlineNs()) {
+            workCount += leadsAlone() ? 0 : 1;
             step(RaftInput.Signal.TIME_PASSED);
-            workCount++;
         }
         RaftInput moved = addresses.poll(core, nowNs);
         if (moved != null) {
@@ -215,6 +215,11 @@ final class ConsensusAgent<R> implements WakeableAgent {
         publisher.removed(removals.isRemoved(core));
         publisher.publish(core, nowNs, workCount == 0);
         return workCount;
+    }
+
+    /** The heartbeats of such a leader send nothing, so they need not be on time, and do not keep its thread awake. */
+    private boolean leadsAlone() {
+        return core.role() == Role.LEADER && core.membership().serverCount() == 1;
     }
 
     private void noteSuspension() {
@@ -249,6 +254,15 @@ final class ConsensusAgent<R> implements WakeableAgent {
     @Override
     public WakeupSignal wakeupSignal() {
         return parts.mailboxes().consensusSignal;
+    }
+
+    @Override
+    public long untilDueNs() {
+        Halt due = halt;
+        if (due != null) {
+            return due.dueNs() - clock.nowNs();
+        }
+        return isStopped || leadsAlone() ? Long.MAX_VALUE : core.nextDeadlineNs() - clock.nowNs();
     }
 
     @Override

@@ -170,7 +170,7 @@ public final class NodeMailboxes {
     /** Set by any thread, cleared by apply: a snapshot is requested. */
     final AtomicBoolean isSnapshotWanted = new AtomicBoolean();
 
-    final Mailbox<OperatingFault> faults = new Mailbox<>(4);
+    final Mailbox<OperatingFault> faults = new Mailbox<>(4, consensusSignal);
 
     /** Frames that contained no valid message of a member, or found a full mailbox; lost as on any network. */
     final AtomicLong droppedFrameCount = new AtomicLong();

@@ -86,6 +86,7 @@ final class OutputExecutor {
                     output.hardVotedFor(),
                     output.hardQuarantine(),
                     output.hardIncarnation()));
+            mailboxes.logSignal.raise();
         }
         if (output.truncateFromIndex() != 0) {
             toLog.send(NodeMailboxes.TRUNCATE, output.truncateFromIndex(), 0, 0);

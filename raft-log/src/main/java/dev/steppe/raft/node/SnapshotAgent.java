@@ -189,6 +189,7 @@ public final class SnapshotAgent implements BlockingAgent, WakeableAgent {
     /** Its timers count in seconds. */
     @Override
     public boolean isDormant() {
+        cycleCount = CYCLES_PER_CLOCK - 1; // The thread is about to sleep, so the next duty cycle reads the clock.
         return pendingEvents.isEmpty();
     }
 
