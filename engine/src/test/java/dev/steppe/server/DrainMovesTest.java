@@ -306,6 +306,27 @@ final class DrainMovesTest extends MoveScene {
         assertEquals(List.of(JobState.Reason.CAPACITY), manual.reasons("web"));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void keepsAHealthyCanaryOnlyWhileItsGroupHasLostReplicas(boolean hasLost) {
+        Update update = Update.DEFAULT.withCanary(1, false);
+        exclude("b", "c", "d");
+        manual.submit(Job.of("web", TaskGroup.of("g", 2, sized(100)).withUpdate(update)));
+        startOn("a");
+        exclude("a");
+        manual.must(engine().setEligibility("b", Eligibility.ELIGIBLE));
+        manual.submit(Job.of("web", TaskGroup.of("g", 2, sized(200)).withUpdate(update)));
+        startOn("b");
+        exclude("b");
+        if (hasLost) {
+            manual.must(engine().down("a"));
+        }
+
+        drain("b");
+
+        assertEquals(hasLost ? List.of("b") : List.of("a", "a"), nodesOf("web"));
+    }
+
     @Test
     void saysThatBatchWorkRunsToItsEnd() {
         adopt(batch("sum", 1, task()), "a");

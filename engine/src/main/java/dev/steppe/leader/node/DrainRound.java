@@ -4,9 +4,11 @@ import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.Drain;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
+import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.move.OldDisruptionBudget;
 import dev.steppe.state.AllocationCursor;
@@ -18,6 +20,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which allocations leave draining nodes now, and which of the nodes are empty, by one view
@@ -39,6 +42,7 @@ final class DrainRound {
     private final long nowMs;
     private final Set<AllocationId> marked;
     private final Set<String> endingNodes;
+    private final Set<JobKey> jobsWithLeavingCanary = new TreeSet<>();
     private long nextForceMs = Drain.NEVER;
 
     /**
@@ -82,9 +86,7 @@ final class DrainRound {
                 continue;
             }
             hasOthers = true;
-            // A canary is beside the count of its group, and the deployment places another.
-            boolean isSpare = row.origin().canary() && view.follows(ApplyRule.REPLICAS_SHARE_ONE_BUDGET);
-            if ((isForced || (isSpare && isConnected(node))) && !isMarked(row)) {
+            if (!isMarked(row) && (isForced || (isConnected(node) && takeSpareCanary(row)))) {
                 leave(row.id(), type == JobType.BATCH && !hasHandler(row));
             } else if (type == JobType.SERVICE && isConnected(node) && !isMarked(row)) {
                 waiting.computeIfAbsent(row.job(), key -> new TreeSet<>()).add(row.id());
@@ -100,6 +102,31 @@ final class DrainRound {
         if (!hasOthers && !hasSystemJobs) {
             emptyNodes.add(node.node().id());
         }
+    }
+
+    /**
+     * Whether it is a canary that may leave at once; the deployment places another. In a group below its count they
+     * leave one by one, and a healthy one stays while it makes up for replicas that the group has lost.
+     */
+    private boolean takeSpareCanary(AllocationCursor row) {
+        if (!row.origin().canary() || !view.follows(ApplyRule.REPLICAS_SHARE_ONE_BUDGET)) {
+            return false;
+        }
+        int replicaCount = 0;
+        for (AllocationCursor other = view.cursorOfJob(row.job()); other.next(); ) {
+            boolean isReplica = !other.isTerminal() && !other.origin().canary();
+            replicaCount += isReplica && other.group().equals(row.group()) ? 1 : 0;
+        }
+        if (replicaCount >= countOf(view.job(row.job()), row.group())) {
+            return true;
+        }
+        boolean isNeeded = row.status().health() == Health.HEALTHY
+                && replicaCount < countOf(view.stableVersion(row.job()), row.group());
+        return !isNeeded && jobsWithLeavingCanary.add(row.job());
+    }
+
+    private static int countOf(@Nullable JobVersion job, String group) {
+        return job == null ? 0 : job.spec().group(group).map(TaskGroup::count).orElse(0);
     }
 
     /** Takes as many of the waiting allocations as their groups can spare, the oldest first. */
