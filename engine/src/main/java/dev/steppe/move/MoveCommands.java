@@ -121,12 +121,20 @@ public final class MoveCommands {
             Allocation row = Objects.requireNonNull(entry.state().allocation(move.id()));
             if (isTracking(entry.state())) {
                 StoredMove stored = Objects.requireNonNull(StoredMove.of(entry.state(), row.id()));
-                new MoveProgress(entry, row.slot().job()).put(row.id(), stored.in(Phase.PLACING_INSTEAD));
+                new MoveProgress(entry, row.slot().job()).put(row.id(), forced(entry.state(), row, stored));
             } else {
                 UntrackedMoves.begin(entry, row);
             }
         }
         return entry.done();
+    }
+
+    /** A forced move begins at once, and must not take the replacement of a silent allocation for its successor. */
+    private static StoredMove forced(StateReads state, Allocation row, StoredMove move) {
+        Allocation replacement = state.follows(ApplyRule.REPLICAS_SHARE_ONE_BUDGET) ? Successor.of(state, row) : null;
+        return replacement == null || replacement.isTerminal()
+                ? move.in(Phase.PLACING_INSTEAD)
+                : move.in(Phase.SKIPPED, ReasonCode.NOT_RECONNECTED.reason());
     }
 
     /** A move that has begun since the leader's view stays. A waiting one gives way only to a new way off its node. */
@@ -180,12 +188,7 @@ public final class MoveCommands {
         } else if (row.isTerminal()) {
             return ReasonCode.ALLOCATION_ENDING.reason();
         }
-        if (MoveRules.isMoving(state, row)) {
-            return ReasonCode.ALREADY_MOVING.reason();
-        }
-        // A forced move begins at once, and would take the replacement of a silent allocation for its own successor.
-        Allocation replacement = isPaced ? null : Successor.of(state, row);
-        return replacement == null || replacement.isTerminal() ? null : ReasonCode.NOT_RECONNECTED.reason();
+        return MoveRules.isMoving(state, row) ? ReasonCode.ALREADY_MOVING.reason() : null;
     }
 
     private static void store(ApplyTx entry, List<Change> moves, Function<AllocationId, Terms> terms) {

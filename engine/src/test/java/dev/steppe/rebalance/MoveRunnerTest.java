@@ -290,7 +290,7 @@ final class MoveRunnerTest {
     }
 
     @Test
-    void refusesToForceAMoveOfASilentAllocationThatHasAReplacement() {
+    void skipsAForcedMoveOfASilentAllocationThatHasAReplacement() {
         Job job = web(1, 10, Update.NONE);
         TaskGroup group = job.groups().get(0);
         Disconnect patient = new Disconnect(3_600_000, 0, true, Disconnect.Keep.BEST_SCORE);
@@ -302,7 +302,9 @@ final class MoveRunnerTest {
 
         change(ChangeMoves.Step.FORCE, rows);
 
-        assertNull(StoredMove.of(world.view(), rows.get(0).id()));
+        StoredMove move = StoredMove.of(world.view(), rows.get(0).id());
+        assertEquals(StoredMove.Phase.SKIPPED, move.phase());
+        assertEquals(ReasonCode.NOT_RECONNECTED, move.reason().code());
     }
 
     @Test

@@ -33,6 +33,7 @@ import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Progress;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.remote.WorkerClient;
+import dev.steppe.waiting.Eventually;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
@@ -58,6 +59,8 @@ final class ServedWorkersTest {
     void open() throws OperatingFault {
         engine = Engine.open(EngineConfig.builder().inMemory().build());
         server = engine.serveWorkers("127.0.0.1:0");
+        Eventually.holds(
+                "an index, which opening a session needs", () -> engine.view().index() > 0);
     }
 
     @AfterEach

@@ -177,7 +177,7 @@ final class TaskThreadsTest {
         });
         TaskId<String> id = tasks.submit(ECHO, "a").join();
 
-        Eventually.equal("x".repeat(255) + "?", () -> status(id).progress());
+        Eventually.equal("x".repeat(255), () -> status(id).progress());
         release.countDown();
 
         assertEquals("a", tasks.await(id).join());
