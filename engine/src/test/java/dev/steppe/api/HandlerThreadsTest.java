@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Phaser;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -151,6 +152,20 @@ final class HandlerThreadsTest {
             pool.start("a", () -> used.complete(Thread.currentThread()));
 
             Eventually.equal(false, used.join()::isAlive);
+        }
+    }
+
+    @Test
+    void noRunWaitsForTheEndOfAnother() {
+        try (HandlerThreads pool = new HandlerThreads("n1", 1)) {
+            for (int round = 0; round < 200; round++) {
+                Phaser all = new Phaser(2 + round % 8);
+                for (int i = 1; i < all.getRegisteredParties(); i++) {
+                    pool.start("short", () -> {});
+                    pool.start("waits", all::arriveAndAwaitAdvance);
+                }
+                assertEquals(1, all.arriveAndAwaitAdvance());
+            }
         }
     }
 }
