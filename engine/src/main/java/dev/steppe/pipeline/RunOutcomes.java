@@ -95,11 +95,19 @@ public final class RunOutcomes {
 
     /** The progress at the end of the job's last run; null while it is unfinished, and if nothing is known of it. */
     public static @Nullable Progress last(StateReads state, JobKey key) {
-        JobVersion job = state.job(key);
+        return last(state, key, state.job(key));
+    }
+
+    /** The same for a caller that has the current version, or null if the job is gone. */
+    public static @Nullable Progress last(StateReads state, JobKey key, @Nullable JobVersion job) {
         if (job == null) {
             return valueOf(row(state, key, null));
         }
-        return ProgressReader.outcomeOf(state, job) == Outcome.UNFINISHED ? null : ProgressReader.of(state, job);
+        Progress stored = valueOf(row(state, key, job));
+        if (stored == null) {
+            return ProgressReader.endOf(state, job);
+        }
+        return stored.outcome() == Outcome.SUCCEEDED ? stored : ProgressReader.of(state, job);
     }
 
     /** The value for a state of this apply level. */

@@ -3,6 +3,7 @@ package dev.steppe.server;
 import dev.steppe.api.EngineView;
 import dev.steppe.api.RemovedRows;
 import dev.steppe.api.StateChange;
+import dev.steppe.keyvalue.KeyValueTable;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.node.NodeRow;
@@ -17,6 +18,7 @@ import dev.steppe.state.StateContent;
 import dev.steppe.state.StateView;
 import dev.steppe.worker.WorkerSessions;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -190,37 +192,66 @@ final class StateChangeOf implements StateChange {
     /** Those of the jobs of which a row may have been written, ordered. */
     List<JobKey> touchedAmong(Set<JobKey> jobs) {
         TreeSet<JobKey> touched = new TreeSet<>(journals == null ? jobs : Set.of());
-        if (journals != null) {
-            forEachJournal(journal -> {
-                touched.addAll(journal.jobs());
-                for (AllocationCursor row = journal.allocationCursor(); row.next(); ) {
-                    touched.add(row.job());
-                }
-                LongStream.of(journal.evaluations())
-                        .mapToObj(state::evaluation)
-                        .filter(Objects::nonNull)
-                        .forEach(row -> touched.add(row.job()));
-            });
+        Consumer<JobKey> note = adding(jobs, touched);
+        forEachJournal(journal -> {
+            journal.jobs().forEach(note);
+            for (AllocationCursor row = journal.allocationCursor(); row.next(); ) {
+                note.accept(row.job());
+            }
+            LongStream.of(journal.evaluations())
+                    .mapToObj(state::evaluation)
+                    .filter(Objects::nonNull)
+                    .forEach(row -> note.accept(row.job()));
+        });
+        return List.copyOf(touched);
+    }
+
+    /** Those of the keys whose row in {@code table} may have been written or removed; a key may be repeated. */
+    <K extends Comparable<K>> List<K> touchedAmong(Set<K> keys, KeyValueTable<K, ?> table) {
+        if (journals == null) {
+            return keys.stream().sorted().toList();
         }
-        return touched.stream().filter(jobs::contains).toList();
+        List<K> touched = new ArrayList<>();
+        forEachKey(table, adding(keys, touched));
+        return touched;
+    }
+
+    private <K> void forEachKey(KeyValueTable<K, ?> table, Consumer<K> visitor) {
+        forEachJournal(journal -> {
+            for (String stored : journal.keys()) {
+                K key = table.keyOf(stored);
+                if (key != null) {
+                    visitor.accept(key);
+                }
+            }
+        });
+    }
+
+    private static <K> Consumer<K> adding(Set<K> wanted, Collection<K> found) {
+        return key -> {
+            if (wanted.contains(key)) {
+                found.add(key);
+            }
+        };
     }
 
     /** Those of the nodes whose row, session or allocations may have been written or removed, ordered. */
     List<String> touchedNodesAmong(Set<String> nodeIds) {
         TreeSet<String> touched = new TreeSet<>(journals == null ? nodeIds : Set.of());
-        if (journals != null) {
-            nodes().forEach(node -> touched.add(node.node().id()));
-            forEachJournal(journal -> {
-                touched.addAll(journal.displaced().removedNodes());
-                for (AllocationCursor row = journal.allocationCursor(); row.next(); ) {
-                    touched.add(row.nodeId());
+        Consumer<String> note = adding(nodeIds, touched);
+        forEachJournal(journal -> {
+            journal.forEachNode(ordinal -> {
+                NodeRow node = ordinal < state.nodeCount() ? state.nodeAt(ordinal) : null;
+                if (node != null && node.modifyIndex() > sinceIndex) {
+                    note.accept(node.node().id());
                 }
-                journal.keys().stream()
-                        .map(WorkerSessions.TABLE::keyOf)
-                        .filter(Objects::nonNull)
-                        .forEach(touched::add);
             });
-        }
-        return touched.stream().filter(nodeIds::contains).toList();
+            journal.displaced().removedNodes().forEach(note);
+            for (AllocationCursor row = journal.allocationCursor(); row.next(); ) {
+                note.accept(row.nodeId());
+            }
+        });
+        forEachKey(WorkerSessions.TABLE, note);
+        return List.copyOf(touched);
     }
 }
