@@ -40,8 +40,8 @@ public final class ReleasedCalls {
                     .outcome(outcomeOf(report))
                     .health(report.health())
                     .message(report.message())
-                    .failing(stopping.contains(asFailing(report.id())))
-                    .stopping(stopping.contains(report.id()))
+                    .failing(!stopping.isEmpty() && stopping.contains(asFailing(report.id())))
+                    .stopping(!stopping.isEmpty() && stopping.contains(report.id()))
                     .build());
         }
         return SessionRequest.builder(request.nodeId(), request.session())

@@ -51,6 +51,9 @@ public final class WorkerSession {
 
     private long leaseMs;
 
+    /** No running work lapses, is judged or restarts before this time, so earlier events need not read it. */
+    private long superviseMs = NEVER;
+
     private @Nullable Call call;
     private long callCount;
     /** When the call is given up; without a call, when the next one is sent. */
@@ -114,6 +117,9 @@ public final class WorkerSession {
 
     /** Stops the work whose lease has ended, and judges and restarts services. */
     private long superviseWork(long nowMs) {
+        if (nowMs < superviseMs) {
+            return superviseMs;
+        }
         long nextMs = NEVER;
         List<StartedWork> lapsed = new ArrayList<>();
         for (StartedWork task : running.values()) {
@@ -135,7 +141,13 @@ public final class WorkerSession {
             warn("has lost its lease, and stops " + lapsed.size() + " of its tasks");
             lapsed.forEach(task -> stop(task, "the lease of its worker ended"));
         }
+        superviseMs = nextMs;
         return nextMs;
+    }
+
+    /** The work has started, or has got another deadline. */
+    private void superviseInTime(StartedWork task) {
+        superviseMs = Math.min(superviseMs, Math.min(contactMs + task.silenceMaxMs(leaseMs), task.dueMs()));
     }
 
     private long proceedLeaving(long nowMs) {
@@ -230,6 +242,7 @@ public final class WorkerSession {
         isOpen = true;
         index = Math.max(index, response.index());
         contactMs = sent.sentMs();
+        superviseMs = response.leaseMs() < leaseMs ? nowMs : superviseMs; // Any other renewal only postpones lapses.
         leaseMs = response.leaseMs();
         waitMs = Math.max(1, Math.min(WAIT_MAX_MS, leaseMs / WAITS_IN_LEASE));
         if (response.isStored()) {
@@ -251,7 +264,9 @@ public final class WorkerSession {
             if (isLeaving()) {
                 end(WorkReport.ended(work.id(), Outcome.LOST, LEFT));
             } else if (nowMs - sent.sentMs() < leaseMs) { // Otherwise the next response offers it, unless it is lost.
-                running.put(work.id(), new StartedWork(work, nowMs));
+                StartedWork task = new StartedWork(work, nowMs);
+                running.put(work.id(), task);
+                superviseInTime(task);
                 effects.start(work);
             }
         }
@@ -304,7 +319,9 @@ public final class WorkerSession {
 
     /** A service that runs has said that it is ready. */
     public void onReady(AllocationId workId, long nowMs) {
-        runningWork(workId).onReady(nowMs);
+        StartedWork task = runningWork(workId);
+        task.onReady(nowMs);
+        superviseInTime(task);
     }
 
     /** Work that runs has reported its progress. */
@@ -319,6 +336,7 @@ public final class WorkerSession {
         WorkReport afterStop = task.endAfterStop();
         if (afterStop == null && task.work().isService() && own.outcome() == Outcome.SUCCEEDED) {
             warn("starts " + task.work() + " again in " + task.onReturn(nowMs) + " ms: a service must not return");
+            superviseInTime(task);
             hasNews = true;
         } else {
             end(afterStop == null ? own : afterStop);

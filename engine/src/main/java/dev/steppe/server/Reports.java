@@ -40,9 +40,22 @@ final class Reports {
                 : item;
     }
 
+    /** Whether one of the reports is an end. */
+    static boolean hasEnd(List<WorkReport> reports) {
+        for (int i = 0; i < reports.size(); i++) {
+            if (reports.get(i).hasEnded()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** The part of the progress that is stored. */
     static String progressOf(WorkReport report) {
-        String text = report.hasEnded() ? "" : report.progress();
+        String text = report.progress();
+        if (report.hasEnded() || text.isEmpty()) {
+            return "";
+        }
         int end = Math.min(text.length(), ReportItem.PROGRESS_MAX_CHARS);
         end -= end < text.length() && Character.isSurrogatePair(text.charAt(end - 1), text.charAt(end)) ? 1 : 0;
         // The log has UTF-8, in which half of a pair would come back as another character, and so stay news.

@@ -44,6 +44,10 @@ import org.jspecify.annotations.Nullable;
  * sent, so that every later leader starts the lease later. The second shows a loss of the node that was decided before.
  * From then on the lease is the worker's: if an entry is refused or slow, the response comes from that second view.
  *
+ * <p>Ends do not wait for the lease. If its node is ready, a call with ends sends its entry right behind the heartbeat,
+ * and responds when it has both the second view and the entry's result. Should the heartbeat fail, the entry has the
+ * effect of a call whose response was lost.
+ *
  * <p>A member whose own disk is full gets no current view, although a leader hears it. If the reads are overdue, it
  * takes the same three steps with reads that the leader answers. These renew the lease and stop work, and start none.
  */
@@ -211,8 +215,12 @@ public final class WorkerCall {
     private CompletableFuture<SessionResponse> renew(StateView view) {
         NodeRow row = view.node(request.nodeId());
         if (host.heartbeats() != null) {
-            return beat().thenCompose(answer -> answer instanceof EngineAnswer.Accepted
-                    ? host.current().thenCompose(this::report)
+            CompletableFuture<EngineAnswer> beat = beat();
+            boolean sendsEnds = row != null && row.status() == NodeStatus.READY && Reports.hasEnd(request.reports());
+            Function<StateView, CompletableFuture<SessionResponse>> report =
+                    sendsEnds ? reportAhead(view) : this::report;
+            return beat.thenCompose(answer -> answer instanceof EngineAnswer.Accepted
+                    ? host.current().thenCompose(report)
                     : declined(Status.BUSY, host.busyReason()));
         } else if (row != null
                 && row.status() == NodeStatus.DOWN
@@ -227,6 +235,19 @@ public final class WorkerCall {
     private CompletableFuture<SessionResponse> report(StateView view) {
         hasView.complete(true);
         return store(new WorkerDifference(request, view), this::awaitWork);
+    }
+
+    /** Sends the news by the first view at once, and returns what {@link #report} is for the second view. */
+    private Function<StateView, CompletableFuture<SessionResponse>> reportAhead(StateView first) {
+        WorkerDifference difference = new WorkerDifference(request, first);
+        if (!difference.needsEntry()) {
+            return this::report;
+        }
+        CompletableFuture<EngineAnswer> entries = writeInTime(difference);
+        return second -> {
+            hasView.complete(true);
+            return afterEntries(entries, () -> new WorkerDifference(request, second), this::awaitWork);
+        };
     }
 
     private CompletableFuture<SessionResponse> awaitWork(WorkerDifference difference) {
@@ -245,21 +266,34 @@ public final class WorkerCall {
     /** Continues with the difference that is left after the entries, or responds without them. */
     private CompletableFuture<SessionResponse> store(
             WorkerDifference difference, Function<WorkerDifference, CompletableFuture<SessionResponse>> next) {
-        if (!difference.needsEntry()) {
-            return next.apply(difference);
-        }
+        return difference.needsEntry()
+                ? afterEntries(writeInTime(difference), () -> difference, next)
+                : next.apply(difference);
+    }
+
+    private CompletableFuture<EngineAnswer> writeInTime(WorkerDifference difference) {
         HeartbeatConfig heartbeats = host.heartbeats();
         CompletableFuture<EngineAnswer> entries = write(difference, 0);
         if (heartbeats != null) {
             entries = host.within(entries, stepMaxMs(heartbeats), new EngineAnswer.Unknown(SLOW));
         }
+        return entries;
+    }
+
+    /** If the entries are not stored, the response comes from {@code leased}, whose view followed the heartbeat. */
+    private CompletableFuture<SessionResponse> afterEntries(
+            CompletableFuture<EngineAnswer> entries,
+            Supplier<WorkerDifference> leased,
+            Function<WorkerDifference, CompletableFuture<SessionResponse>> next) {
         return entries.thenCompose(answer -> {
             if (answer instanceof EngineAnswer.Accepted) {
                 return next.apply(new WorkerDifference(request, host.view()));
+            } else if (isAboutSession(answer)) {
+                return host.current().thenApply(this::notOpen);
             }
-            return isAboutSession(answer)
-                    ? host.current().thenApply(this::notOpen)
-                    : CompletableFuture.completedFuture(accepted(difference, false, reasonOf(answer)));
+            WorkerDifference difference = leased.get();
+            return CompletableFuture.completedFuture(
+                    difference.isOpen() ? accepted(difference, false, reasonOf(answer)) : notOpen(difference.view()));
         });
     }
 

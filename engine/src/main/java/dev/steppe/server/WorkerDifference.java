@@ -13,16 +13,23 @@ import dev.steppe.model.placement.Allocation.Outcome;
 import dev.steppe.model.placement.AllocationFields;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.ReportMessages;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import dev.steppe.worker.NodeWork;
 import dev.steppe.worker.WorkerSessions;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.BitSet;
 import java.util.List;
-import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
-/** How one view differs from what a worker's request states. Reads the allocations of its node. Used by one thread. */
+/**
+ * How one view differs from what a worker's request states. Used by one thread.
+ *
+ * <p>A request names all work that runs, and little of it has changed. So the reports are compared with a cursor over
+ * the live allocations of the node, and only an allocation that differs gets a record. Reports in the order of their
+ * starts need no search either.
+ */
 final class WorkerDifference {
     /** Keeps the entry of the claims small. The next call gets the others at once. */
     private static final int STARTS_MAX = 256;
@@ -38,6 +45,9 @@ final class WorkerDifference {
     private final List<Allocation> starts = new ArrayList<>();
     private final TreeSet<AllocationId> stops = new TreeSet<>();
     private final List<AllocationId> unknown = new ArrayList<>();
+    /** The positions of the node's live allocations that the request names. */
+    private final BitSet named = new BitSet();
+
     private boolean closes;
     private boolean hasOutdatedReport;
     private boolean awaitsPredecessor;
@@ -53,7 +63,7 @@ final class WorkerDifference {
             return;
         }
         NodeWork.stoppingOn(node, view).forEach(row -> stops.add(row.id()));
-        request.reports().forEach(this::compare);
+        compareReports(view.liveCursorOn(node.ordinal()));
         if (request.isLeaving()) {
             findReturned(node);
         } else if (node.status() == NodeStatus.READY) {
@@ -61,15 +71,41 @@ final class WorkerDifference {
         }
     }
 
-    private void compare(WorkReport report) {
-        Allocation found = view.allocation(report.id());
-        Allocation row = found != null && found.nodeId().equals(request.nodeId()) ? found : null;
+    private void compareReports(AllocationCursor live) {
+        List<WorkReport> reports = request.reports();
+        for (int i = 0; i < reports.size(); i++) {
+            WorkReport report = reports.get(i);
+            if (moveTo(report.id(), live)) {
+                named.set(live.position());
+                compare(report, live);
+            } else {
+                AllocationCursor row = view.cursorAt(report.id());
+                compare(report, row != null && row.nodeId().equals(request.nodeId()) ? row : null);
+            }
+        }
+    }
+
+    /** Tries the next allocation before it searches; returns false if the cursor does not have the id. */
+    private static boolean moveTo(AllocationId id, AllocationCursor live) {
+        if (live.next() && live.hasId(id)) {
+            return true;
+        }
+        int position = live.count() == 0 ? -1 : live.positionOf(id);
+        if (position >= 0) {
+            live.moveTo(position);
+        }
+        return position >= 0;
+    }
+
+    /** {@code row} is null if the node has no such allocation. */
+    private void compare(WorkReport report, @Nullable AllocationCursor row) {
         if (row == null) {
             unknown.add(report.id());
         }
         if (report.hasEnded()) {
             if (row != null && !row.status().client().isTerminal()) {
-                news.add(toStore(TaskJobs.bounded(report, row), row));
+                Allocation ended = row.record();
+                news.add(toStore(TaskJobs.bounded(report, ended), ended));
             }
         } else if (row == null || row.isTerminal()) {
             stops.add(report.id());
@@ -98,21 +134,23 @@ final class WorkerDifference {
                 : WorkReport.ended(row.id(), Outcome.FAILED, end.message().isEmpty() ? RETURNED : end.message());
     }
 
-    private boolean changes(WorkReport running, Allocation row) {
+    private boolean changes(WorkReport running, AllocationCursor row) {
         return row.status().client() != ClientStatus.RUNNING
                 || (running.health() != Health.UNKNOWN
                         && running.health() != row.status().health())
                 || (view.follows(ApplyRule.ALLOCATIONS_HAVE_FIELDS)
-                        && running.isFailing() != (view.hasAllocationFields() && view.isFailing(row.id())))
-                || hasProgressed(running, row)
-                || (!running.message().isEmpty() && !isStored(running.message(), view.reportMessage(row.id())));
+                        && running.isFailing() != (view.hasAllocationFields() && view.isFailing(running.id())))
+                || hasProgressed(running)
+                || (!running.message().isEmpty() && !isStored(running.message(), view.reportMessage(running.id())));
     }
 
-    private boolean hasProgressed(WorkReport running, Allocation row) {
-        return !running.progress().isEmpty()
-                && view.follows(ApplyRule.ALLOCATIONS_HAVE_FIELDS)
-                && !Reports.progressOf(running)
-                        .equals(view.allocationFields(row.id()).get(AllocationFields.PROGRESS));
+    private boolean hasProgressed(WorkReport running) {
+        if (running.progress().isEmpty() || !view.follows(ApplyRule.ALLOCATIONS_HAVE_FIELDS)) {
+            return false;
+        }
+        String stored = view.allocationFields(running.id()).get(AllocationFields.PROGRESS);
+        return !running.progress().equals(stored)
+                && !Reports.progressOf(running).equals(stored);
     }
 
     /** A message for which the state had no room is not sent to the log again and again. */
@@ -121,11 +159,15 @@ final class WorkerDifference {
     }
 
     private List<Allocation> unnamedOn(NodeRow node) {
-        Set<AllocationId> named = new HashSet<>(); // look-up only
-        request.reports().forEach(report -> named.add(report.id()));
-        return NodeWork.wantedOn(node, view).stream()
-                .filter(row -> !named.contains(row.id()))
-                .toList();
+        AllocationCursor live = view.liveCursorOn(node.ordinal());
+        List<Allocation> unnamed = new ArrayList<>();
+        for (int position = named.nextClearBit(0);
+                position < live.count();
+                position = named.nextClearBit(position + 1)) {
+            live.moveTo(position);
+            unnamed.add(live.record());
+        }
+        return unnamed;
     }
 
     /** Work that was adopted, or reported without a session, has no time of its start, and runs already. */
@@ -136,6 +178,9 @@ final class WorkerDifference {
     private void findStarts(NodeRow node) {
         int room = Math.min(request.startsMax(), STARTS_MAX);
         List<Allocation> unnamed = unnamedOn(node);
+        if (unnamed.isEmpty()) {
+            return;
+        }
         for (Allocation row : unnamed) {
             if (starts.size() < room && isClaimed(row) && NodeWork.versionOf(row, view) != null) {
                 starts.add(row);
@@ -188,7 +233,7 @@ final class WorkerDifference {
 
     /** Whether the view has all that the worker would otherwise have to send again. */
     boolean isStored() {
-        return !closes && news.stream().noneMatch(WorkReport::hasEnded);
+        return !closes && !Reports.hasEnd(news);
     }
 
     /** Whether an entry would change anything. */
@@ -208,7 +253,7 @@ final class WorkerDifference {
 
     /** The allocations that must end, and that the worker is not stopping yet. */
     List<AllocationId> stops() {
-        return List.copyOf(stops);
+        return stops.isEmpty() ? List.of() : List.copyOf(stops);
     }
 
     /** The ids of the request that no allocation of the node has. */

@@ -61,6 +61,11 @@ public interface AllocationCursor {
     /** Allocates. */
     AllocationId id();
 
+    /** Whether the current allocation has this id. */
+    default boolean hasId(AllocationId id) {
+        return id().equals(id);
+    }
+
     JobKey job();
 
     String group();

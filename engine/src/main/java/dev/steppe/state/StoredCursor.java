@@ -79,6 +79,11 @@ class StoredCursor extends AllocationRow implements AllocationCursor {
     }
 
     @Override
+    public boolean hasId(AllocationId id) {
+        return low() == id.sequence() && high() == id.term();
+    }
+
+    @Override
     public int positionOf(AllocationId id) {
         return ordinals.placeOf(ordinalOf(id.term(), id.sequence()));
     }

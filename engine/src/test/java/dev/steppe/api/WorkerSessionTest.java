@@ -314,4 +314,15 @@ final class WorkerSessionTest implements WorkerSession.Effects {
         at(1_000);
         assertEquals("half", report().progress());
     }
+
+    @Test
+    void givesUpATaskEarlierIfARenewalShortensTheLease() {
+        give(TASK);
+        leaseMs = 1_500;
+        give();
+        at(1_499);
+        assertEquals(List.of("start task"), effects);
+        at(1_500);
+        assertEquals(List.of("start task", "stop"), effects);
+    }
 }
