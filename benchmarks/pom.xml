@@ -21,11 +21,14 @@
 
     <!-- Peers, for comparison only; never shipped. -->
     <aeron.version>1.51.0</aeron.version>
+    <db-scheduler.version>16.1.0</db-scheduler.version>
     <fenzo.version>1.0.1</fenzo.version>
+    <hikari.version>6.3.0</hikari.version>
     <jaxb.version>4.0.4</jaxb.version>
     <jraft.version>1.3.15</jraft.version>
     <mesos.version>0.21.0</mesos.version>
     <microraft.version>0.7</microraft.version>
+    <postgresql.version>42.7.7</postgresql.version>
     <protobuf.version>3.5.1</protobuf.version>
     <ratis.version>3.3.0</ratis.version>
     <slf4j.version>2.0.18</slf4j.version>
@@ -187,6 +190,29 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <dependency>
+      <groupId>com.github.kagkarlsson</groupId>
+      <artifactId>db-scheduler</artifactId>
+      <version>${db-scheduler.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>com.zaxxer</groupId>
+      <artifactId>HikariCP</artifactId>
+      <version>${hikari.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+      <version>${postgresql.version}</version>
+      <scope>runtime</scope>
+      <exclusions>
+        <exclusion>
+          <!-- Only annotations. -->
+          <groupId>org.checkerframework</groupId>
+          <artifactId>checker-qual</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 
   <build>
@@ -270,6 +296,9 @@
                   <exclude>org.apache.mesos:*</exclude>
                   <exclude>org.apache.ratis:*</exclude>
                   <exclude>io.microraft:*</exclude>
+                  <exclude>com.github.kagkarlsson:*</exclude>
+                  <exclude>com.zaxxer:*</exclude>
+                  <exclude>org.postgresql:*</exclude>
                   <exclude>org.jooq:*</exclude>
                   <exclude>org.xerial:*</exclude>
                   <exclude>io.r2dbc:*</exclude>

@@ -13,7 +13,7 @@ final class ArchitectureTest extends ArchitectureContract {
                 model.job.need model.job.policy model.node model.placement model.quota model.retention planner raft.api
                 raft.api.machine raft.log raft.snapshot raft.storage raft.storage.file replay runtime search.spi server
                 server.planning state state.page state.table transport transport.tcp transport.tls workload
-                claim leader
+                bench.task claim leader
                 """).packages("""
                 benchmarks.fixture  | IO |
                 benchmarks.api      | IO | benchmarks.fixture
@@ -28,6 +28,7 @@ final class ArchitectureTest extends ArchitectureContract {
                 benchmarks.planning | IO | benchmarks.fixture
                 benchmarks.replay   | IO | benchmarks.fixture
                 benchmarks.state    | IO | benchmarks.baseline benchmarks.fixture
+                benchmarks.task     | IO | benchmarks.fixture
                 """);
     }
 }

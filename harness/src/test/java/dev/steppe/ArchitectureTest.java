@@ -34,8 +34,9 @@ final class ArchitectureTest extends ArchitectureContract {
             replay       | IO | cluster text.table
             bench.raft   | IO | doctor meter
             bench.place  | IO | cluster
+            bench.task   | IO | meter
             load         | IO | agent.remote cluster doctor meter text.table
-            bench        | IO | agent.remote bench.place bench.raft doctor load meter
+            bench        | IO | agent.remote bench.place bench.raft bench.task doctor load meter
             cli.agent    | IO | agent.dev cli.options warmup
             cli.operator | IO | agent.remote cli.agent cli.options
             cli.tools    | IO | agent.remote bench cli.agent cli.operator cli.options demo doctor load load.report \

@@ -2,6 +2,7 @@ package dev.steppe.bench;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.bench.task.TaskLoad;
 import dev.steppe.doctor.Machine;
 import dev.steppe.doctor.MachineFiles;
 import java.io.IOException;
@@ -15,8 +16,8 @@ final class ForkMain {
     private ForkMain() {}
 
     /**
-     * Takes {@code DIRECTORY log WINDOWS WINDOW_MS}, {@code DIRECTORY decisions ROUNDS NODES…}, or {@code DIRECTORY
-     * region} and the words of {@link RegionMeasurement}.
+     * Takes {@code DIRECTORY log WINDOWS WINDOW_MS}, {@code DIRECTORY decisions ROUNDS NODES…}, {@code DIRECTORY tasks
+     * BURST SLEEPING SLEEP_MS}, or {@code DIRECTORY region} and the words of {@link RegionMeasurement}.
      */
     public static void main(String[] arguments) {
         int exitCode = 1;
@@ -44,7 +45,11 @@ final class ForkMain {
     }
 
     private static ObjectNode measure(Path directory, String part, List<Integer> sizes)
-            throws OperatingFault, IOException {
+            throws OperatingFault, IOException, InterruptedException {
+        if (part.equals(Part.TASKS.text())) {
+            return TaskMeasurement.measure(
+                    directory.resolve(Fork.DATA), new TaskLoad.Sizes(sizes.get(0), sizes.get(1), sizes.get(2)));
+        }
         return part.equals(Part.LOG.text())
                 ? LogMeasurement.measure(directory.resolve(Fork.DATA), sizes.get(0), sizes.get(1))
                 : DecisionMeasurement.measure(sizes.get(0), sizes.subList(1, sizes.size()));

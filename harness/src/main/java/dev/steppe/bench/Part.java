@@ -10,7 +10,8 @@ public enum Part {
     SMALL_JOBS("Small jobs"),
     BACKLOG("Backlog"),
     KNEE("Knee"),
-    REGION("A region of three processes");
+    REGION("A region of three processes"),
+    TASKS("Tasks");
 
     private final String title;
 

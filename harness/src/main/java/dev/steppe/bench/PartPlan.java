@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.DoubleNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.steppe.bench.Metric.Role;
+import dev.steppe.bench.task.TaskLoad;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,6 +41,7 @@ record PartPlan(String name, String title, String description, List<Fork> forks,
             case BACKLOG -> backlog(isQuick ? 500 : 1_000, isQuick ? 5_000 : 20_000, seed);
             case KNEE -> knee(isQuick ? 2 : 3, seed);
             case REGION -> RegionPlan.of(isQuick, seed, nomad);
+            case TASKS -> tasks(new TaskLoad.Sizes(20_000, isQuick ? 3_000 : 10_000, 100));
         };
     }
 
@@ -169,6 +171,32 @@ record PartPlan(String name, String title, String description, List<Fork> forks,
                                         document -> document.at("/ramp/kneePerSecond")),
                                 Metric.main("lowest.p50Us", "p50" + lowest, "/ramp/steps/0/p50Us"),
                                 Metric.detail("lowest.p99Us", "p99" + lowest, "/ramp/steps/0/p99Us")))));
+    }
+
+    static PartPlan tasks(TaskLoad.Sizes sizes) {
+        return new PartPlan(
+                Part.TASKS,
+                text(
+                        "Tasks with %d bytes of input are submitted in lists of %d, and run on one worker with %d"
+                                + " slots, until their ends are forced to disk. A new JVM gets three bursts of %,d"
+                                + " empty tasks. Then %,d tasks sleep for 0 to %d ms, and so end one by one. One"
+                                + " engine, the worker and the submitter share the process. Processor time excludes"
+                                + " the JIT compiler.",
+                        TaskLoad.INPUT_BYTES,
+                        TaskLoad.LIST_SIZE,
+                        TaskLoad.SLOT_COUNT,
+                        sizes.burstSize(),
+                        sizes.sleepingCount(),
+                        2 * sizes.meanSleepMs()),
+                List.of(new Fork.Own(
+                        words("tasks %d %d %d", sizes.burstSize(), sizes.sleepingCount(), sizes.meanSleepMs()),
+                        List.of(
+                                Metric.main("third.tasksPerSecond", "tasks/s, third burst", "/bursts/2/tasksPerSecond"),
+                                Metric.detail("third.cpuUs", "processor time per task, third burst", "/bursts/2/cpuUs"),
+                                Metric.detail(
+                                        "first.tasksPerSecond", "tasks/s, first burst", "/bursts/0/tasksPerSecond"),
+                                Metric.main(
+                                        "sleeping.cpuUs", "processor time per task, sleeping", "/sleeping/cpuUs")))));
     }
 
     private static JsonNode processorTime(JsonNode document) {

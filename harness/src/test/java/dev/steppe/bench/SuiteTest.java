@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.bench.task.TaskLoad;
 import dev.steppe.cli.SteppeMain;
 import dev.steppe.load.report.Report;
 import dev.steppe.load.report.Run;
@@ -171,6 +172,15 @@ final class SuiteTest {
         JsonNode document = LogMeasurement.measure(directory, 1, 50);
         for (Metric metric : PartPlan.log(1, 50).forks().get(0).metricsOf(document)) {
             assertTrue(metric.source().apply(document).isNumber(), metric.name());
+        }
+    }
+
+    @Test
+    void theTasksYieldEachOfTheirFigures() throws Exception {
+        Fork fork = PartPlan.tasks(new TaskLoad.Sizes(40, 8, 2)).forks().get(0);
+        JsonNode document = new ForkRunner(directory, 900).run(fork);
+        for (Metric metric : fork.metricsOf(document)) {
+            assertTrue(metric.isMeasured(document), metric.name());
         }
     }
 

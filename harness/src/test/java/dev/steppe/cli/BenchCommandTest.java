@@ -33,7 +33,7 @@ final class BenchCommandTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "--only log,disk       | --only: a part is log, decisions, c1m, small_jobs, backlog, knee or region, not disk",
+                "--only log,disk       | --only: a part is log, decisions, c1m, small_jobs, backlog, knee, region or tasks, not disk",
                 "--only log --nomad sh | --nomad is for the part region: add it to --only",
                 "--nomad /             | --nomad: / is no program: name the file of nomad",
                 "--runs 0              | --runs must be 1 to 100, not 0",

@@ -8,6 +8,7 @@ import dev.steppe.bench.place.Fleet;
 import dev.steppe.bench.place.JobShape;
 import dev.steppe.bench.place.PlaceWorld;
 import dev.steppe.bench.place.SteppedLives;
+import dev.steppe.bench.task.SteppedTasks;
 import dev.steppe.console.TemporaryDirectories;
 import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
@@ -73,6 +74,7 @@ public class GateBenchmark {
     private static final int WARM_UP_REPLAYS = 20;
     private static final int LIFE_NODES = 200;
     private static final int LIFE_JOBS = 256;
+    private static final int LIFE_TASKS = 512;
 
     /** Whether the iteration is to get the JIT compiler further. */
     private static boolean warmsCompiler(IterationParams iteration) {
@@ -208,6 +210,43 @@ public class GateBenchmark {
         counters.entriesPerJob = (double) use.entryCount() / LIFE_JOBS;
         counters.forcesPerJob = (double) use.forceCount() / LIFE_JOBS;
         counters.logBytesPerJob = (double) use.writtenBytes() / LIFE_JOBS;
+    }
+
+    /** An engine with one worker, and no task. */
+    @State(Scope.Thread)
+    public static class Tasks {
+        @Param
+        public SteppedTasks.Ending ending;
+
+        private SteppedTasks tasks;
+
+        /** Opens a new engine, so that all iterations do the same. */
+        @Setup(Level.Iteration)
+        public void open() throws OperatingFault {
+            tasks = new SteppedTasks();
+        }
+
+        /** Drops the engine. */
+        @TearDown(Level.Iteration)
+        public void close() {
+            tasks.close();
+        }
+    }
+
+    /** What the whole life of a task writes. Does not depend on the machine. */
+    @AuxCounters(AuxCounters.Type.EVENTS)
+    @State(Scope.Thread)
+    public static class TaskCounters {
+        public double entriesPerTask;
+    }
+
+    /** Tasks are submitted and run on a worker, and their results are stored and awaited. */
+    @Benchmark
+    @BenchmarkMode(Mode.SingleShotTime)
+    @OutputTimeUnit(TimeUnit.NANOSECONDS)
+    @OperationsPerInvocation(LIFE_TASKS)
+    public void tasks(Tasks engine, TaskCounters counters) {
+        counters.entriesPerTask = (double) engine.tasks.play(LIFE_TASKS, engine.ending) / LIFE_TASKS;
     }
 
     /** Two logs, of large jobs and of jobs that came one at a time, and states that have only the nodes. */

@@ -42,7 +42,7 @@ import picocli.CommandLine.TypeConversionException;
         mixinStandardHelpOptions = true,
         exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
 public final class BenchCommand implements Callable<Integer> {
-    private static final String PARTS = "log, decisions, c1m, small_jobs, backlog, knee or region";
+    private static final String PARTS = "log, decisions, c1m, small_jobs, backlog, knee, region or tasks";
     private static final String PAGE = "report.html";
     private static final String MARKDOWN = "report.md";
     private static final String DOCUMENT = "report.json";
