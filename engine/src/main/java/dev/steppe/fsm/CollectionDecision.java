@@ -8,7 +8,6 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.move.MovesUnderWay;
 import dev.steppe.pipeline.DependencyRows;
-import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateReads;
 import dev.steppe.worker.WorkerSessions;
 
@@ -34,19 +33,18 @@ final class CollectionDecision implements CollectionChecks {
         JobKey key = current.key();
         return !state.isUnderWay(key)
                 && state.staged(key) == null
-                && state.jobVersions(key).stream().allMatch(row -> row.indexes().modifyIndex() <= viewIndex)
-                && !hasChangedRow(key)
+                && !hasChangedVersion(key)
+                && state.lastRowIndexOf(key) <= viewIndex
                 && !hasNewDependent(key);
     }
 
-    private boolean hasChangedRow(JobKey key) {
-        for (AllocationCursor row = state.cursorOfJob(key); row.next(); ) {
-            if (row.modifyIndex() > viewIndex) {
+    private boolean hasChangedVersion(JobKey key) {
+        for (JobVersion version : state.jobVersions(key)) {
+            if (version.indexes().modifyIndex() > viewIndex) {
                 return true;
             }
         }
-        return state.evaluationsOfJob(key).stream().anyMatch(row -> row.modifyIndex() > viewIndex)
-                || state.deploymentsOfJob(key).stream().anyMatch(row -> row.modifyIndex() > viewIndex);
+        return false;
     }
 
     private boolean hasNewDependent(JobKey key) {

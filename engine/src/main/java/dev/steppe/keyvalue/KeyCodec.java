@@ -45,8 +45,11 @@ public final class KeyCodec<K> {
 
     /** The job whose {@link #ofJob} the text begins with; null if there is none. */
     public static @Nullable JobKey jobOf(String text) {
-        String[] parts = text.split("/", -1);
-        return parts.length == 3 ? new JobKey(unescaped(parts[0]), unescaped(parts[1])) : null;
+        int first = text.indexOf('/');
+        int second = text.indexOf('/', first + 1);
+        return second < 0 || text.lastIndexOf('/') != second
+                ? null
+                : new JobKey(unescaped(text.substring(0, first)), unescaped(text.substring(first + 1, second)));
     }
 
     /** The decimal number; -1 if the text is none. */

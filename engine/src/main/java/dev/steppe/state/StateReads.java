@@ -652,6 +652,28 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
                 && (isAnyOpen(job.evaluations(), evaluations()) || isAnyOpen(job.allocations(), allocations()));
     }
 
+    /** The last entry that changed an allocation, evaluation or deployment of the job; 0 if it has none. No records. */
+    @Internal
+    public final long lastRowIndexOf(JobKey key) {
+        JobRow job = jobRow(key);
+        if (job == null) {
+            return 0;
+        }
+        long lastIndex = 0;
+        for (AllocationCursor row = new StoredCursor(allocations(), job.allocations()); row.next(); ) {
+            lastIndex = Math.max(lastIndex, row.modifyIndex());
+        }
+        OrdinalRun evaluations = job.evaluations();
+        for (int i = 0; i < evaluations.rowCount(); i++) {
+            lastIndex = Math.max(lastIndex, evaluationAt(evaluations.at(i)).modifyIndex());
+        }
+        OrdinalRun deployments = job.deployments();
+        for (int i = 0; i < deployments.rowCount(); i++) {
+            lastIndex = Math.max(lastIndex, deployments().at(deployments.at(i)).modifyIndex());
+        }
+        return lastIndex;
+    }
+
     /**
      * Whether a sysbatch job has finished, so that nodes which join later do not run it: it has placed allocations, and
      * none is live or waiting. A launch of a periodic job that found no node is over when the next launch has taken

@@ -360,12 +360,21 @@ public final class CollectionPolicy {
         boolean endsByItself = current.spec().type().runsToCompletion() && !isParent;
         return current.indexes().jobModifyIndex() <= cutoffs.jobIndex()
                 && (current.stopped() || endsByItself)
-                && !state.isUnderWay(key) // Spares most passes the summary.
+                && !state.isUnderWay(key) // Spares most passes the rows.
                 && state.staged(key) == null
                 && !isAwaited(current)
-                && state.jobVersions(key).stream().allMatch(row -> row.tag().isEmpty())
-                && summaryOf(key).isOver()
-                && summaryOf(key).lastIndex() <= cutoffs.jobIndex();
+                && state.lastRowIndexOf(key) <= cutoffs.jobIndex()
+                && !hasTag(key)
+                && JobSummary.isOver(state, key);
+    }
+
+    private boolean hasTag(JobKey key) {
+        for (JobVersion version : state.jobVersions(key)) {
+            if (!version.tag().isEmpty()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** A job that is gone would count as failed for the jobs behind it. */

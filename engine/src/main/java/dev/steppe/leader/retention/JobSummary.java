@@ -4,7 +4,6 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
-import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.StopCause;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.state.AllocationCursor;
@@ -22,8 +21,7 @@ final class JobSummary {
     private final @Nullable JobVersion current;
     private final Set<Long> usedDeployments = new HashSet<>(); // look-up only, never iterated
     private final boolean isOnEveryNode;
-    private boolean isOver = true;
-    private long lastIndex;
+    private final boolean isOver;
 
     /** Null until needed: most jobs are collected before their allocations. */
     private @Nullable Youngest youngest;
@@ -43,32 +41,33 @@ final class JobSummary {
         this.key = key;
         current = state.job(key);
         isOnEveryNode = current != null && current.spec().type().isOnEveryNode();
+        isOver = isOver(state, key);
+        for (AllocationCursor row = state.cursorOfJob(key); row.nextLive(row.position() + 1); ) {
+            usedDeployments.add(row.origin().deploymentId());
+        }
+    }
+
+    /** {@link #isOver()} without a summary, and without records of allocations and evaluations. */
+    static boolean isOver(StateReads state, JobKey key) {
+        if (state.isUnderWay(key)) {
+            return false;
+        }
         for (AllocationCursor row = state.cursorOfJob(key); row.next(); ) {
-            isOver &= row.isTerminal()
-                    && !CollectionPolicy.isStillRun(state, row.status(), row.isShuttingDown(), row.nodeId());
-            lastIndex = Math.max(lastIndex, row.modifyIndex());
-            if (!row.isTerminal()) {
-                usedDeployments.add(row.origin().deploymentId());
+            if (CollectionPolicy.isStillRun(state, row.status(), row.isShuttingDown(), row.nodeId())) {
+                return false;
             }
         }
-        for (Evaluation row : state.evaluationsOfJob(key)) {
-            isOver &= row.status().isTerminal();
-            lastIndex = Math.max(lastIndex, row.modifyIndex());
-        }
         for (Deployment row : state.deploymentsOfJob(key)) {
-            isOver &= row.status().isTerminal();
-            lastIndex = Math.max(lastIndex, row.modifyIndex());
+            if (!row.status().isTerminal()) {
+                return false;
+            }
         }
+        return true;
     }
 
     /** Whether the job has no live allocation, open evaluation or active deployment. */
     boolean isOver() {
         return isOver;
-    }
-
-    /** Log index of the last change of any of its rows except versions. */
-    long lastIndex() {
-        return lastIndex;
     }
 
     /** Whether no younger allocation has the same name. */

@@ -84,11 +84,16 @@ public final class KeyValueRows {
 
     /** The table without the row {@code key}, which must exist; entry {@code index} deletes it. */
     public KeyValueRows without(String key, long index) {
+        return without(key, index, new CanonicalHash());
+    }
+
+    /** The same with the caller's {@code hasher}, which has no fields before and after. */
+    public KeyValueRows without(String key, long index, CanonicalHash hasher) {
         KeyValue old = rows.get(key);
         if (old == null) {
             throw Invariant.broken("no value to delete", key);
         }
-        long hashSum = rowHashSum - hashOf(old, new CanonicalHash());
+        long hashSum = rowHashSum - hashOf(old, hasher);
         return new KeyValueRows(rows.without(key), rowCount - 1, hashSum, index);
     }
 
