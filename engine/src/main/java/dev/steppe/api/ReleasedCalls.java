@@ -7,12 +7,15 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.Disconnect;
 import dev.steppe.model.job.policy.Update;
 import dev.steppe.model.placement.Allocation.ClientStatus;
+import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.Allocation.Outcome;
 import dev.steppe.model.placement.AllocationId;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.RandomAccess;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -34,24 +37,65 @@ public final class ReleasedCalls {
     public static SessionRequest current(WorkerRequest request) {
         Set<AllocationId> stopping = new HashSet<>(request.stopping()); // look-up only
         boolean isLeaving = stopping.remove(WHOLE_SESSION);
-        List<WorkReport> reports = new ArrayList<>(request.reports().size());
-        for (AllocationReport report : request.reports()) {
-            reports.add(WorkReport.builder(report.id())
-                    .outcome(outcomeOf(report))
-                    .health(report.health())
-                    .message(report.message())
-                    .failing(!stopping.isEmpty() && stopping.contains(asFailing(report.id())))
-                    .stopping(!stopping.isEmpty() && stopping.contains(report.id()))
-                    .build());
-        }
         return SessionRequest.builder(request.nodeId(), request.session())
                 .index(request.index())
                 .node(request.node())
-                .reports(reports)
+                .reports(new Reports(request.reports(), stopping))
                 .startsMax(request.startsMax())
                 .waitMs(request.waitMs())
                 .leaving(isLeaving)
                 .build();
+    }
+
+    /** The reports of a {@link WorkerRequest}. Each is translated when it is read, which most never are. Immutable. */
+    static final class Reports extends AbstractList<WorkReport> implements RandomAccess {
+        private final List<AllocationReport> reports;
+        private final Set<AllocationId> stopping;
+
+        private Reports(List<AllocationReport> reports, Set<AllocationId> stopping) {
+            this.reports = reports;
+            this.stopping = stopping;
+        }
+
+        @Override
+        public int size() {
+            return reports.size();
+        }
+
+        @Override
+        public WorkReport get(int position) {
+            AllocationReport report = reports.get(position);
+            return WorkReport.builder(report.id())
+                    .outcome(outcomeOf(report))
+                    .health(report.health())
+                    .message(report.message())
+                    .failing(isFailing(report.id()))
+                    .stopping(isStopping(report.id()))
+                    .build();
+        }
+
+        AllocationId idAt(int position) {
+            return reports.get(position).id();
+        }
+
+        /** See {@link SessionRequest#plainHealthAt}. */
+        @Nullable
+        Health plainHealthAt(int position) {
+            AllocationReport report = reports.get(position);
+            boolean isPlain = !report.client().isTerminal()
+                    && report.message().isEmpty()
+                    && !isStopping(report.id())
+                    && !isFailing(report.id());
+            return isPlain ? report.health() : null;
+        }
+
+        private boolean isStopping(AllocationId id) {
+            return !stopping.isEmpty() && stopping.contains(id);
+        }
+
+        private boolean isFailing(AllocationId id) {
+            return !stopping.isEmpty() && stopping.contains(asFailing(id));
+        }
     }
 
     private static AllocationId asFailing(AllocationId id) {
@@ -104,8 +148,7 @@ public final class ReleasedCalls {
         List<AllocationReport> reports = new ArrayList<>(request.reports().size());
         List<AllocationId> stopping = new ArrayList<>(request.isLeaving() ? List.of(WHOLE_SESSION) : List.of());
         for (WorkReport report : request.reports()) {
-            reports.add(new AllocationReport(
-                    report.id(), ClientStatus.RUNNING, report.health(), report.message(), report.outcome()));
+            reports.add(report.released());
             if (report.isStopping()) {
                 stopping.add(report.id());
             }

@@ -2,8 +2,11 @@ package dev.steppe.api;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
+import dev.steppe.base.Internal;
 import dev.steppe.base.Required;
 import dev.steppe.model.node.Node;
+import dev.steppe.model.placement.Allocation.Health;
+import dev.steppe.model.placement.AllocationId;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -77,6 +80,24 @@ public final class SessionRequest {
     /** One report for all work that runs, and for each end that is not stored yet. */
     public List<WorkReport> reports() {
         return reports;
+    }
+
+    /** The id of that report. Unlike {@link #reports}, it allocates nothing for a request of {@link Engine#sync}. */
+    @Internal
+    public AllocationId idAt(int position) {
+        return reports instanceof ReleasedCalls.Reports released
+                ? released.idAt(position)
+                : reports.get(position).id();
+    }
+
+    /** Likewise the health of that report if it otherwise says only that the work runs; null if it says more. */
+    @Internal
+    public @Nullable Health plainHealthAt(int position) {
+        if (reports instanceof ReleasedCalls.Reports released) {
+            return released.plainHealthAt(position);
+        }
+        WorkReport report = reports.get(position);
+        return report.isPlain() ? report.health() : null;
     }
 
     /** How many starts this response may have. Other work waits on the node for a later call. */
@@ -186,7 +207,7 @@ public final class SessionRequest {
         }
 
         public Builder reports(List<WorkReport> value) {
-            reports = Required.list("SessionRequest.reports", value);
+            reports = value instanceof ReleasedCalls.Reports ? value : Required.list("SessionRequest.reports", value);
             return this;
         }
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import dev.steppe.base.Required;
 import dev.steppe.model.job.Opaque;
+import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.Allocation.Outcome;
 import dev.steppe.model.placement.AllocationId;
@@ -21,6 +22,8 @@ public final class WorkReport {
     private final String message;
     private final Opaque result;
     private final boolean isPermanent;
+    /** Null until it is first read. Threads that race create equal records. */
+    private @Nullable AllocationReport released;
 
     private WorkReport(Builder builder) {
         id = builder.id;
@@ -110,6 +113,21 @@ public final class WorkReport {
     /** Whether it has an {@link #outcome}. */
     public boolean hasEnded() {
         return outcome != null;
+    }
+
+    /** Whether it says only that the work runs, and with which health. */
+    boolean isPlain() {
+        return outcome == null && !isFailing && !isStopping && progress.isEmpty() && message.isEmpty();
+    }
+
+    /** Its part of a {@link WorkerRequest}. A worker sends one report again and again while the work runs. */
+    AllocationReport released() {
+        AllocationReport known = released;
+        if (known == null) {
+            known = new AllocationReport(id, ClientStatus.RUNNING, health, message, outcome);
+            released = known;
+        }
+        return known;
     }
 
     /** A builder that starts with these values. */

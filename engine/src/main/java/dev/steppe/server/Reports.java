@@ -40,16 +40,6 @@ final class Reports {
                 : item;
     }
 
-    /** Whether one of the reports is an end. */
-    static boolean hasEnd(List<WorkReport> reports) {
-        for (int i = 0; i < reports.size(); i++) {
-            if (reports.get(i).hasEnded()) {
-                return true;
-            }
-        }
-        return false;
-    }
-
     /** The part of the progress that is stored. */
     static String progressOf(WorkReport report) {
         String text = report.progress();

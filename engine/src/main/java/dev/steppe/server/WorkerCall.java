@@ -69,6 +69,7 @@ public final class WorkerCall {
     private final Host host;
     private final SessionRequest request;
     private final boolean withJobs;
+    private final @Nullable HeartbeatConfig heartbeats;
     /** Completes once the call has its second view, or has ended. */
     private final CompletableFuture<Boolean> hasView = new CompletableFuture<>();
 
@@ -108,6 +109,7 @@ public final class WorkerCall {
         this.host = host;
         this.request = request;
         this.withJobs = withJobs;
+        heartbeats = host.heartbeats();
     }
 
     /** Serves a call with the records of release 1.1. */
@@ -128,7 +130,6 @@ public final class WorkerCall {
         CompletableFuture<SessionResponse> response = host.current()
                 .thenCompose(view -> isAllowed.test(view) ? enter(view) : declined(Status.REFUSED, EngineSender.DENIED))
                 .exceptionally(fault -> response(Status.BUSY, 0, host.busyReason()));
-        HeartbeatConfig heartbeats = host.heartbeats();
         if (heartbeats == null || hasView.isDone() || request.reports().stream().allMatch(WorkReport::hasEnded)) {
             return response;
         }
@@ -136,14 +137,14 @@ public final class WorkerCall {
         CompletableFuture<Void> unused = host.within(hasView, waitMs() + stepMaxMs(heartbeats), false)
                 .thenAccept(isInTime -> {
                     if (!isInTime && isAllowed.test(host.view()) && isOpenIn(host.view())) {
-                        renewAtLeader(heartbeats, first);
+                        renewAtLeader(heartbeats.leaseMs(), first);
                     }
                 });
         return first;
     }
 
     /** Completes {@code response} unless a step fails, or the call has got its view meanwhile. */
-    private void renewAtLeader(HeartbeatConfig heartbeats, CompletableFuture<SessionResponse> response) {
+    private void renewAtLeader(long leaseMs, CompletableFuture<SessionResponse> response) {
         CompletableFuture<Void> unused = host.readAtLeader(request.nodeId())
                 .thenCompose(confirmed -> beat())
                 .thenCompose(answer -> answer instanceof EngineAnswer.Accepted
@@ -153,7 +154,7 @@ public final class WorkerCall {
                     if (!hasView.isDone()) {
                         response.complete(SessionResponse.builder(Status.ACCEPTED)
                                 .index(request.index())
-                                .leaseMs(heartbeats.leaseMs())
+                                .leaseMs(leaseMs)
                                 .stop(unwanted(states))
                                 .message(BEHIND)
                                 .build());
@@ -179,7 +180,6 @@ public final class WorkerCall {
     }
 
     private long waitMs() {
-        HeartbeatConfig heartbeats = host.heartbeats();
         long limitMs = heartbeats == null ? WAIT_MAX_MS : heartbeats.intervalMs() / WAITS_IN_INTERVAL;
         return Math.min(Math.min(request.waitMs(), WAIT_MAX_MS), limitMs);
     }
@@ -214,9 +214,9 @@ public final class WorkerCall {
 
     private CompletableFuture<SessionResponse> renew(StateView view) {
         NodeRow row = view.node(request.nodeId());
-        if (host.heartbeats() != null) {
+        if (heartbeats != null) {
             CompletableFuture<EngineAnswer> beat = beat();
-            boolean sendsEnds = row != null && row.status() == NodeStatus.READY && Reports.hasEnd(request.reports());
+            boolean sendsEnds = row != null && row.status() == NodeStatus.READY && hasEnd();
             Function<StateView, CompletableFuture<SessionResponse>> report =
                     sendsEnds ? reportAhead(view) : this::report;
             return beat.thenCompose(answer -> answer instanceof EngineAnswer.Accepted
@@ -235,6 +235,16 @@ public final class WorkerCall {
     private CompletableFuture<SessionResponse> report(StateView view) {
         hasView.complete(true);
         return store(new WorkerDifference(request, view), this::awaitWork);
+    }
+
+    private boolean hasEnd() {
+        List<WorkReport> reports = request.reports();
+        for (int i = 0; i < reports.size(); i++) {
+            if (request.plainHealthAt(i) == null && reports.get(i).hasEnded()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Sends the news by the first view at once, and returns what {@link #report} is for the second view. */
@@ -272,7 +282,6 @@ public final class WorkerCall {
     }
 
     private CompletableFuture<EngineAnswer> writeInTime(WorkerDifference difference) {
-        HeartbeatConfig heartbeats = host.heartbeats();
         CompletableFuture<EngineAnswer> entries = write(difference, 0);
         if (heartbeats != null) {
             entries = host.within(entries, stepMaxMs(heartbeats), new EngineAnswer.Unknown(SLOW));
@@ -339,7 +348,6 @@ public final class WorkerCall {
     }
 
     private SessionResponse accepted(WorkerDifference difference, boolean isStored, String message) {
-        HeartbeatConfig heartbeats = host.heartbeats();
         return SessionResponse.builder(Status.ACCEPTED)
                 .index(difference.view().index())
                 .leaseMs(heartbeats == null ? WorkerResponse.UNLIMITED : heartbeats.leaseMs())

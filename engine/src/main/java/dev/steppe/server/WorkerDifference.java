@@ -74,15 +74,25 @@ final class WorkerDifference {
     private void compareReports(AllocationCursor live) {
         List<WorkReport> reports = request.reports();
         for (int i = 0; i < reports.size(); i++) {
-            WorkReport report = reports.get(i);
-            if (moveTo(report.id(), live)) {
+            AllocationId id = request.idAt(i);
+            if (moveTo(id, live)) {
                 named.set(live.position());
-                compare(report, live);
+                if (!isKnown(i, live)) {
+                    compare(reports.get(i), live);
+                }
             } else {
-                AllocationCursor row = view.cursorAt(report.id());
-                compare(report, row != null && row.nodeId().equals(request.nodeId()) ? row : null);
+                AllocationCursor row = view.cursorAt(id);
+                compare(reports.get(i), row != null && row.nodeId().equals(request.nodeId()) ? row : null);
             }
         }
+    }
+
+    /** True if that report is plain, and its live allocation shows all that it says. */
+    private boolean isKnown(int position, AllocationCursor live) {
+        Health health = request.plainHealthAt(position);
+        return (health == Health.UNKNOWN || health == live.status().health())
+                && live.status().client() == ClientStatus.RUNNING
+                && !(view.hasAllocationFields() && view.isFailing(request.idAt(position)));
     }
 
     /** Tries the next allocation before it searches; returns false if the cursor does not have the id. */
@@ -233,7 +243,7 @@ final class WorkerDifference {
 
     /** Whether the view has all that the worker would otherwise have to send again. */
     boolean isStored() {
-        return !closes && !Reports.hasEnd(news);
+        return !closes && (news.isEmpty() || news.stream().noneMatch(WorkReport::hasEnded));
     }
 
     /** Whether an entry would change anything. */

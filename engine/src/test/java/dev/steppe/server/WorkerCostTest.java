@@ -6,10 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
+import dev.steppe.api.AllocationReport;
 import dev.steppe.api.EngineConfig;
 import dev.steppe.api.SessionRequest;
 import dev.steppe.api.SessionResponse;
 import dev.steppe.api.WorkReport;
+import dev.steppe.api.WorkerRequest;
+import dev.steppe.api.WorkerResponse.Status;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation.Outcome;
@@ -61,13 +64,29 @@ final class WorkerCostTest {
             return response;
         }
 
-        long bytesOfCall() {
-            ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long bytesOfExchange() {
             SessionRequest request = next.reports(reports).build();
+            return bytesOf(() ->
+                    assertTrue(region.done(region.engine.exchange(request)).isStored()));
+        }
+
+        long bytesOfSync() {
+            SessionRequest current = next.build();
+            List<AllocationReport> running = reports.stream()
+                    .map(report -> AllocationReport.running(report.id()))
+                    .toList();
+            WorkerRequest request = new WorkerRequest(
+                    current.nodeId(), current.session(), current.index(), null, running, List.of(), MANY, 0);
+            return bytesOf(() -> assertEquals(
+                    Status.ACCEPTED, region.done(region.engine.sync(request)).status()));
+        }
+
+        private long bytesOf(Runnable call) {
+            ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
             long leastBytes = Long.MAX_VALUE;
             for (int round = 0; round < 5; round++) {
                 long beforeBytes = threads.getCurrentThreadAllocatedBytes();
-                assertTrue(region.done(region.engine.exchange(request)).isStored());
+                call.run();
                 leastBytes = Math.min(leastBytes, threads.getCurrentThreadAllocatedBytes() - beforeBytes);
             }
             return leastBytes;
@@ -82,7 +101,8 @@ final class WorkerCostTest {
         if (isReversed) {
             Collections.reverse(many.reports);
         }
-        long extraBytes = many.bytesOfCall() - few.bytesOfCall();
+        long extraBytes =
+                Math.max(many.bytesOfExchange() - few.bytesOfExchange(), many.bytesOfSync() - few.bytesOfSync());
         assertTrue(extraBytes < 2 * MANY, () -> "further bytes: " + extraBytes);
     }
 
