@@ -121,6 +121,11 @@ public final class DependencyRows {
         return !state.keyValues(TABLE.prefix() + KeyCodec.ofJob(job), "", 1).isEmpty();
     }
 
+    /** Whether any job has a row. One search spares a batch of jobs theirs in a region without pipelines. */
+    public static boolean existIn(StateReads state) {
+        return !state.keyValues(TABLE.prefix(), "", 1).isEmpty();
+    }
+
     private static Opaque bytesOf(Dependency kind) {
         return kind == Dependency.END ? OF_END : OF_SUCCESS;
     }

@@ -141,9 +141,15 @@ public final class RunEnds {
     /** Skips a job that exists again, has ended again, or whose result has got a reader since the leader named it. */
     public static CommandOutcome forget(ApplyTx entry, Command.ForgetOutcomes command) {
         StateTx state = entry.state();
+        boolean hasDependencies = DependencyRows.existIn(state);
         for (JobKey key : command.jobs()) {
             KeyValue row = state.job(key) == null ? RunOutcomes.row(state, key, null) : null;
-            if (row != null && row.modifyIndex() <= command.cutoffIndex() && !isNeeded(state, key, row)) {
+            if (row == null || row.modifyIndex() > command.cutoffIndex()) {
+                continue;
+            }
+            if (!hasDependencies) {
+                state.dropKeyValue(row.key(), entry.index());
+            } else if (!isNeeded(state, key, row)) {
                 forget(entry, key);
             }
         }

@@ -360,12 +360,11 @@ public final class CollectionPolicy {
         boolean endsByItself = current.spec().type().runsToCompletion() && !isParent;
         return current.indexes().jobModifyIndex() <= cutoffs.jobIndex()
                 && (current.stopped() || endsByItself)
-                && !state.isUnderWay(key) // Spares most passes the rows.
+                && JobSummary.isOver(state, key)
                 && state.staged(key) == null
                 && !isAwaited(current)
                 && state.lastRowIndexOf(key) <= cutoffs.jobIndex()
-                && !hasTag(key)
-                && JobSummary.isOver(state, key);
+                && !hasTag(key);
     }
 
     private boolean hasTag(JobKey key) {

@@ -406,6 +406,7 @@ public final class GarbageCollector {
         List<JobKey> forgotten = new ArrayList<>();
         int dependencyCount = 0; // of the forgotten jobs
         int scannedCount = 0;
+        boolean hasDependencies = DependencyRows.existIn(current);
         while (scannedCount < page.size() && dependencyCount < BATCH_MAX_COUNT) {
             KeyValue row = page.get(scannedCount++);
             if (row.key().startsWith(RunOutcomes.TABLE.prefix())) {
@@ -413,15 +414,9 @@ public final class GarbageCollector {
                 if (job != null
                         && current.job(job) == null
                         && current.follows(ApplyRule.RUNS_HAVE_OUTCOMES)
-                        && !RunEnds.isNeeded(current, job, row)) {
+                        && !(hasDependencies && RunEnds.isNeeded(current, job, row))) {
                     forgotten.add(job);
-                    dependencyCount += DependencyRows.of(current, job, DependencyRows.Role.FOLLOWS, BATCH_MAX_COUNT)
-                            .size();
-                    // Apply reads the dependents of a result, to see whether one is new.
-                    dependencyCount += TaskEnd.isIn(row)
-                            ? DependencyRows.of(current, job, DependencyRows.Role.FOLLOWED_BY, BATCH_MAX_COUNT)
-                                    .size()
-                            : 0;
+                    dependencyCount += hasDependencies ? dependencyCountOf(job, row, current) : 0;
                 }
             } else if (isOrphan(current, row)
                     || isAbandonedUpload(row, current, nowMs)
@@ -440,6 +435,18 @@ public final class GarbageCollector {
         }
         lastKey = page.isEmpty() ? "" : skipping(page.get(scannedCount - 1).key());
         return page.isEmpty();
+    }
+
+    /** The dependencies that apply reads to forget the outcome. */
+    private static int dependencyCountOf(JobKey job, KeyValue outcome, StateView current) {
+        int count = DependencyRows.of(current, job, DependencyRows.Role.FOLLOWS, BATCH_MAX_COUNT)
+                .size();
+        // Apply reads the dependents of a result, to see whether one is new.
+        return TaskEnd.isIn(outcome)
+                ? count
+                        + DependencyRows.of(current, job, DependencyRows.Role.FOLLOWED_BY, BATCH_MAX_COUNT)
+                                .size()
+                : count;
     }
 
     /**
