@@ -83,8 +83,21 @@ final class Reconnection extends GroupStep {
         return previous != null && !previous.isServerTerminal() ? StopReason.RECONNECTED : StopReason.NOT_NEEDED;
     }
 
+    /** No link leads from an evicted allocation to the one that has taken its name. */
     private @Nullable Allocation successorOf(Allocation allocation) {
-        return allocations.find(allocation.history().next());
+        History history = allocation.history();
+        if (history.next() != null || history.preemptedBy() == null) {
+            return allocations.find(history.next());
+        }
+        for (int position = allocations.positionOf(allocation.id()) + 1; position < allocations.count(); position++) {
+            if (allocations.ordinal(position) == allocation.slot().ordinal()) {
+                Allocation later = allocations.record(position);
+                if (later.slot().equals(allocation.slot()) && !later.origin().canary()) {
+                    return later;
+                }
+            }
+        }
+        return null;
     }
 
     private boolean isSuccessorBetter(Allocation original, Allocation successor) {

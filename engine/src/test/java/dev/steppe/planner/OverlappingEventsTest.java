@@ -87,6 +87,33 @@ final class OverlappingEventsTest {
     }
 
     @Test
+    void runsANameOnceAfterAReconnectionAlthoughItsReplacementWasEvicted() {
+        fleet.nodes(1, 8, 0);
+        fleet.submit(awaited(batch("work", 10, 2, 4), true));
+        List<Allocation> originals = fleet.live("work");
+        fleet.nodes(1, 4, 0);
+        fleet.setStatus(NodeStatus.DISCONNECTED, "n0");
+        fleet.advance(1_000);
+        fleet.submit(batch("high", 90, 1, 4));
+        assertEquals(List.of("work"), fleet.evicted());
+        fleet.finishShutdowns();
+        fleet.end(fleet.live("high").get(0), ClientStatus.COMPLETE);
+        fleet.submit(awaited(batch("work", 10, 2, 4), true));
+        assertEquals(3, fleet.live("work").size());
+
+        fleet.setStatus(NodeStatus.READY, "n0");
+        originals.forEach(row -> fleet.end(row, ClientStatus.RUNNING));
+        fleet.finishShutdowns();
+
+        assertEquals(
+                List.of(0, 1),
+                fleet.live("work").stream()
+                        .map(row -> row.slot().ordinal())
+                        .sorted()
+                        .toList());
+    }
+
+    @Test
     void keepsAReplacementUntilTheReturnedClientHasReportedTheOriginal() {
         fleet.nodes(2, 8, 0);
         Job job = awaited(batch("web", 50, 1, 1).withType(JobType.SERVICE), true);
