@@ -48,7 +48,8 @@ final class ArchitectureTest extends ArchitectureContract {
                 reconcile        | DETERMINISTIC | model.* state
                 keyvalue         | DETERMINISTIC | model.* codec command state
                 apply            | DETERMINISTIC | model.* command state
-                pipeline         | DETERMINISTIC | model.* apply command keyvalue reconcile state
+                backlog          | DETERMINISTIC | model.* apply command keyvalue state state.table
+                pipeline         | DETERMINISTIC | model.* apply backlog command keyvalue reconcile state
                 move             | DETERMINISTIC | model.* apply command keyvalue pipeline reconcile state
                 state.proposal   | DETERMINISTIC | model.* state
                 feasible         | DETERMINISTIC | pattern model.* capacity keyvalue move reconcile state state.proposal state.table
@@ -59,13 +60,13 @@ final class ArchitectureTest extends ArchitectureContract {
                 rank             | DETERMINISTIC | model.* capacity rank.fragment rank.score state state.proposal state.table
                 rank.preempt     | DETERMINISTIC | model.* capacity rank rank.score state state.proposal state.table
                 claim            | DETERMINISTIC | model.* keyvalue rank.preempt state state.proposal state.table
-                fsm              | DETERMINISTIC | model.* apply capacity claim codec command feasible keyvalue move pipeline raft.api.machine reconcile state state.table verify worker
+                fsm              | DETERMINISTIC | model.* apply backlog capacity claim codec command feasible keyvalue move pipeline raft.api.machine reconcile state state.table verify worker
                 applier          | DETERMINISTIC | model.* command state
                 archive          | IO            | codec fsm model.field model.job model.keyvalue model.placement model.retention raft.api.machine raft.storage.file runtime
                 gateway          | DETERMINISTIC | model.* codec command transport
                 access           | AGENT         | model.* command fsm gateway keyvalue state
-                planner          | DETERMINISTIC | model.* capacity claim feasible keyvalue move pipeline rank rank.preempt rank.score reconcile state state.proposal state.table
-                queue            | DETERMINISTIC | model.* capacity claim command feasible keyvalue move pipeline planner rank.preempt rank.score state state.table
+                planner          | DETERMINISTIC | model.* backlog capacity claim feasible keyvalue move pipeline rank rank.preempt rank.score reconcile state state.proposal state.table
+                queue            | DETERMINISTIC | model.* backlog capacity claim command feasible keyvalue move pipeline planner rank.preempt rank.score state state.table verify
                 search.spi       | API           | model.job model.node model.placement
                 search           | DETERMINISTIC | search.spi
                 search.fleet     | DETERMINISTIC | model.* capacity claim feasible move planner rank rank.score search search.spi state state.proposal
@@ -80,7 +81,7 @@ final class ArchitectureTest extends ArchitectureContract {
                 leader.broker    | DETERMINISTIC | model.* claim command feasible planner queue state
                 leader.job       | AGENT         | model.* command deadline fsm keyvalue pipeline reconcile state
                 leader.node      | AGENT         | model.* command fsm gateway move reconcile state state.table worker
-                leader.retention | AGENT         | model.* command feasible fsm gateway keyvalue leader.node metrics move pipeline raft.api raft.quorum reconcile state state.table worker
+                leader.retention | AGENT         | model.* backlog command feasible fsm gateway keyvalue leader.node metrics move pipeline raft.api raft.quorum reconcile state state.table worker
                 leader           | AGENT         | model.* access applier apply claim codec command deadline feasible fsm gateway keyvalue leader.broker leader.job leader.node leader.retention metrics pipeline planner queue raft.api raft.api.machine raft.quorum rank rebalance reconcile region region.spi replication runtime server.planning state state.table transport verify worker
                 multiregion      | DETERMINISTIC | model.* deadline region.spi
                 remote           | IO            | model.* api runtime transport transport.tls

@@ -1,6 +1,7 @@
 package dev.steppe.apply;
 
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.AllocationId;
@@ -89,4 +90,7 @@ public interface ApplyTx {
 
     /** The same with the indexes of a job whose specification the entry has not changed. */
     CommandOutcome doneForJob(JobKey job);
+
+    /** The hash of a specification, by which equal ones are recognized. */
+    long specHash(Job spec);
 }

@@ -43,7 +43,7 @@ public record QueueOrder(long smallFirstMs, NodeAmounts capacity) {
             long limitMs = group.policies().maxRunDurationMs();
             NodeAmounts each = NodeAmounts.of(group).plus(NodeAmounts.ofLimits(group.limits()));
             size += each.dominantFraction(capacity)
-                    * group.count()
+                    * (job.holdsTasks() ? 1 : group.count())
                     * (double) (limitMs == 0 ? QueuePolicy.TIME_MAX_MS : limitMs);
         }
         return new QueuePosition(byAge.priority(), size, byAge.firstEvalId());

@@ -62,6 +62,14 @@ public final class DecisionFields {
     public static final Field<Boolean> CLOSES =
             OF_REPORTS.declare(3, FieldType.FLAG, false, Field.TAGGED_LEVEL, "close the sessions of workers");
 
+    /** How many more allocations the worker of a {@link Command.SyncSession} would start than it claims. */
+    public static final Field<Integer> SPARE_STARTS =
+            OF_REPORTS.declare(4, FieldType.NUMBER, 0, Field.TAGGED_LEVEL, "hand freed room on");
+
+    /** Who gets the room that the ends free, in order. */
+    public static final Field<List<Heir>> HEIRS =
+            OF_REPORTS.declare(5, Heir.TYPE.list(), List.of(), Field.TAGGED_LEVEL, "hand freed room on");
+
     /** The fields of {@link Command.Collect}. */
     static final FieldSet OF_COLLECTIONS = new FieldSet("a collection");
 

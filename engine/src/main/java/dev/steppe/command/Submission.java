@@ -47,6 +47,10 @@ public record Submission(Job job, long checkIndex, long submitTimeMs, Fields fie
     /** The file that the job was made of, as a value of the table of job sources. It is stored if the job is. */
     public static final Field<Opaque> SOURCE = FIELDS.declare(4, FieldTypes.OPAQUE, Opaque.NONE, 2, "do that");
 
+    /** The tasks that are submitted in place of the job, which is that of any task of their shape. */
+    public static final Field<List<WaitingTask>> TASKS =
+            FIELDS.declare(5, WaitingTask.TYPE.list(), List.of(), Field.TAGGED_LEVEL, "run tasks");
+
     /** Refuses null. */
     public Submission {
         Required.value("Submission.job", job);
@@ -84,5 +88,9 @@ public record Submission(Job job, long checkIndex, long submitTimeMs, Fields fie
 
     public Opaque source() {
         return fields.get(SOURCE);
+    }
+
+    public List<WaitingTask> tasks() {
+        return fields.get(TASKS);
     }
 }

@@ -39,6 +39,10 @@ final class Admission {
         if (isStrict && request != Request.SCALE_DOWN && !Namespaces.exists(state, namespace)) {
             return Refusal.of(RefusalCode.JOB_NAMESPACE_MISSING, job.key().id(), namespace);
         }
+        Refusal ofBacklog = checkBacklog(state, job.key());
+        if (ofBacklog != null) {
+            return ofBacklog;
+        }
         boolean isStaged = request == Request.STAGE && state.follows(ApplyRule.REGIONS_REFUSE_VERSIONS);
         if ((isStaged || (isStrict && isNewToPool(state, job))) && !hasPool(state, job.nodePool())) {
             return Refusal.of(
@@ -46,6 +50,12 @@ final class Admission {
         }
         boolean isNewSpec = request == Request.SUBMIT || request == Request.STAGE || request == Request.REVERT;
         return isNewSpec ? JobReferences.check(state, job) : null;
+    }
+
+    /** Only the engine writes the job of a backlog. */
+    private static @Nullable Refusal checkBacklog(StateReads state, JobKey key) {
+        JobVersion current = key.id().startsWith(TaskCommands.BACKLOG_PREFIX) ? state.job(key) : null;
+        return current != null && current.spec().holdsTasks() ? Refusal.of(RefusalCode.JOB_HOLDS_TASKS, key) : null;
     }
 
     /** Why a job that has ended cannot be started again; null if it can. Its namespace may have been deleted since. */

@@ -1,5 +1,9 @@
 package dev.steppe.fsm;
 
+import dev.steppe.backlog.Backlog;
+import dev.steppe.backlog.NextNames;
+import dev.steppe.backlog.TaskChunk;
+import dev.steppe.backlog.TaskIndex;
 import dev.steppe.claim.KeptRoom;
 import dev.steppe.claim.QueueSettings;
 import dev.steppe.claim.StoredUse;
@@ -74,6 +78,11 @@ import java.util.TreeMap;
  *   <li>{@code resuming}: {@code OpenResumption}. Deleted by apply.
  *   <li>{@code resumption/SEEN/PART/}: {@code ResumptionPart}. Deleted ten minutes after its use.
  *   <li>{@code skipped-launch/NAMESPACE/JOB/}: {@code SkippedLaunch}. Owned by the job.
+ *   <li>{@code backlog/NAMESPACE/JOB/}: {@code Backlog}. Deleted by apply.
+ *   <li>{@code backlog-tasks/NUMBER-CHUNK}: {@code TaskChunk}. Deleted by apply.
+ *   <li>{@code backlog-index/BUCKET}: see {@code TaskIndex}. Deleted by apply.
+ *   <li>{@code backlog-newest/NAMESPACE/PRIORITY-HANDLER/}: the id of a backlog or task, which owns the row.
+ *   <li>{@code next-names/NAMESPACE/JOB/}: {@code NextNames}. Owned by the job.
  *   <li>{@code amount/NAME}: empty; the amount was declared, or a node has had it.
  *   <li>{@code limit/NAME}: the amount of a limit of the region.
  *   <li>{@code move/ALLOCATION}: {@code StoredMove}. Owned by the allocation.
@@ -128,6 +137,11 @@ public final class AllTables {
             OpenResumption.TABLE,
             ResumptionPart.TABLE,
             SkippedLaunch.TABLE,
+            Backlog.TABLE,
+            TaskChunk.TABLE,
+            TaskIndex.TABLE,
+            TaskCommands.NEWEST,
+            NextNames.TABLE,
             StoredMove.TABLE,
             MovesUnderWay.TABLE,
             FailedSuccessors.TABLE,

@@ -4,11 +4,13 @@ import dev.steppe.model.job.Job;
 import dev.steppe.state.StateStore;
 import dev.steppe.verify.LegacyChecks;
 import dev.steppe.verify.PlanVerifier;
+import dev.steppe.verify.SinglePlacementCheck;
 import java.util.function.ToLongFunction;
 
 /** Those handlers of commands that have state or collaborators, for one state machine. Owned by the apply agent. */
 final class CommandHandlers {
     final LegacyAdmission legacy = new LegacyAdmission();
+    final SinglePlacementCheck heirs = new SinglePlacementCheck();
     final PlanCommands plans;
     final JobCommands jobs;
     final VersionCommands versions;

@@ -4,6 +4,8 @@ import dev.steppe.command.ChildRequest;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues;
 import dev.steppe.command.DecisionFields;
+import dev.steppe.command.Submission;
+import dev.steppe.command.WaitingTask;
 import dev.steppe.feasible.SubmissionRules;
 import dev.steppe.keyvalue.KeyValueTable;
 import dev.steppe.keyvalue.KnownAmounts;
@@ -56,8 +58,23 @@ public final class CommandRules {
         Refusal refusal = null;
         for (int i = 0; refusal == null && i < command.items().size(); i++) {
             refusal = submission(command.items().get(i).job(), context);
+            refusal = refusal == null ? tasks(command.items().get(i)) : refusal;
         }
         return refusal;
+    }
+
+    private static @Nullable Refusal tasks(Submission item) {
+        List<WaitingTask> tasks = item.tasks();
+        if (tasks.size() > WaitingTask.LISTED_MAX) {
+            return Refusal.of(RefusalCode.TOO_MANY_ROWS, tasks.size(), "tasks", WaitingTask.LISTED_MAX);
+        }
+        boolean isValid = tasks.isEmpty() || (item.fields().size() == 1 && TaskCommands.isPlainTask(item));
+        for (int i = 0; isValid && i < tasks.size(); i++) {
+            isValid = tasks.get(i).hasValidName();
+        }
+        return isValid
+                ? null
+                : Refusal.of(RefusalCode.COMMAND_UNREADABLE, "its tasks are malformed; submit them with Engine.tasks");
     }
 
     static @Nullable Refusal dispatches(Command.Dispatch command, ValidationContext context) {

@@ -120,7 +120,7 @@ public final class CommandTable {
             row(CommandFormats.REPORT, Role.NODE)
                     .validatedBy(ReportRules::report)
                     .scopedBy(ReportRules::ownNode)
-                    .appliedBy(ReportCommands::report),
+                    .appliedWith(HandOver::report),
             row(CommandFormats.MARK_ALLOCATIONS, Role.OPERATOR)
                     .since(
                             ApplyRule.REQUESTS_HAVE_OPTIONS,
@@ -134,7 +134,7 @@ public final class CommandTable {
             row(CommandFormats.SYNC_SESSION, Role.OPERATOR)
                     .since(ApplyRule.WORKERS_HAVE_SESSIONS, "serve workers")
                     .validatedBy(ReportRules::sync)
-                    .appliedBy((entry, command) -> SessionCommands.sync(entry, command, new SessionSteps(entry))),
+                    .appliedWith(HandOver::sync),
             row(CommandFormats.CHANGE_MOVES, Role.OPERATOR)
                     .since(ApplyRule.ADOPTS_AND_MOVES, "move allocations")
                     .appliedBy(MoveCommands::apply),

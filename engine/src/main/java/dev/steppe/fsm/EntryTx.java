@@ -142,8 +142,8 @@ final class EntryTx implements ApplyTx {
         return isSnapshotRequested;
     }
 
-    /** The hash of a specification, by which equal ones are recognized. */
-    long specHash(Job spec) {
+    @Override
+    public long specHash(Job spec) {
         return specHash.applyAsLong(spec);
     }
 

@@ -1,5 +1,7 @@
 package dev.steppe.fsm;
 
+import dev.steppe.backlog.Backlog;
+import dev.steppe.backlog.BacklogWriter;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.command.EntryEffect;
@@ -76,6 +78,9 @@ final class JobCommands {
             return entry.refused(refusal);
         } else if (item.fields().isEmpty()) {
             return submit(entry, item, item.job());
+        } else if (!item.tasks().isEmpty()) {
+            refusal = Admission.check(entry.state(), item.job(), Admission.Request.SUBMIT);
+            return refusal != null ? entry.refused(refusal) : TaskCommands.submitAll(entry, item);
         }
         CommandOutcome outcome = submit(entry, item, RequestedJob.specOf(item, entry.state()));
         if (outcome instanceof CommandOutcome.JobRegistered registered) {
@@ -101,6 +106,10 @@ final class JobCommands {
         if (refusal != null) {
             return entry.refused(refusal);
         }
+        CommandOutcome waiting = TaskCommands.mayWaitInBacklog(command) ? TaskCommands.submit(entry, command) : null;
+        if (waiting != null) {
+            return waiting;
+        }
         JobVersion current = togetherIds.isEmpty() ? null : entry.state().job(job.key());
         if (current != null && Steps.hasOutdatedInput(entry.state(), current, togetherIds)) {
             return repeat(entry, job, command.submitTimeMs());
@@ -114,6 +123,9 @@ final class JobCommands {
 
     /** A task that must be new is refused for as long as an outcome has its name, so that it does not run twice. */
     private static @Nullable Refusal repetition(StateReads state, Job job, long checkIndex) {
+        if (Backlog.hasTask(state, job.key())) {
+            return Refusal.of(RefusalCode.TASK_WAITS, job.key());
+        }
         KeyValue end = checkIndex == 0 && job.hasHandler() ? RunOutcomes.row(state, job.key(), null) : null;
         return end == null ? null : Refusal.of(RefusalCode.JOB_INDEX_CONFLICT, job.key(), 0, end.modifyIndex());
     }
@@ -247,6 +259,7 @@ final class JobCommands {
     }
 
     private static CommandOutcome stop(EntryTx entry, JobKey key, int evalPriority) {
+        BacklogWriter.beforeEnd(entry, key);
         JobVersion current = entry.state().job(key);
         if (current == null && entry.state().staged(key) == null) {
             return missing(entry, key);
@@ -267,6 +280,7 @@ final class JobCommands {
      */
     static CommandOutcome purge(EntryTx entry, Command.PurgeJob command) {
         JobKey key = command.job();
+        BacklogWriter.beforeEnd(entry, key);
         JobVersion current = entry.state().job(key);
         if (current == null && entry.state().staged(key) == null) {
             return missing(entry, key);

@@ -1,11 +1,14 @@
 package dev.steppe.fsm;
 
+import dev.steppe.backlog.NextNames;
 import dev.steppe.base.InvariantBroken;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.command.CommandOutcome.PlanOutcome;
 import dev.steppe.command.PlanColumns;
+import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.PlaceColumns;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.verify.PlanVerdict;
@@ -60,8 +63,29 @@ final class PlanCommands {
 
     private PlanOutcome commit(EntryTx entry, Command.CommitPlans.Numbered numbered, @Nullable String sequenceRefusal) {
         String reason = sequenceRefusal == null ? idRefusal(entry, numbered.plan()) : sequenceRefusal;
-        PlanVerdict verdict = reason != null ? new PlanVerdict.Refused(reason) : verify(entry, numbered.plan());
-        return outcome(entry, numbered, verdict);
+        JobVersion job = entry.state().job(numbered.plan().job());
+        NextNames names = NextNames.of(entry.state(), job);
+        Plan plan = names == null ? numbered.plan() : names.renumber(numbered.plan());
+        PlanVerdict verdict = reason != null ? new PlanVerdict.Refused(reason) : verify(entry, plan);
+        PlanOutcome outcome = outcome(entry, new Command.CommitPlans.Numbered(numbered.sequence(), plan), verdict);
+        if (job != null && names != null && !(verdict instanceof PlanVerdict.Refused)) {
+            if (job.spec().holdsTasks()) {
+                TaskCommands.afterPlan(entry, job);
+            } else if (outcome.placedCount() > 0) {
+                names.storePlan(entry, job, endOfNames(plan, verdict));
+            }
+        }
+        return outcome;
+    }
+
+    /** The highest name that the plan has placed, plus 1. */
+    private static int endOfNames(Plan plan, PlanVerdict verdict) {
+        PlaceColumns places = PlaceColumns.of(plan.places());
+        int end = 0;
+        for (int row = 0; row < places.size(); row++) {
+            end = verdict.acceptsPlace(row) ? Math.max(end, places.ordinal(row) + 1) : end;
+        }
+        return end;
     }
 
     long shortcutCount() {

@@ -1,5 +1,6 @@
 package dev.steppe.fsm;
 
+import dev.steppe.backlog.BacklogWriter;
 import dev.steppe.base.Invariant;
 import dev.steppe.fsm.EntryTx.EvaluationRequest;
 import dev.steppe.model.config.ApplyRule;
@@ -28,11 +29,13 @@ import dev.steppe.state.AllocationEdit;
 import dev.steppe.state.table.AllocationDraft;
 import dev.steppe.verify.PlanVerdict;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the verified parts of one plan ({@code engine/docs/reference/evaluations.md#lost-races}). Used once. */
@@ -281,13 +284,16 @@ final class PlanEffect {
         int eviction = 0;
         int placedCount = 0;
         int row = 0;
+        Iterator<JobVersion> tasks = takeTasks();
         while (row < places.size()) {
             for (; eviction < evictions.size() && evictions.get(eviction).place() == row; eviction++) {
                 if (verdict.acceptsPlace(row)) {
                     evict(evictions.get(eviction).id(), idOf(firstSequence + row));
                 }
             }
-            int count = verdict.acceptsPlace(row) ? place(row, firstSequence + row) : 0;
+            int count = !verdict.acceptsPlace(row)
+                    ? 0
+                    : tasks == null ? place(row, firstSequence + row) : placeTask(tasks, row, firstSequence + row);
             placedCount += count;
             row += Math.max(1, count);
         }
@@ -296,6 +302,39 @@ final class PlanEffect {
         }
         hasChangedAllocations |= placedCount > 0;
         return placedCount;
+    }
+
+    /** For the plan of a backlog, the jobs that get its placements; else null. */
+    private @Nullable Iterator<JobVersion> takeTasks() {
+        BacklogWriter backlog = BacklogWriter.of(entry, job);
+        return backlog == null
+                ? null
+                : backlog.take((int) IntStream.range(0, places.size())
+                                .filter(verdict::acceptsPlace)
+                                .count())
+                        .iterator();
+    }
+
+    /** Writes place {@code row} as the only allocation of the next task; returns 0 if there is none. */
+    private int placeTask(Iterator<JobVersion> tasks, int row, long sequence) {
+        if (!tasks.hasNext()) {
+            return 0;
+        }
+        JobVersion task = tasks.next();
+        String group = task.spec().groups().get(0).name();
+        PlaceColumns own = new PlaceColumns.Builder(0, 1)
+                .add(group, 0, places.nodeId(row), places.nodeSpecIndex(row), places.score(row))
+                .build();
+        AllocationDraft draft = entry.state()
+                .allocationDraft()
+                .begin(task.key(), group, entry.index(), entry.nowMs())
+                .origin(task.indexes().createIndex(), 0)
+                .id(entry.term(), sequence)
+                .resources(verdict.amountOf(row))
+                .held(places.held(row));
+        entry.state().placeAllocations(draft, own, 0, 1, verdict.nodeOf(row));
+        updatePlacementIndex(task.key());
+        return 1;
     }
 
     /** Most placements need no such object. */

@@ -34,7 +34,9 @@ final class ReportRules {
     }
 
     private static @Nullable Refusal ofRequest(NodeReport report, Fields fields) {
-        if (fields.has(DecisionFields.REPORT_VIEW_INDEX) || fields.has(DecisionFields.EVALUATED)) {
+        if (fields.has(DecisionFields.REPORT_VIEW_INDEX)
+                || fields.has(DecisionFields.EVALUATED)
+                || fields.has(DecisionFields.HEIRS)) {
             return Refusal.of(RefusalCode.COMMAND_UNREADABLE, "only the leader decides on evaluations; leave that out");
         }
         int statusCount = 0;

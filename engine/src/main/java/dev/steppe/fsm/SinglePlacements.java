@@ -42,7 +42,9 @@ final class SinglePlacements {
         long version = plans.jobVersion(position);
         long concludesAt = plans.concludesAt(position);
         Job job = newJobs.unplaced(plans.job(position), createIndex, version, plans.placementIndex(position));
-        if (job == null || !newJobs.mayConclude(plans.evalId(position), concludesAt, plans.placementIndex(position))) {
+        if (job == null
+                || job.holdsTasks()
+                || !newJobs.mayConclude(plans.evalId(position), concludesAt, plans.placementIndex(position))) {
             return false;
         }
         PlaceColumns places = plans.places();

@@ -4,6 +4,8 @@ import dev.steppe.claim.Claims;
 import dev.steppe.claim.NodeClaim;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
+import dev.steppe.command.Heir;
+import dev.steppe.command.NodeReport;
 import dev.steppe.feasible.PluginChecks;
 import dev.steppe.leader.broker.BrokerConfig;
 import dev.steppe.leader.broker.BrokerOutput;
@@ -12,16 +14,19 @@ import dev.steppe.leader.broker.Lease;
 import dev.steppe.leader.retention.Growth;
 import dev.steppe.leader.retention.StateBudget;
 import dev.steppe.metrics.ServerMeter;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.planner.Shortfall;
+import dev.steppe.queue.FreedRoom;
 import dev.steppe.queue.PastUseCleaner;
 import dev.steppe.queue.QueueView;
 import dev.steppe.rank.Scorer;
 import dev.steppe.rank.Shard;
 import dev.steppe.server.planning.ServerWatch;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -79,6 +84,9 @@ final class EvaluationDispatcher {
     private @Nullable QueueView plannersQueue;
     private volatile @Nullable QueueView committedQueue;
     private @Nullable StateBudget budget;
+    /** Whether a view of this term has shown a placement, from whose id those of heirs go on. */
+    private boolean hasPlaced;
+
     private long nextWarningMs;
     private long term;
     private long nowMs;
@@ -134,6 +142,7 @@ final class EvaluationDispatcher {
 
     void lead(long newTerm, long newNowMs) {
         term = newTerm;
+        hasPlaced = false;
         nowMs = newNowMs;
         leases.reset(planners, nowMs);
         sweep.reset(nowMs);
@@ -208,6 +217,7 @@ final class EvaluationDispatcher {
         StateView state = newView.uncommitted();
         broker.onView(state, nowMs);
         pastUseCleaner.onView(state);
+        hasPlaced = hasPlaced || hasPlacement(state);
         if (!failedOnce.isEmpty()) {
             for (long evalId : state.journal().evaluations()) {
                 Evaluation evaluation = state.evaluation(evalId);
@@ -216,6 +226,15 @@ final class EvaluationDispatcher {
                 }
             }
         }
+    }
+
+    private boolean hasPlacement(StateView state) {
+        for (AllocationCursor row = state.journal().allocationCursor(); row.next(); ) {
+            if (row.id().term() == term) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** The claims of waiting jobs on a committed view; null if none waits, or this server does not lead. Any thread. */
@@ -261,6 +280,51 @@ final class EvaluationDispatcher {
         // An evaluation may be on its way in any view that is not drained, and in any proposal that is not applied.
         boolean isIdle = workCount == 0 && broker.readyCount() == 0 && !proposals.hasRepetitions();
         return isIdle && !planners.isEmpty() ? sweep(current) : workCount;
+    }
+
+    /**
+     * Who gets the room that the ends of {@code report} will free, if it is proposed now
+     * ({@code engine/docs/internals/hand-over.md}). Call {@link #onHandOver} with the outcome of that entry.
+     *
+     * @see FreedRoom
+     */
+    List<Heir> heirsOf(NodeReport report, int startsMax, int jobCountMin) {
+        if (startsMax <= 0 || !broker.hasWaiters()) {
+            return List.of();
+        }
+        AppendedView current = catchUp();
+        StateView state = current == null ? null : current.uncommitted();
+        if (state == null
+                || !state.follows(ApplyRule.LEADERS_DECIDE)
+                || state.config().pausesPlanning()
+                || isOverfull(state)
+                || broker.hasBacklog()
+                || !hasPlaced) {
+            return List.of();
+        }
+        FreedRoom room = FreedRoom.of(report, startsMax, jobCountMin, state);
+        return room == null ? List.of() : broker.heirsOf(room);
+    }
+
+    /** The entry with these heirs is applied or lost. */
+    void onHandOver(List<Heir> heirs) {
+        if (catchUp() != null) {
+            broker.onHandOver(heirs, nowMs);
+        }
+    }
+
+    /** Lets the queue see all entries that were applied so far. Returns the newest view. */
+    private @Nullable AppendedView catchUp() {
+        int viewCount = views.drain(viewHandler, Integer.MAX_VALUE);
+        AppendedView current = view;
+        if (current != null && viewCount > 0) {
+            show(current, broker.dispatch(nowMs));
+        }
+        return current;
+    }
+
+    private boolean isOverfull(StateView state) {
+        return budget != null && state.sizeBytes() > budget.markOf(Growth.Limit.LAST, state);
     }
 
     /** Judges the last slice of the sweep, or has the next one examined. */
@@ -327,7 +391,7 @@ final class EvaluationDispatcher {
         boolean hasGrown = scale(current.uncommitted(), isPaused);
         PlannerAgent planner = isPaused ? null : leases.next();
         StateView state = current.uncommitted();
-        boolean isOverfull = budget != null && state.sizeBytes() > budget.markOf(Growth.Limit.LAST, state);
+        boolean isOverfull = isOverfull(state);
         while (planner != null) {
             if (isOverfull) {
                 broker.setAside(evaluation -> addsHistory(evaluation, state), nowMs);

@@ -3,6 +3,8 @@ package dev.steppe.leader;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.command.CommandOutcome.NodesReported;
+import dev.steppe.command.DecisionFields;
+import dev.steppe.command.Heir;
 import dev.steppe.command.NodeReport;
 import dev.steppe.command.ReportItem;
 import dev.steppe.gateway.GatewayMessage.Answer;
@@ -29,6 +31,15 @@ final class ReportQueue {
     private static final int WAITING_MAX_BYTES = 32 << 20;
     /** An upper bound of the bytes of one allocation in an entry. */
     private static final int ROW_BYTES = 64;
+
+    /**
+     * Only an array of this size inherits the room of a client. A client's start takes far longer than a plan, so a
+     * hand-over pays only where a planner would read many allocations.
+     */
+    private static final int HEIR_COUNT_MIN = 256;
+
+    /** The most allocations that one report places. */
+    private static final int HEIRS_MAX = 256;
 
     private final Proposals proposals;
 
@@ -128,7 +139,7 @@ final class ReportQueue {
         Command.Report command =
                 reports.size() == 1 ? Command.Report.of(reports.get(0)) : Command.Report.batch(reports);
         if (ApplyRule.LEADERS_DECIDE.holdsAt(level)) {
-            command = ReportPolicy.decided(command, view, view.index());
+            command = withHeirs(ReportPolicy.decided(command, view, view.index()));
         }
         proposals.propose(command, new BatchHandler(batch));
         for (NodeReport report : reports) {
@@ -136,6 +147,20 @@ final class ReportQueue {
                 tasks.afterReport(report.nodeId());
             }
         }
+    }
+
+    /** The queue keeps no account of an array's hand-overs, so it needs no outcome. */
+    private Command.Report withHeirs(Command.Report command) {
+        List<Heir> heirs = new ArrayList<>(0);
+        for (NodeReport report : command.nodes()) {
+            heirs.addAll(tasks.dispatcher().heirsOf(report, HEIRS_MAX, HEIR_COUNT_MIN));
+        }
+        return heirs.isEmpty()
+                ? command
+                : new Command.Report(
+                        command.nodes(),
+                        command.isBatch(),
+                        command.fields().with(DecisionFields.HEIRS, List.copyOf(heirs)));
     }
 
     /** Answers the clients whose reports were in one entry. */

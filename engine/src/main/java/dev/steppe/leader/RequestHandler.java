@@ -4,6 +4,8 @@ import dev.steppe.access.Authorizer;
 import dev.steppe.access.Principal;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.command.DecisionFields;
+import dev.steppe.command.Heir;
 import dev.steppe.command.Submission;
 import dev.steppe.fsm.CommandRules;
 import dev.steppe.fsm.SparingRegistration;
@@ -24,6 +26,7 @@ import dev.steppe.leader.retention.GrowthTable;
 import dev.steppe.leader.retention.JobGrowth;
 import dev.steppe.model.acl.Rights;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.field.Fields;
 import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Opaque;
@@ -418,7 +421,20 @@ final class RequestHandler {
         reports.doWork(view, level);
         tasks.beforeReport(sync.reported());
         boolean decides = ApplyRule.LEADERS_DECIDE.holdsAt(level);
-        propose(requestId, decides ? ReportPolicy.decided(sync, view, view.index()) : sync, onResponse);
+        Command.SyncSession decided = decides ? ReportPolicy.decided(sync, view, view.index()) : sync;
+        EvaluationDispatcher dispatcher = tasks.dispatcher();
+        List<Heir> heirs = dispatcher.heirsOf(sync.reported(), sync.fields().get(DecisionFields.SPARE_STARTS), 1);
+        if (heirs.isEmpty()) {
+            propose(requestId, decided, onResponse);
+        } else {
+            Fields fields = decided.fields().with(DecisionFields.HEIRS, heirs);
+            Command command =
+                    new Command.SyncSession(sync.session(), sync.seenIndex(), sync.reported(), sync.claimed(), fields);
+            propose(requestId, command, response -> {
+                onResponse.accept(response);
+                dispatcher.onHandOver(heirs);
+            });
+        }
         tasks.afterReport(sync.reported().nodeId());
     }
 

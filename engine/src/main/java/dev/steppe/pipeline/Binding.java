@@ -1,5 +1,6 @@
 package dev.steppe.pipeline;
 
+import dev.steppe.backlog.Backlog;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.Job;
@@ -79,9 +80,12 @@ public record Binding(JobKey awaited, Dependency kind, Verdict verdict, boolean 
         return kinds;
     }
 
-    /** Whether the state has neither the job, nor an outcome of it, nor a staged run. */
+    /** Whether the state has neither the job, nor an outcome of it, nor a staged run, nor a waiting task. */
     public static boolean isUnknown(StateReads state, JobKey key) {
-        return state.job(key) == null && RunOutcomes.row(state, key, null) == null && stagedRunIndex(state, key) == 0;
+        return state.job(key) == null
+                && RunOutcomes.row(state, key, null) == null
+                && stagedRunIndex(state, key) == 0
+                && !Backlog.hasTask(state, key);
     }
 
     /**
@@ -109,7 +113,9 @@ public record Binding(JobKey awaited, Dependency kind, Verdict verdict, boolean 
             return Verdict.OPEN;
         }
         JobVersion job = state.job(awaited);
-        if (job == null || !RunOutcomes.isFor(job)) {
+        if (job == null && Backlog.hasTask(state, awaited)) {
+            return Verdict.OPEN;
+        } else if (job == null || !RunOutcomes.isFor(job)) {
             Progress end = RunOutcomes.valueOf(RunOutcomes.row(state, awaited, job));
             return verdictOf(end == null ? Outcome.STOPPED : end.outcome(), kind);
         }

@@ -65,7 +65,9 @@ public final class RunOutcomes {
 
     /** Whether the job runs to an end, and so gets an outcome. */
     public static boolean isFor(JobVersion job) {
-        return job.spec().type().runsToCompletion() && !job.spec().lineage().isParent();
+        return job.spec().type().runsToCompletion()
+                && !job.spec().lineage().isParent()
+                && !job.spec().holdsTasks();
     }
 
     /**

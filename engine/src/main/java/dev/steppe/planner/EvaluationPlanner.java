@@ -1,5 +1,6 @@
 package dev.steppe.planner;
 
+import dev.steppe.backlog.Backlog;
 import dev.steppe.claim.Claims;
 import dev.steppe.claim.QueuePosition;
 import dev.steppe.claim.QuotaClaim;
@@ -128,8 +129,12 @@ final class EvaluationPlanner implements ReconcileInput.NodeState, PlanDraft.Ter
     /** See {@link Planner#wanted}. */
     ReconcileResult wanted(JobVersion job) {
         moves = moves.withoutNext();
-        return job.spec().type().isOnEveryNode()
-                ? onEveryNode(job).reconcileResult()
+        return job.spec().type().isOnEveryNode() ? onEveryNode(job).reconcileResult() : reconciled(job);
+    }
+
+    private ReconcileResult reconciled(@Nullable JobVersion job) {
+        return job != null && job.spec().holdsTasks()
+                ? Reconciler.ofBacklog(job, Backlog.waitingCountOf(view, job.key()))
                 : GangReconciler.reconcile(job, evaluation, view, rows -> reconcileInput(job, rows));
     }
 
@@ -192,9 +197,10 @@ final class EvaluationPlanner implements ReconcileInput.NodeState, PlanDraft.Ter
             SystemReconcileResult result = onEveryNode(job);
             return plan(job, result.reconcileResult(), draft -> noteFailures(job, result, draft), result);
         }
-        ReconcileResult wanted = job != null && !isAccount && !job.stopped() && view.isUnplaced(job.key())
-                ? Reconciler.ofNewJob(job)
-                : GangReconciler.reconcile(job, evaluation, view, rows -> reconcileInput(job, rows));
+        ReconcileResult wanted =
+                job != null && !isAccount && !job.stopped() && !job.spec().holdsTasks() && view.isUnplaced(job.key())
+                        ? Reconciler.ofNewJob(job)
+                        : reconciled(job);
         JobGate gate = submitted == null ? JobGate.of(view, evaluation.job()) : JobGate.after(view, submitted);
         if (gate.isClosed()) {
             boolean updatesInPlace = GatedJob.updatesInPlace(job, gate, view);

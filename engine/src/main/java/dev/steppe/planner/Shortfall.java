@@ -1,5 +1,6 @@
 package dev.steppe.planner;
 
+import dev.steppe.backlog.Backlog;
 import dev.steppe.feasible.GroupFeasibility;
 import dev.steppe.feasible.PluginChecks;
 import dev.steppe.model.job.JobType;
@@ -31,8 +32,10 @@ import org.jspecify.annotations.Nullable;
  * @param replaces whether an allocation may use what a running allocation of the job frees
  * @param lacksQuota whether the quota was in the way
  * @param heldBack the allocations that keep their time limit; see {@link TimeExtensions}
+ * @param isTail whether all that waits are the last names of one group, and none of them replaces an allocation
  */
-public record Shortfall(List<Group> groups, boolean replaces, boolean lacksQuota, List<AllocationId> heldBack) {
+public record Shortfall(
+        List<Group> groups, boolean replaces, boolean lacksQuota, List<AllocationId> heldBack, boolean isTail) {
     /** No account. */
     public static final Shortfall NONE = new Shortfall(List.of(), false, false);
 
@@ -44,11 +47,11 @@ public record Shortfall(List<Group> groups, boolean replaces, boolean lacksQuota
 
     /** Without allocations that keep their time limit. */
     public Shortfall(List<Group> groups, boolean replaces, boolean lacksQuota) {
-        this(groups, replaces, lacksQuota, List.of());
+        this(groups, replaces, lacksQuota, List.of(), false);
     }
 
     Shortfall holdingBack(List<AllocationId> ids) {
-        return ids.isEmpty() ? this : new Shortfall(groups, replaces, lacksQuota, ids);
+        return ids.isEmpty() ? this : new Shortfall(groups, replaces, lacksQuota, ids, false);
     }
 
     /** {@code count} allocations of the group, in this version of the job, have no node. */
@@ -58,9 +61,11 @@ public record Shortfall(List<Group> groups, boolean replaces, boolean lacksQuota
     public static Shortfall recover(Evaluation blocked, JobVersion job, StateView view, PluginChecks checks) {
         List<Placement> wanted = List.of();
         if (!job.spec().type().isOnEveryNode() && !job.stopped()) {
-            ReconcileResult result = view.isUnplaced(job.key())
-                    ? Reconciler.ofNewJob(job)
-                    : new Planner(PlannerConfig.DEFAULT, List.of(), checks).wanted(blocked, view);
+            ReconcileResult result = job.spec().holdsTasks()
+                    ? Reconciler.ofBacklog(job, Backlog.waitingCountOf(view, job.key()))
+                    : view.isUnplaced(job.key())
+                            ? Reconciler.ofNewJob(job)
+                            : new Planner(PlannerConfig.DEFAULT, List.of(), checks).wanted(blocked, view);
             wanted = result.placements();
         }
         return of(job, wanted, null, blocked.failures(), view);
@@ -134,7 +139,17 @@ public record Shortfall(List<Group> groups, boolean replaces, boolean lacksQuota
                     (key, left) -> left.count == 1 ? null : new Group(left.version, left.group, left.count - 1));
         }
         boolean replaces = wanted.stream().anyMatch(placement -> freesAnything(placement.stop(), view));
-        return new Shortfall(List.copyOf(groups.values()), replaces, lacksQuota);
+        List<Group> left = List.copyOf(groups.values());
+        return new Shortfall(left, replaces, lacksQuota, List.of(), left.size() == 1 && isTail(left.get(0), wanted));
+    }
+
+    /** A planner places in order, so the last placement is the last to get its nodes. */
+    private static boolean isTail(Group left, List<Placement> wanted) {
+        Placement last = wanted.get(wanted.size() - 1);
+        return last.previous() == null
+                && last.onlyNodeId().isEmpty()
+                && last.count() >= left.count
+                && last.ordinal() + last.count() == left.group.count();
     }
 
     /** An allocation that has failed is stopped for its replacement too. */

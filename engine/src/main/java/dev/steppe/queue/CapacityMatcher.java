@@ -6,6 +6,7 @@ import dev.steppe.claim.NodeAmounts;
 import dev.steppe.claim.QueueOrder;
 import dev.steppe.claim.QueuePosition;
 import dev.steppe.claim.QueueSettings;
+import dev.steppe.command.Heir;
 import dev.steppe.feasible.GroupFeasibility;
 import dev.steppe.feasible.PluginChecks;
 import dev.steppe.keyvalue.RegionLimits;
@@ -20,6 +21,7 @@ import dev.steppe.rank.preempt.GangChanges;
 import dev.steppe.state.AllocationChanges;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
+import dev.steppe.verify.SinglePlacementCheck;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
@@ -349,6 +351,13 @@ final class CapacityMatcher {
         if (!updating.isEmpty() || !toWake.isEmpty()) { // An idle duty cycle allocates nothing.
             wakeWithoutGrants();
         }
+    }
+
+    /** See {@link HeirSearch#find}. With shares, each end may change whose turn it is, so nobody inherits. */
+    List<Heir> heirsOf(FreedRoom room, SinglePlacementCheck check, Predicate<Waiter> isHeldUp) {
+        return parts.shares() != null || parts.calendar().isHeld(room.node().ordinal())
+                ? List.of()
+                : new HeirSearch(parts, index, check, room, nowMs).find(isHeldUp);
     }
 
     private boolean isPromotionDue() {

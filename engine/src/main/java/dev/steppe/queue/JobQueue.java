@@ -6,6 +6,7 @@ import dev.steppe.claim.QueueOrder;
 import dev.steppe.claim.QueuePosition;
 import dev.steppe.claim.QueueSettings;
 import dev.steppe.command.Command;
+import dev.steppe.command.Heir;
 import dev.steppe.feasible.PluginChecks;
 import dev.steppe.keyvalue.Quota;
 import dev.steppe.keyvalue.RegionLimits;
@@ -16,6 +17,7 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.planner.Shortfall;
 import dev.steppe.state.StateView;
+import dev.steppe.verify.SinglePlacementCheck;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,6 +26,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +50,7 @@ public final class JobQueue {
     private final Map<JobKey, Waiter> waiters = new LinkedHashMap<>();
     private final ExtensionWaits extensions = new ExtensionWaits();
     private final MoveHolds holds = new MoveHolds();
+    private final SinglePlacementCheck heirCheck = new SinglePlacementCheck();
     private @Nullable StateView view;
     private @Nullable CapacityMatcher matcher;
     private CapacityMatcher.@Nullable Indexes indexes;
@@ -170,6 +174,7 @@ public final class JobQueue {
         waiter.failedUnder = waitsForTime ? Claims.none(current.index()) : wasFairAttempt ? failedUnder : null;
         waiter.attemptedUnder = waitsForTime ? waiter.failedUnder : waiter.isOutdated ? null : failedUnder;
         waiter.isWoken = false;
+        waiter.isHeir = false;
         waiter.isOutdated = false;
         if (matcher != null) {
             matcher.enter(waiter, nowMs);
@@ -194,9 +199,36 @@ public final class JobQueue {
     /** The job is about to be planned; returns the index of the view that its planner needs. */
     public long woken(JobKey job) {
         if (!extensions.woken(job) || waiters.containsKey(job)) {
-            Objects.requireNonNull(waiters.get(job)).isWoken = true;
+            Waiter waiter = Objects.requireNonNull(waiters.get(job));
+            waiter.isWoken = true;
+            waiter.isHeir = false;
         }
         return Objects.requireNonNull(view).index();
+    }
+
+    /**
+     * The jobs that get room which an entry is about to free. Call it after {@link #dispatch}, and call
+     * {@link #onHandOver} once that entry is in the view, or is lost.
+     *
+     * @param planningPriority the highest of the evaluations that planners have or are about to get
+     * @param isPlanning whether a job has such an evaluation
+     */
+    public List<Heir> heirsOf(FreedRoom room, int planningPriority, Predicate<JobKey> isPlanning) {
+        return matcher == null
+                ? List.of()
+                : matcher.heirsOf(
+                        room,
+                        heirCheck,
+                        waiter -> waiter.position.priority() < planningPriority
+                                || (waiter.allocationCount() == 1 && isPlanning.test(waiter.job)));
+    }
+
+    /** An heir that still waits has got nothing, and competes again. */
+    public void onHandOver(Heir heir, long nowMs) {
+        Waiter waiter = waiters.get(heir.job());
+        if (waiter != null && waiter.isHeir) {
+            add(waiter.row, waiter.shortfall, null, nowMs);
+        }
     }
 
     /** Number of waiting jobs, woken or not. */

@@ -70,6 +70,10 @@ final class NodeOffering implements Supply {
 
     @Override
     public int nodeClass() {
+        return classOf(ordinal, view);
+    }
+
+    static int classOf(int ordinal, StateView view) {
         return view.nodes().page(ordinal >>> NodeColumns.PAGE_SHIFT).nodeClass()[ordinal & (NodeColumns.PAGE_ROWS - 1)];
     }
 

@@ -1,5 +1,6 @@
 package dev.steppe.queue;
 
+import dev.steppe.backlog.NextNames;
 import dev.steppe.claim.QueueOrder;
 import dev.steppe.claim.QueuePosition;
 import dev.steppe.feasible.PluginChecks;
@@ -106,7 +107,8 @@ final class QueueEntry {
         }
         for (GroupFailure failure : blocked.failures()) {
             if (!KeptTimeLimits.isOnlyReasonOf(failure)) {
-                counts.merge(failure.group(), Math.max(1, failure.unplacedCount()), Integer::sum);
+                counts.merge(
+                        failure.group(), Math.max(1, NextNames.waitingCount(view, blocked, failure)), Integer::sum);
             }
         }
         if (!counts.isEmpty() && job.isGang()) {

@@ -50,6 +50,9 @@ final class Waiter {
     boolean hasTurn;
     /** Whether its evaluation is on its way to a planner or back. */
     boolean isWoken;
+    /** Whether an entry under way names it as the heir for its only allocation. It then counts as woken. */
+    boolean isHeir;
+
     /** Whether something that may help it, other than a node, has changed since it was woken. */
     boolean isOutdated;
     /** The claims under which a planner last found no node for it; null if a planner is worth trying on any node. */

@@ -97,6 +97,25 @@ public final class Reconciler {
                 placements, List.of(), List.of(), List.of(), List.of(), change, null, Collections.emptySortedMap());
     }
 
+    /** The changes for the job of a backlog, whose waiting tasks stand for the last names of its group. */
+    public static ReconcileResult ofBacklog(JobVersion job, int waitingCount) {
+        TaskGroup group = job.spec().groups().get(0);
+        int first = group.count() - waitingCount;
+        List<ReconcileResult.Placement> placements = waitingCount == 0
+                ? List.of()
+                : List.of(new ReconcileResult.Placement(
+                        group.name(), first, job, false, null, null, false, false, "", waitingCount));
+        return new ReconcileResult(
+                placements,
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                Plan.DeploymentChange.NONE,
+                null,
+                Collections.emptySortedMap());
+    }
+
     private ReconcileResult result() {
         JobVersion job = input.job();
         DeploymentContext context = DeploymentContext.of(job, input.stable(), deployments(job), input.rules());

@@ -561,6 +561,11 @@ final class EmbeddedEngine implements Engine, Metered, WorkerHost {
         });
     }
 
+    /** Proposes the command that {@code commandAt} makes of the wall clock's time. */
+    CompletableFuture<EngineAnswer> proposeAt(LongFunction<Command> commandAt) {
+        return propose(commandAt.apply(wallClock.time()));
+    }
+
     /** What {@code result} makes of the end of the job's run. */
     <T extends @Nullable Object> CompletableFuture<T> atEnd(JobKey job, Function<JobEnds.End, T> result) {
         Function<StateView, CompletableFuture<T>> end = view -> ends.of(

@@ -12,6 +12,7 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.state.StateView;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
@@ -49,12 +50,23 @@ final class EmbeddedTasks implements TaskQueue {
     public <O extends @Nullable Object> CompletableFuture<List<TaskId<O>>> submitAll(
             List<? extends TaskRequest<? extends O>> requests) {
         List<? extends TaskRequest<? extends O>> all = Required.list("requests", requests);
-        List<JointSubmission.Step> steps =
-                all.stream().map(request -> TaskJobs.stepOf(namespace, request)).toList();
-        return JointSubmission.submit(steps, new ListSender(all)).thenApply(answers -> {
-            answers.forEach(EngineAnswer::orElseThrow);
-            return all.stream().map(request -> (TaskId<O>) request.id()).toList();
-        });
+        List<TaskRequest<?>> rest = new ArrayList<>();
+        CompletableFuture<EngineAnswer> listed = CompletableFuture.completedFuture(new EngineAnswer.Accepted(0, -1));
+        for (List<TaskRequest<?>> list : TaskLists.of(all, rest)) {
+            listed = listed.thenCompose(answer ->
+                    answer instanceof EngineAnswer.Accepted ? send(list) : CompletableFuture.completedFuture(answer));
+        }
+        return listed.thenCompose(answer -> {
+                    EngineAnswer.Accepted unused = answer.orElseThrow();
+                    List<JointSubmission.Step> steps = rest.stream()
+                            .map(request -> TaskJobs.stepOf(namespace, request))
+                            .toList();
+                    return JointSubmission.submit(steps, new ListSender(rest));
+                })
+                .thenApply(answers -> {
+                    answers.forEach(EngineAnswer::orElseThrow);
+                    return all.stream().map(request -> (TaskId<O>) request.id()).toList();
+                });
     }
 
     /** Sends the tasks of one list, and no more of them once one was not accepted. */
@@ -96,27 +108,37 @@ final class EmbeddedTasks implements TaskQueue {
         }
     }
 
-    /** The level is checked here, as the leader of an older build could not decode the request. */
     private CompletableFuture<EngineAnswer> send(TaskRequest<?> request) {
+        return send(List.of(request));
+    }
+
+    /** The level is checked here, as the leader of an older build could not decode the request. */
+    private CompletableFuture<EngineAnswer> send(List<TaskRequest<?>> list) {
         return repeating(() -> TaskJobs.areStoredIn(parts.server.view())
-                ? store(request)
+                ? store(list)
                 : parts.leader.onceCurrent(view -> TaskJobs.areStoredIn(view)
-                        ? store(request)
+                        ? store(list)
                         : EngineSender.refused(RefusalCode.LEVEL_TOO_LOW, TaskJobs.ACTION)));
     }
 
-    private CompletableFuture<EngineAnswer> store(TaskRequest<?> request) {
-        return engine.submit(parts.jobs.jobOf(namespace, request), 0)
-                .thenCompose(answer -> answer instanceof EngineAnswer.Refused refusal
-                                && refusal.code() != RefusalCode.PERMISSION_DENIED
-                        ? parts.leader.onceCurrent(
-                                view -> CompletableFuture.completedFuture(afterRefusal(request, refusal, view)))
-                        : CompletableFuture.completedFuture(answer));
+    /** Stores one task, or one of the {@link TaskLists}. */
+    private CompletableFuture<EngineAnswer> store(List<TaskRequest<?>> list) {
+        CompletableFuture<EngineAnswer> stored = list.size() == 1
+                ? engine.submit(parts.jobs.jobOf(namespace, list.get(0)), 0)
+                : engine.proposeAt(nowMs -> parts.jobs.submissionOf(namespace, list, nowMs));
+        return stored.thenCompose(answer -> answer instanceof EngineAnswer.Refused refusal
+                        && refusal.code() != RefusalCode.PERMISSION_DENIED
+                ? parts.leader.onceCurrent(view -> CompletableFuture.completedFuture(afterRefusal(list, refusal, view)))
+                : CompletableFuture.completedFuture(answer));
     }
 
     /** A task that is known was submitted before, and so is no failure, also in a state that has become full since. */
-    private EngineAnswer afterRefusal(TaskRequest<?> request, EngineAnswer.Refused refusal, StateView view) {
-        if (refusal.code() == RefusalCode.JOB_INDEX_CONFLICT || isKnown(request.id(), view)) {
+    private EngineAnswer afterRefusal(List<TaskRequest<?>> list, EngineAnswer.Refused refusal, StateView view) {
+        TaskRequest<?> request = list.stream()
+                .filter(each -> !isKnown(each.id(), view))
+                .findFirst()
+                .orElse(null);
+        if (request == null || refusal.code().category() == RefusalCode.Category.INDEX_CONFLICT) {
             return new EngineAnswer.Accepted(view.index(), -1);
         }
         String reason = switch (refusal.code()) {

@@ -1,6 +1,7 @@
 package dev.steppe.server;
 
 import dev.steppe.api.StateChange;
+import dev.steppe.backlog.Backlog;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -100,6 +101,8 @@ final class JobEnds {
             if (!getsOutcome && followAllRows(key)) {
                 check(key, changes.newest(server.view())); // A view in between has passed this job by.
             }
+            return;
+        } else if (progress == null && Backlog.hasTask(view, key)) {
             return;
         }
         for (Waiting over : take(key, view.index())) {

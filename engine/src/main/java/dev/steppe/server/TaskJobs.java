@@ -9,6 +9,10 @@ import dev.steppe.api.TaskStatus;
 import dev.steppe.api.TaskStatus.State;
 import dev.steppe.api.Work;
 import dev.steppe.api.WorkReport;
+import dev.steppe.backlog.Backlog;
+import dev.steppe.command.Command;
+import dev.steppe.command.Submission;
+import dev.steppe.command.WaitingTask;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.Job;
@@ -30,10 +34,12 @@ import dev.steppe.model.placement.Allocation.Outcome;
 import dev.steppe.model.placement.AllocationFields;
 import dev.steppe.model.placement.Progress;
 import dev.steppe.model.reason.ReasonCode;
+import dev.steppe.pipeline.Binding;
 import dev.steppe.pipeline.RunOutcomes;
 import dev.steppe.pipeline.TaskEnd;
 import dev.steppe.state.StateView;
 import dev.steppe.worker.NodeWork;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +58,7 @@ final class TaskJobs {
     /** What a region below its level cannot do. */
     static final String ACTION = SpecSettings.HANDLER.field().action();
 
-    private static final String PREFIX = "task/";
+    private static final String PREFIX = WaitingTask.PREFIX;
     private static final int TEMPLATES_MAX = 1_024;
 
     /** Jobs of one shape share their template, which makes their checks and their rows cheaper. Look-up only. */
@@ -85,13 +91,26 @@ final class TaskJobs {
             templates.clear();
         }
         Job template = templates.computeIfAbsent(request.shape(), TaskJobs::templateOf);
-        Meta settings = template.settings().with(SpecSettings.INPUT, request.input());
+        Meta settings = template.settings().withBytes(SpecSettings.INPUT, request.input());
         settings = request.startMs() == 0 ? settings : settings.with(SpecSettings.START_MS, request.startMs());
         JobKey key = keyOf(namespace, request.id());
         Job job = template.instanceAsSpelled(key, key.id(), settings);
         return request.awaited().isEmpty()
                 ? job
                 : job.afterSuccessOf(awaitedIdsOf(request).toArray(String[]::new));
+    }
+
+    /** Whether the task can be submitted with others of its shape. */
+    static boolean isListable(TaskRequest<?> request) {
+        return request.startMs() == 0 && request.awaited().isEmpty();
+    }
+
+    /** The submission of {@linkplain #isListable listable} tasks of one shape. */
+    Command submissionOf(String namespace, List<TaskRequest<?>> requests, long nowMs) {
+        List<WaitingTask> tasks = new ArrayList<>(requests.size());
+        requests.forEach(request -> tasks.add(new WaitingTask(request.id().toString(), request.input())));
+        Job shape = new WaitingTask(tasks.get(0).name(), Opaque.NONE).jobLike(jobOf(namespace, requests.get(0)));
+        return new Command.Submit(new Submission(shape, 0, nowMs).with(Submission.TASKS, List.copyOf(tasks)));
     }
 
     private static Job templateOf(TaskShape shape) {
@@ -199,7 +218,7 @@ final class TaskJobs {
 
     /** Whether the view has the task, or its outcome. */
     static boolean isKnown(JobKey key, StateView view) {
-        return view.job(key) != null || RunOutcomes.row(view, key, null) != null;
+        return !Binding.isUnknown(view, key);
     }
 
     /** Null if the view does not know the task. */
@@ -213,7 +232,9 @@ final class TaskJobs {
         if (outcome != null && end != null) {
             return new TaskStatus<>(id, stateOf(outcome), end.attempt(), "", failureOf(outcome), end.result());
         }
-        return job == null || !job.spec().hasHandler() ? null : underWay(id, key, view);
+        boolean isUnderWay =
+                job == null ? Backlog.hasTask(view, key) : job.spec().hasHandler();
+        return isUnderWay ? underWay(id, key, view) : null;
     }
 
     private static State stateOf(Progress end) {

@@ -323,7 +323,9 @@ public final class WorkerCall {
                                 .map(report -> Reports.itemOf(report, difference.view()))
                                 .toList()),
                 isLast ? difference.claimable() : List.of(),
-                Fields.NONE.with(DecisionFields.CLOSES, from == 0 && difference.closes()));
+                Fields.NONE
+                        .with(DecisionFields.CLOSES, from == 0 && difference.closes())
+                        .with(DecisionFields.SPARE_STARTS, isLast ? difference.spareStartCount() : 0));
         CompletableFuture<EngineAnswer> entry = send(command);
         return isLast
                 ? entry

@@ -53,6 +53,8 @@ final class WorkerDifference {
     private boolean awaitsPredecessor;
     private boolean namesEndedWork;
     private boolean endsUnstartedWork;
+    /** 0 unless the node may start work. */
+    private int startsMax;
 
     WorkerDifference(SessionRequest request, StateView view) {
         this.request = request;
@@ -187,12 +189,16 @@ final class WorkerDifference {
 
     private void findStarts(NodeRow node) {
         int room = Math.min(request.startsMax(), STARTS_MAX);
+        startsMax = room;
         List<Allocation> unnamed = unnamedOn(node);
         if (unnamed.isEmpty()) {
             return;
         }
         for (Allocation row : unnamed) {
-            if (starts.size() < room && isClaimed(row) && NodeWork.versionOf(row, view) != null) {
+            if (starts.size() < room
+                    && isClaimed(row)
+                    && NodeWork.versionOf(row, view) != null
+                    && !endsInstead(row, node)) {
                 starts.add(row);
             }
         }
@@ -200,16 +206,22 @@ final class WorkerDifference {
         for (Allocation row : unnamed) {
             if (starts.size() + claimable.size() < room && !row.isReported()) {
                 NodeWork.Verdict verdict = work.verdictOn(row);
-                WorkReport end = verdict.mayRun() ? TaskJobs.endInsteadOfStart(row, node.node(), view) : null;
-                if (end != null) {
-                    news.add(end);
-                    endsUnstartedWork = true;
-                } else if (verdict.mayRun()) {
+                if (verdict.mayRun() && !endsInstead(row, node)) {
                     claimable.add(row.id());
                 }
                 awaitsPredecessor |= !verdict.awaited().isEmpty();
             }
         }
+    }
+
+    /** Whether the allocation must not start; its end is then news. A hand-over may have claimed it already. */
+    private boolean endsInstead(Allocation row, NodeRow node) {
+        WorkReport end = TaskJobs.endInsteadOfStart(row, node.node(), view);
+        if (end != null) {
+            news.add(end);
+            endsUnstartedWork = true;
+        }
+        return end != null;
     }
 
     /** A leaving worker starts nothing more, so it returns the claims whose response it has never used. */
@@ -254,6 +266,11 @@ final class WorkerDifference {
     /** The allocations that may start, and that the session has not claimed yet. */
     List<AllocationId> claimable() {
         return claimable;
+    }
+
+    /** How many more allocations a response could start, if the entry hands room on to them. */
+    int spareStartCount() {
+        return view.follows(ApplyRule.LEADERS_DECIDE) ? startsMax - starts.size() - claimable.size() : 0;
     }
 
     /** The claimed allocations that the worker does not know. */

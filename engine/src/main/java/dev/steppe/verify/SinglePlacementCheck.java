@@ -42,20 +42,37 @@ public final class SinglePlacementCheck {
      * allocations nor deployments.
      */
     public @Nullable Resources amountOf(Job job, PlaceColumns places, int row, NodeRow node, VerifyView view) {
+        FirstGroup group = plainGroupOf(job, node, view);
+        return group != null
+                        && isWanted(places, row, group)
+                        && node.specIndex() == places.nodeSpecIndex(row)
+                        && fits(group.amount, node.ordinal(), view)
+                ? group.amount
+                : null;
+    }
+
+    /**
+     * The resources that an allocation of the job's first group takes, if free capacity and a free name are all that
+     * its placement on {@code node} needs; else null. Hand-overs follow this answer, so a change needs an apply level.
+     */
+    public @Nullable Resources plainAmountOf(Job job, NodeRow node, VerifyView view) {
+        FirstGroup group = plainGroupOf(job, node, view);
+        return group == null ? null : group.amount;
+    }
+
+    private @Nullable FirstGroup plainGroupOf(Job job, NodeRow node, VerifyView view) {
         try {
             FirstGroup group = firstGroupOf(
                     job,
                     ConditionParser.of(
                             view.follows(ApplyRule.READS_VERSIONS_OF_MACHINES),
                             view.follows(ApplyRule.DRIVERS_PROVIDE_BRIDGES)));
-            boolean isCertain = group.conditions != null
-                    && isWanted(places, row, group)
+            boolean isPlain = group.conditions != null
                     && !JobGate.of(view, job.key()).isClosed()
                     && view.quotaOf(job.key().namespace()) == null
-                    && isAvailable(node, places.nodeSpecIndex(row), view)
-                    && fits(group.amount, node.ordinal(), view)
+                    && isAvailable(node, view)
                     && conditions.refusal(group.conditions, node) == null;
-            return isCertain ? group.amount : null;
+            return isPlain ? group : null;
         } catch (RuntimeException e) {
             return null; // The verifier meets the same exception, and reports it.
         }
@@ -91,9 +108,8 @@ public final class SinglePlacementCheck {
                 && ScoreRange.isAlwaysValid(places.score(row));
     }
 
-    private static boolean isAvailable(NodeRow node, long specIndex, VerifyView view) {
+    private static boolean isAvailable(NodeRow node, VerifyView view) {
         return node.isReady()
-                && node.specIndex() == specIndex
                 && (!view.mayLimitAllocations() || node.node().equipment().allocationsMax() == 0);
     }
 

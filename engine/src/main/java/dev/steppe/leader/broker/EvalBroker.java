@@ -3,6 +3,7 @@ package dev.steppe.leader.broker;
 import dev.steppe.claim.Claims;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
+import dev.steppe.command.Heir;
 import dev.steppe.feasible.PluginChecks;
 import dev.steppe.leader.broker.TrackedEvaluation.Phase;
 import dev.steppe.model.job.JobKey;
@@ -12,6 +13,7 @@ import dev.steppe.model.placement.Evaluation.Status;
 import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.planner.GatedJob;
 import dev.steppe.planner.Shortfall;
+import dev.steppe.queue.FreedRoom;
 import dev.steppe.queue.JobQueue;
 import dev.steppe.queue.QueueView;
 import dev.steppe.queue.UnreadWaiters;
@@ -63,6 +65,9 @@ public final class EvalBroker {
     private final TreeSet<TrackedEvaluation> timers = new TreeSet<>(TrackedEvaluation.TIMER_ORDER);
     /** Of the evaluations that the current view concludes, for the blocked evaluations that follow in it. */
     private final Map<JobKey, Shortfall> shortfalls = new TreeMap<>();
+
+    /** By priority, how many jobs have an evaluation that is ready, leased or awaits another delivery. */
+    private final TreeMap<Integer, Integer> holderCounts = new TreeMap<>();
 
     private final JobQueue queue;
     private final UnreadWaiters unread;
@@ -135,6 +140,7 @@ public final class EvalBroker {
         byId.clear();
         jobs.clear();
         ready.clear();
+        holderCounts.clear();
         timers.clear();
         queue.reset(null);
         unread.clear();
@@ -224,6 +230,22 @@ public final class EvalBroker {
     /** Whether {@link #dispatch} has left work that it would do at once if it were called again. */
     public boolean hasBacklog() {
         return queue.hasBacklog() || !unread.isEmpty();
+    }
+
+    /** Whether any job waits for capacity. */
+    public boolean hasWaiters() {
+        return queue.size() > 0;
+    }
+
+    /** See {@link JobQueue#heirsOf}. */
+    public List<Heir> heirsOf(FreedRoom room) {
+        int planningPriority = holderCounts.isEmpty() ? Integer.MIN_VALUE : holderCounts.lastKey();
+        return queue.heirsOf(room, planningPriority, this::isPlanning);
+    }
+
+    /** See {@link JobQueue#onHandOver}. */
+    public void onHandOver(List<Heir> heirs, long nowMs) {
+        heirs.forEach(heir -> queue.onHandOver(heir, nowMs));
     }
 
     /** See {@link JobQueue#takeWrites}. */
@@ -379,6 +401,8 @@ public final class EvalBroker {
     private void enqueue(TrackedEvaluation tracked, JobEvaluations job) {
         if (job.holder == null) {
             job.holder = tracked;
+            job.holderPriority = tracked.row().priority();
+            holderCounts.merge(job.holderPriority, 1, Integer::sum);
             offer(tracked);
         } else {
             tracked.phase = Phase.WAITING;
@@ -550,6 +574,7 @@ public final class EvalBroker {
         job.removeWaiting(tracked);
         if (job.holder == tracked) {
             job.holder = null;
+            holderCounts.computeIfPresent(job.holderPriority, (priority, count) -> count == 1 ? null : count - 1);
         }
     }
 

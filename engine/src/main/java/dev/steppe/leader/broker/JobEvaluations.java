@@ -13,6 +13,9 @@ final class JobEvaluations {
     @Nullable
     TrackedEvaluation holder;
 
+    /** The priority with which the broker has counted the holder. */
+    int holderPriority;
+
     /** Highest modify index of the job's evaluations: the next planner needs a view at or above this. */
     long waitIndex;
 

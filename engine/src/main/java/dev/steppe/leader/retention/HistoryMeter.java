@@ -49,7 +49,7 @@ final class HistoryMeter {
         return endCount;
     }
 
-    /** A job that has not succeeded keeps its retention, and so does its outcome. */
+    /** A job that has not succeeded keeps its retention, and so does its outcome. A task does not. */
     private static long bytesOfRun(KeyValue outcome, StateView view) {
         JobKey key = RunOutcomes.TABLE.keyOf(outcome.key());
         JobVersion job = key == null ? null : view.job(key);
@@ -57,7 +57,7 @@ final class HistoryMeter {
         if (job == null) {
             return outcomeBytes;
         }
-        return RunOutcomes.isSuccess(outcome)
+        return RunOutcomes.isSuccess(outcome) || job.spec().hasHandler()
                 ? outcomeBytes
                         + JobGrowth.ROWS_BYTES
                         + HeapSize.of(job.spec())

@@ -1,7 +1,10 @@
 package dev.steppe.leader.retention;
 
+import dev.steppe.backlog.TaskChunk;
 import dev.steppe.command.ChildRequest;
 import dev.steppe.command.Command;
+import dev.steppe.command.Submission;
+import dev.steppe.command.WaitingTask;
 import dev.steppe.fsm.RequestedJob;
 import dev.steppe.leader.retention.Growth.Limit;
 import dev.steppe.model.job.Dependency;
@@ -24,11 +27,23 @@ public final class JobGrowth {
 
     static Growth ofVersions(Command command, StateView view) {
         List<RequestedJob> jobs = RequestedJob.allOf(command, view);
-        Growth sum = Growth.NONE;
+        Growth sum = command instanceof Command.Submit submit ? ofTasks(submit) : Growth.NONE;
         for (int i = 0; i < jobs.size(); i++) {
             sum = sum.plus(of(jobs.get(i).spec(), jobs.get(i).source(), view));
         }
         return sum;
+    }
+
+    private static Growth ofTasks(Command.Submit submit) {
+        long bytes = 0;
+        for (Submission item : submit.items()) {
+            for (WaitingTask task : item.tasks()) {
+                bytes += TaskChunk.TASK_BYTES
+                        + task.name().length()
+                        + task.input().lengthBytes();
+            }
+        }
+        return Growth.of(bytes, Limit.NEW_WORK);
     }
 
     /**

@@ -347,6 +347,12 @@ public record Job(
         return !settings().valueOf(SpecSettings.HANDLER).isEmpty();
     }
 
+    /** Whether it stands for many waiting tasks with a handler. Only the engine makes such a job. */
+    @Internal
+    public boolean holdsTasks() {
+        return groups.size() == 1 && groups.get(0).count() > 1 && hasHandler();
+    }
+
     /** Both in one copy, for each job that is launched or loaded. */
     @Internal
     public Job withOpaqueAndLineage(Opaque newOpaque, Lineage newLineage) {

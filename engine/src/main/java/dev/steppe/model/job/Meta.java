@@ -67,6 +67,11 @@ public final class Meta extends ArraySortedMap<String> {
         return new Meta(set, OrderedCopy.of(entries), fields.with(setting.field(), value));
     }
 
+    /** The same for bytes that are no entry. All bytes are valid, so they are not spelled. */
+    public Meta withBytes(Setting<Opaque> setting, Opaque value) {
+        return new Meta(set, this, fields.with(setting.field(), value));
+    }
+
     /**
      * The same with the value of a released component, as far as no entry has its keys. An invalid value is spelled
      * too, for the rules of submission to refuse. Allocates nothing if there is nothing to add.

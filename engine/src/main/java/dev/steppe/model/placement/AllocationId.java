@@ -1,5 +1,6 @@
 package dev.steppe.model.placement;
 
+import dev.steppe.base.Internal;
 import dev.steppe.base.Invariant;
 import java.util.HexFormat;
 import java.util.UUID;
@@ -34,6 +35,12 @@ public record AllocationId(long term, long sequence) implements Comparable<Alloc
         }
         return new AllocationId(
                 HexFormat.fromHexDigitsToLong(digits, 0, 16), HexFormat.fromHexDigitsToLong(digits, 16, 32));
+    }
+
+    /** How many ids follow this one before the first of the next plan; 0 unless it is of {@code currentTerm}. */
+    @Internal
+    public int laterCountIn(long currentTerm) {
+        return term == currentTerm ? ROWS_MAX - 1 - (int) (sequence & (ROWS_MAX - 1)) : 0;
     }
 
     @Override

@@ -285,6 +285,9 @@ public enum RefusalCode {
             Category.INVALID_REQUEST, "member {member} has no port: give the port on which it listens for Raft"),
     MEMBER_INVALID(Category.INVALID_REQUEST, "member {member} cannot be added: {violation}"),
     REFUSED_BY_LOG(Category.WRONG_STATE, "{reason}"),
+    TASK_WAITS(5, Category.INDEX_CONFLICT, "job {job} is a task that waits already; cancel it, or use another id"),
+    JOB_HOLDS_TASKS(
+            5, Category.WRONG_STATE, "job {job} holds waiting tasks, and cannot be changed; stop it to cancel them"),
     /** The request may be sent again once there is space. */
     DISK_FULL(5, Category.WRONG_STATE, "the disk of server {member} is full: free space in its data directory"),
     /** The request may be sent again once a majority of the servers writes. */

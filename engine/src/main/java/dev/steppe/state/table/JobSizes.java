@@ -41,7 +41,7 @@ final class JobSizes {
         return sizeBytes;
     }
 
-    /** The counts of the groups of all current versions, except those of parents. */
+    /** The counts of the groups of all current versions, except those of parents and backlogs. */
     long requestedCount() {
         return requestedCount;
     }
@@ -71,7 +71,7 @@ final class JobSizes {
         }
         sizeBytes += sign * (ROW_BYTES + HeapSize.of(JobRow.keyOf(object).id()));
         Job current = JobRow.specOf(object);
-        if (current != null && !current.lineage().isParent()) {
+        if (current != null && !current.lineage().isParent() && !current.holdsTasks()) {
             for (int i = 0; i < current.groups().size(); i++) {
                 requestedCount += (long) sign * current.groups().get(i).count();
             }

@@ -1,6 +1,7 @@
 package dev.steppe.agent.api;
 
 import dev.steppe.agent.object.ApiJob;
+import dev.steppe.backlog.NextNames;
 import dev.steppe.feasible.PluginChecks;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
@@ -74,7 +75,7 @@ public record JobProgress(String status, SortedMap<String, Counts> groups, long 
             isPending |= !evaluation.status().isTerminal();
             modifyIndex = Math.max(modifyIndex, evaluation.modifyIndex());
         }
-        queued(evaluations, groups);
+        queued(view, evaluations, groups);
         if (row.spec().isGang()) {
             queuedMembers(view, row, groups);
         }
@@ -134,7 +135,7 @@ public record JobProgress(String status, SortedMap<String, Counts> groups, long 
     }
 
     /** A blocked evaluation waits for what the newest evaluation with failures could not place. */
-    private static void queued(List<Evaluation> evaluations, SortedMap<String, Counts> groups) {
+    private static void queued(StateView view, List<Evaluation> evaluations, SortedMap<String, Counts> groups) {
         boolean isBlocked =
                 evaluations.stream().anyMatch(evaluation -> evaluation.status() == Evaluation.Status.BLOCKED);
         for (int i = evaluations.size() - 1; isBlocked && i >= 0; i--) {
@@ -143,7 +144,7 @@ public record JobProgress(String status, SortedMap<String, Counts> groups, long 
                 for (GroupFailure failure : failures) {
                     Counts counts = groups.get(failure.group());
                     if (counts != null) {
-                        counts.queued = failure.unplacedCount();
+                        counts.queued = NextNames.waitingCount(view, evaluations.get(i), failure);
                     }
                 }
                 return;

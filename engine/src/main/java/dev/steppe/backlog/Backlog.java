@@ -1,0 +1,71 @@
+package dev.steppe.backlog;
+
+import dev.steppe.command.WaitingTask;
+import dev.steppe.keyvalue.JsonFields;
+import dev.steppe.keyvalue.KeyCodec;
+import dev.steppe.keyvalue.KeyValueTable;
+import dev.steppe.keyvalue.RowCodec;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.keyvalue.KeyValue;
+import dev.steppe.state.StateReads;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The waiting tasks of one shape that were submitted at about the same time. One job, which
+ * {@linkplain dev.steppe.model.job.Job#holdsTasks holds} them, waits in the queue for all. It never has an allocation:
+ * each of its placements makes the oldest task a job of its own.
+ *
+ * @param number unique in the region; the keys of its {@link TaskChunk}s begin with it
+ * @param sinceMs log time of its first task
+ * @param addedCount how many tasks it has ever had
+ * @param firstChunk no earlier chunk exists
+ * @param lastChunk gets the next task, unless it is full
+ */
+public record Backlog(long number, long sinceMs, int addedCount, int waitingCount, int firstChunk, int lastChunk) {
+    /** The count of its job's group, and the most tasks that it ever has. One plan can place as many. */
+    public static final int TASKS_MAX = 4_096;
+
+    /** By its job. Deleted by apply. */
+    public static final KeyValueTable<JobKey, Backlog> TABLE = new KeyValueTable<>(
+            "backlog/",
+            KeyCodec.JOB,
+            RowCodec.json(
+                    1,
+                    backlog -> new JsonFields()
+                            .put("Number", backlog.number)
+                            .put("SinceMs", backlog.sinceMs)
+                            .put("AddedCount", backlog.addedCount)
+                            .put("WaitingCount", backlog.waitingCount)
+                            .put("FirstChunk", backlog.firstChunk)
+                            .put("LastChunk", backlog.lastChunk),
+                    fields -> new Backlog(
+                            fields.number("Number"),
+                            fields.number("SinceMs"),
+                            (int) fields.number("AddedCount"),
+                            (int) fields.number("WaitingCount"),
+                            (int) fields.number("FirstChunk"),
+                            (int) fields.number("LastChunk"))),
+            KeyValueTable.Owner.none());
+
+    /** Null if the job holds no tasks, or no more. */
+    public static @Nullable Backlog of(StateReads state, JobKey job) {
+        KeyValue row = TABLE.stored(state, job);
+        return row == null ? null : TABLE.decode(row);
+    }
+
+    /** How many tasks wait in the backlog of that job. */
+    public static int waitingCountOf(StateReads state, JobKey job) {
+        Backlog backlog = of(state, job);
+        return backlog == null ? 0 : backlog.waitingCount;
+    }
+
+    /** Whether a task waits in a backlog that will have this key once it is a job. */
+    public static boolean hasTask(StateReads state, JobKey task) {
+        return task.id().startsWith(WaitingTask.PREFIX) && TaskIndex.find(state, task) != null;
+    }
+
+    Backlog with(int addedTaskCount, int removedTaskCount, int newFirstChunk, int newLastChunk) {
+        int count = waitingCount + addedTaskCount - removedTaskCount;
+        return new Backlog(number, sinceMs, addedCount + addedTaskCount, count, newFirstChunk, newLastChunk);
+    }
+}

@@ -1,0 +1,160 @@
+package dev.steppe.queue;
+
+import dev.steppe.backlog.NextNames;
+import dev.steppe.claim.NodeAmounts;
+import dev.steppe.claim.NodeClaim;
+import dev.steppe.claim.Precedence;
+import dev.steppe.claim.Promise;
+import dev.steppe.claim.QueuePosition;
+import dev.steppe.command.Heir;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.node.NodeRow;
+import dev.steppe.planner.Shortfall;
+import dev.steppe.state.StateView;
+import dev.steppe.verify.SinglePlacementCheck;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the jobs that {@link Offers} would grant the room which is about to come free on one node, as far as they need
+ * no planner ({@code engine/docs/internals/hand-over.md#who-inherits}). Used once.
+ *
+ * <p>It takes the first demand that may fit, and stops at the first that cannot be an heir. In doubt a demand fits, so
+ * none is passed that the queue would have served. For example, four cores come free. An array at the head has one name
+ * left, and gets one core. The next job needs a port, which a planner has to choose. It and the jobs behind it get the
+ * other three cores in the usual way.
+ */
+final class HeirSearch implements Supply {
+    private final QueueParts parts;
+    private final WaiterIndex index;
+    private final SinglePlacementCheck check;
+    private final FreedRoom room;
+    private final StateView view;
+    private final NodeRow node;
+    private final long nowMs;
+    /** What the heirs so far leave of the room. */
+    private NodeAmounts left;
+
+    HeirSearch(QueueParts parts, WaiterIndex index, SinglePlacementCheck check, FreedRoom room, long nowMs) {
+        this.parts = parts;
+        this.index = index;
+        this.check = check;
+        this.room = room;
+        this.nowMs = nowMs;
+        view = parts.view();
+        node = room.node();
+        left = room.amounts();
+    }
+
+    /**
+     * The heirs, in order. A job with one allocation leaves the index, and counts as woken. One with more stays, as
+     * apply numbers its names.
+     *
+     * @param isHeldUp whether an evaluation under way keeps the job, at its position, from being an heir
+     */
+    List<Heir> find(Predicate<Waiter> isHeldUp) {
+        List<Heir> heirs = new ArrayList<>();
+        List<Demand> exhausted = new ArrayList<>(0);
+        int startCount = room.startsMax();
+        for (Demand demand = first(); demand != null && startCount > 0; demand = first()) {
+            Waiter waiter = demand.waiter;
+            JobVersion job = view.job(waiter.job);
+            int fittingCount = job != null && mayInherit(demand, job) && !isHeldUp.test(waiter)
+                    ? left.fittingCount(demand.shape.need().amounts(), startCount)
+                    : 0;
+            int waitingCount = job == null || fittingCount == 0 ? 0 : waitingCountOf(demand, job);
+            int count = Math.min(fittingCount, waitingCount);
+            if (job == null || count == 0) {
+                break;
+            }
+            heirs.add(new Heir(node.node().id(), waiter.job, job.indexes().jobModifyIndex(), count));
+            left = left.minus(demand.shape.need().amounts().times(count));
+            startCount -= count;
+            if (count < waitingCount) {
+                break;
+            }
+            index.remove(demand);
+            if (job.spec().totalCount() > 1) {
+                exhausted.add(demand);
+            } else {
+                demand.ungrantedCount = 0;
+                waiter.isWoken = true;
+                waiter.isHeir = true;
+            }
+        }
+        exhausted.forEach(index::add);
+        return heirs;
+    }
+
+    private @Nullable Demand first() {
+        return left.isNone() ? null : index.first(this, nowMs);
+    }
+
+    private boolean mayInherit(Demand demand, JobVersion job) {
+        Waiter waiter = demand.waiter;
+        Shortfall shortfall = waiter.shortfall;
+        return demand.needs != null
+                && shortfall != null
+                && shortfall.isTail()
+                && demand.needs.version().indexes().jobModifyIndex()
+                        == job.indexes().jobModifyIndex()
+                && !job.stopped()
+                && job.spec().multiregion() == null
+                && job.spec().groups().size() == 1
+                && job.spec().totalCount() >= room.jobCountMin()
+                && demand.lane.reclaim().isNone()
+                && parts.reader().isPlain(waiter)
+                && check.plainAmountOf(job.spec(), node, view) != null
+                && !isReservedAgainst(waiter.job, waiter.position);
+    }
+
+    private boolean isReservedAgainst(JobKey job, QueuePosition position) {
+        List<NodeClaim.Reservation> reservations = parts.claims().reservationsOn(node.ordinal());
+        if (reservations.isEmpty()) {
+            return false;
+        }
+        Predicate<Precedence> binds = Promise.binding(reservations, job, position);
+        return reservations.stream().anyMatch(reservation -> binds.test(reservation.precedence()));
+    }
+
+    private int waitingCountOf(Demand demand, JobVersion job) {
+        if (job.spec().totalCount() == 1) {
+            return !demand.waiter.isWoken && view.isUnplaced(job.key()) ? 1 : 0;
+        }
+        NextNames names = NextNames.of(view, job);
+        return names == null ? demand.count : names.leftCountOf(job);
+    }
+
+    @Override
+    public int nodeClass() {
+        return NodeOffering.classOf(node.ordinal(), view);
+    }
+
+    /** Grants and reservations are left aside, and so is what an update would free. */
+    @Override
+    public boolean mayTake(ReclaimRule reclaim, @Nullable String namespace, QueuePosition position, Size least) {
+        return (reclaim.replaced() != null && parts.calendar().mayRunOn(reclaim.replaced(), node.ordinal()))
+                || parts.calendar()
+                        .room(node.ordinal(), reclaim.priority())
+                        .plus(left)
+                        .covers(least.amounts());
+    }
+
+    @Override
+    public Suitability suitabilityFor(Demand sample, QueuePosition first, Size least) {
+        Demand.Needs needs = sample.needs;
+        return needs == null || parts.reader().feasibility(needs, view).meetsRequirements(node.ordinal())
+                ? Suitability.MAYBE
+                : Suitability.NOT_NOW;
+    }
+
+    @Override
+    public boolean takes(Demand demand) {
+        return demand.needs == null
+                || (mayTake(demand.lane.reclaim(), null, demand.waiter.position, demand.shape.need())
+                        && parts.accounts().admit(demand, node.node(), nowMs));
+    }
+}

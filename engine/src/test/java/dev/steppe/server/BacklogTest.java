@@ -1,0 +1,337 @@
+package dev.steppe.server;
+
+import static dev.steppe.api.PayloadCodec.NONE;
+import static dev.steppe.api.PayloadCodec.TEXT;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.steppe.api.EngineAnswer;
+import dev.steppe.api.EngineConfig;
+import dev.steppe.api.RetryPolicy;
+import dev.steppe.api.TaskId;
+import dev.steppe.api.TaskQueue;
+import dev.steppe.api.TaskRequest;
+import dev.steppe.api.TaskStatus.State;
+import dev.steppe.api.TaskType;
+import dev.steppe.api.Worker;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Resources;
+import dev.steppe.model.job.Task;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.node.Node;
+import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.state.StateView;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tasks that wait as rows, and the hand-over of a worker's room, as an embedder sees them. */
+final class BacklogTest {
+    private static final TaskType<String, String> ECHO = TaskType.of("echo", TEXT, TEXT);
+    private static final TaskType<Void, String> JOIN = TaskType.of("join", NONE, TEXT);
+
+    private final List<String> ran = new ArrayList<>();
+    private final Queue<Runnable> started = new ArrayDeque<>();
+    private ManualEngine manual = new ManualEngine();
+
+    @TempDir
+    private Path directory;
+
+    @AfterEach
+    void close() {
+        manual.close();
+    }
+
+    private TaskQueue tasks() {
+        return manual.engine.tasks();
+    }
+
+    private StateView state() {
+        return ((EngineViewOf) manual.engine.view()).state();
+    }
+
+    private <T> T now(CompletableFuture<T> future) {
+        manual.engine.runUntilIdle();
+        assertTrue(future.isDone(), "the future is still open");
+        return future.join();
+    }
+
+    private static List<String> words(int from, int to) {
+        return IntStream.range(from, to).mapToObj(Integer::toString).toList();
+    }
+
+    private List<TaskId<String>> submit(TaskType<String, String> type, List<String> inputs) {
+        return now(tasks().submitAll(inputs.stream().map(type::request).toList()));
+    }
+
+    /** Its tasks end when the test runs them. The input {@code flaky} fails once. */
+    private void startWorker(int cores) {
+        Node node = Node.of("n1", "dc1", Resources.cores(cores).memoryGib(64).diskGib(64));
+        Worker.builder(node, manual.engine)
+                .handle(ECHO, (word, task) -> {
+                    ran.add(word);
+                    if (word.equals("flaky") && task.attempt() == 1) {
+                        throw new IOException("not yet");
+                    }
+                    return word;
+                })
+                .handle(JOIN, (nothing, task) -> {
+                    ran.add("join");
+                    return String.join(" ", task.resultsOf(ECHO));
+                })
+                .executor(started::add)
+                .start(context -> ran.add(context.work().name()));
+        manual.engine.runUntilIdle();
+    }
+
+    /** Ends the oldest running task; returns how many entries that has taken. */
+    private long endOne() {
+        long index = state().index();
+        started.remove().run();
+        manual.engine.runUntilIdle();
+        return state().index() - index;
+    }
+
+    private void endAll() {
+        while (!started.isEmpty()) {
+            endOne();
+        }
+    }
+
+    private JobKey backlog() {
+        return manual.engine.view().jobs().stream()
+                .map(job -> job.key())
+                .filter(key -> state().job(key).spec().holdsTasks())
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static Job batch(String id, int count, int cores) {
+        return Job.batch(
+                id,
+                TaskGroup.of("g", count, Task.of("run", Resources.cores(cores).memoryMib(64))));
+    }
+
+    private void assertNoRowIsLeft() {
+        for (String prefix : List.of("backlog/", "backlog-tasks/", "backlog-index/")) {
+            assertEquals(List.of(), state().keyValues(prefix, "", 1));
+        }
+    }
+
+    @Test
+    void tasksRunInOrderWithOneEntryEachAndNoEvaluation() {
+        startWorker(2);
+        List<TaskId<String>> ids = submit(ECHO, words(0, 200));
+
+        for (int i = 0; i < 200; i++) {
+            assertEquals(1, endOne());
+        }
+
+        assertEquals(words(0, 200), ran);
+        assertEquals("199", now(tasks().await(ids.get(199))));
+        ids.forEach(id -> assertEquals(List.of(), state().evaluationsOfJob(TaskJobs.keyOf("default", id))));
+        assertEquals(200, manual.engine.view().jobs().size());
+        assertNoRowIsLeft();
+    }
+
+    @Test
+    void tasksThatComeOneByOneShareABacklogToo() {
+        words(0, 100).forEach(word -> now(tasks().submit(ECHO, word)));
+        assertEquals(2, manual.engine.view().jobs().size());
+
+        startWorker(1);
+        endAll();
+
+        assertEquals(words(0, 100), ran);
+        assertNoRowIsLeft();
+    }
+
+    @Test
+    void aWaitingTaskTakesLittleMoreThanItsInput() {
+        submit(ECHO, List.of("a", "b"));
+        long before = state().sizeBytes();
+
+        submit(ECHO, IntStream.range(0, 100_000).mapToObj("%032d"::formatted).toList());
+
+        long bytes = (state().sizeBytes() - before) / 100_000;
+        assertTrue(bytes <= 140, () -> bytes + " bytes");
+    }
+
+    @Test
+    void aWaitingTaskIsKnownAndIsNotSubmittedTwice() {
+        List<TaskRequest<String>> list = List.of(
+                ECHO.request("a").withKey("1"),
+                ECHO.request("b"),
+                ECHO.request("again").withKey("1"));
+        List<TaskId<String>> ids = now(tasks().submitAll(list));
+        CompletableFuture<String> result = tasks().await(ids.get(1));
+
+        assertEquals(ids, now(tasks().submitAll(list)));
+        assertEquals(ids.get(0), now(tasks().submit(ECHO.request("alone").withKey("1"))));
+        assertEquals(
+                State.WAITING, now(tasks().status(ids.get(1))).orElseThrow().state());
+        startWorker(1);
+        endAll();
+        now(tasks().submitAll(list));
+
+        assertEquals("b", now(result));
+        assertEquals(List.of("a", "b"), ran);
+        assertTrue(started.isEmpty());
+    }
+
+    @Test
+    void aWaitingTaskIsCanceledWithItsDependents() {
+        List<TaskId<String>> ids = submit(ECHO, words(0, 3));
+        TaskId<String> canceled = now(tasks().submit(JOIN.request(null).after(ids)));
+        TaskId<String> joined = now(tasks().submit(JOIN.request(null).after(ids.get(2), ids.get(0))));
+
+        assertTrue(now(tasks().cancel(ids.get(1))));
+        startWorker(1);
+        endAll();
+
+        assertEquals(
+                State.CANCELED, now(tasks().status(ids.get(1))).orElseThrow().state());
+        assertEquals(State.CANCELED, now(tasks().status(canceled)).orElseThrow().state());
+        assertEquals("2 0", now(tasks().await(joined)));
+        assertNoRowIsLeft();
+    }
+
+    @Test
+    void theJobOfABacklogCannotBeChangedAndItsStopCancelsItsTasks() {
+        List<TaskId<String>> ids = submit(ECHO, words(0, 100));
+        JobKey backlog = backlog();
+
+        EngineAnswer edit = now(manual.engine.submit(batch(backlog.id(), 1, 1)));
+        assertEquals(
+                RefusalCode.JOB_HOLDS_TASKS,
+                assertInstanceOf(EngineAnswer.Refused.class, edit).code());
+        now(manual.engine.stop(backlog)).orElseThrow();
+        startWorker(1);
+
+        assertTrue(started.isEmpty());
+        ids.forEach(id -> assertEquals(
+                State.CANCELED, now(tasks().status(id)).orElseThrow().state()));
+        assertNoRowIsLeft();
+    }
+
+    @Test
+    void waitingTasksOutlastASnapshot() {
+        manual.close();
+        manual = new ManualEngine(EngineConfig.builder().directory(directory));
+        List<TaskId<String>> ids = submit(ECHO, words(0, 100));
+
+        manual.restartFromSnapshot();
+        assertTrue(now(tasks().cancel(ids.get(99))));
+        startWorker(2);
+        endAll();
+
+        assertEquals(words(0, 99), ran);
+    }
+
+    @Test
+    void aHigherPriorityGetsTheNextRoom() {
+        startWorker(1);
+        submit(ECHO, words(0, 4));
+        endOne();
+
+        submit(ECHO.withPriority(90), List.of("x", "y"));
+        endAll();
+
+        assertEquals(List.of("0", "1", "x", "y", "2", "3"), ran);
+    }
+
+    @Test
+    void aJobKeepsItsPlaceBetweenOlderAndYoungerTasks() {
+        startWorker(1);
+        submit(ECHO, words(0, 3));
+        manual.submit(batch("job", 1, 1));
+        manual.pass(1_001);
+        submit(ECHO, words(3, 5));
+
+        endAll();
+
+        assertEquals(List.of("0", "1", "2", "job.g[0]", "3", "4"), ran);
+    }
+
+    @Test
+    void noTaskInheritsRoomThatALargerJobHasReserved() {
+        startWorker(2);
+        submit(ECHO, words(0, 4));
+        manual.submit(batch("wide", 1, 2).withPriority(90));
+
+        endAll();
+
+        assertEquals(List.of("0", "1", "wide.g[0]", "2", "3"), ran);
+    }
+
+    @Test
+    void aReleasedDependentCompetesForTheRoomOfItsInput() {
+        startWorker(1);
+        List<TaskId<String>> ids = submit(ECHO, words(0, 3));
+        now(tasks().submit(JOIN.withPriority(90).request(null).after(ids.get(0))));
+
+        endAll();
+
+        assertEquals(List.of("0", "join", "1", "2"), ran);
+    }
+
+    @Test
+    void aRetryGoesBeforeTheTasksThatWereSubmittedLater() {
+        startWorker(1);
+        TaskType<String, String> retried = ECHO.withRetries(RetryPolicy.fixed(1, Duration.ofSeconds(5)));
+        submit(retried, List.of("0", "flaky"));
+        manual.pass(1_001);
+        submit(retried, words(1, 4));
+        endOne();
+        endOne();
+
+        manual.pass(5_000);
+        endAll();
+
+        assertEquals(List.of("0", "flaky", "1", "flaky", "2", "3"), ran);
+    }
+
+    @Test
+    void tasksKeepTheirLimit() {
+        now(manual.engine.putLimit("licences", 2)).orElseThrow();
+        startWorker(8);
+        submit(ECHO.withLimit("licences", 1), words(0, 6));
+        endOne();
+        assertEquals(2, started.size());
+
+        now(manual.engine.putLimit("licences", 1)).orElseThrow();
+        endOne();
+        assertEquals(1, started.size());
+        endAll();
+
+        assertEquals(words(0, 6), ran);
+    }
+
+    @Test
+    void theNamesOfAnArrayAndSingleJobsInheritRoomInOneEntry() {
+        startWorker(1);
+        manual.submit(batch("array", 4, 1), batch("a", 1, 1), batch("b", 1, 1));
+
+        assertEquals(1, endOne());
+        assertEquals(2, manual.engine.queue().jobs().get(0).allocationCount());
+        assertEquals(1, endOne());
+        endOne();
+        endOne();
+        assertEquals(1, endOne());
+        endAll();
+
+        assertEquals(List.of("array.g[0]", "array.g[1]", "array.g[2]", "array.g[3]", "a.g[0]", "b.g[0]"), ran);
+        assertEquals(List.of(), manual.engine.queue().jobs());
+    }
+}
