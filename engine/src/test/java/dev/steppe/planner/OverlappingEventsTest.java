@@ -89,28 +89,25 @@ final class OverlappingEventsTest {
     @Test
     void runsANameOnceAfterAReconnectionAlthoughItsReplacementWasEvicted() {
         fleet.nodes(1, 8, 0);
-        fleet.submit(awaited(batch("work", 10, 2, 4), true));
+        fleet.submit(awaited(batch("work", 10, 3, 4), true));
         List<Allocation> originals = fleet.live("work");
-        fleet.nodes(1, 4, 0);
         fleet.setStatus(NodeStatus.DISCONNECTED, "n0");
-        fleet.advance(1_000);
+        fleet.nodes(2, 4, 0);
         fleet.submit(batch("high", 90, 1, 4));
         assertEquals(List.of("work"), fleet.evicted());
         fleet.finishShutdowns();
         fleet.end(fleet.live("high").get(0), ClientStatus.COMPLETE);
-        fleet.submit(awaited(batch("work", 10, 2, 4), true));
-        assertEquals(3, fleet.live("work").size());
+        assertEquals(List.of(0, 0, 1, 1), namesOf("work"));
 
         fleet.setStatus(NodeStatus.READY, "n0");
         originals.forEach(row -> fleet.end(row, ClientStatus.RUNNING));
         fleet.finishShutdowns();
 
-        assertEquals(
-                List.of(0, 1),
-                fleet.live("work").stream()
-                        .map(row -> row.slot().ordinal())
-                        .sorted()
-                        .toList());
+        assertEquals(List.of(0, 1, 2), namesOf("work"));
+    }
+
+    private List<Integer> namesOf(String job) {
+        return fleet.live(job).stream().map(row -> row.slot().ordinal()).sorted().toList();
     }
 
     @Test
