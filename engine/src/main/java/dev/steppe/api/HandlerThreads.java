@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 final class HandlerThreads implements AutoCloseable {
     static final long IDLE_MAX_MS = 10_000;
 
+    /** About as long as a call takes, which is what the wait saves. */
+    private static final long BEGIN_MAX_NS = 500_000;
+
     private final String idleName;
     private final long idleMaxNs;
     /** Each thread removes itself when it ends. */
@@ -34,6 +37,9 @@ final class HandlerThreads implements AutoCloseable {
     private final ArrayDeque<Runner> idle = new ArrayDeque<>();
     /** The threads that were started or woken, and have yet to read the queue. */
     private int wakingCount;
+
+    /** The worker's thread while it is in {@link #awaitBegun}. */
+    private @Nullable Thread awaiting;
 
     private boolean isClosed;
 
@@ -56,6 +62,29 @@ final class HandlerThreads implements AutoCloseable {
             woken = nextToWake();
         }
         LockSupport.unpark(woken);
+    }
+
+    /**
+     * Waits a moment until all runs have begun. Short runs have then ended too, and one call reports them all.
+     * Otherwise the first end would take a call of its own.
+     */
+    void awaitBegun() {
+        synchronized (lock) {
+            if (runs.size() < 2) {
+                return;
+            }
+        }
+        long endNs = System.nanoTime() + BEGIN_MAX_NS;
+        for (long leftNs = BEGIN_MAX_NS; isAwaited(leftNs > 0); leftNs = endNs - System.nanoTime()) {
+            LockSupport.parkNanos(leftNs);
+        }
+    }
+
+    private boolean isAwaited(boolean hasTime) {
+        synchronized (lock) {
+            awaiting = hasTime && !runs.isEmpty() ? Thread.currentThread() : null;
+            return awaiting != null;
+        }
     }
 
     private void startThread() {
@@ -109,7 +138,7 @@ final class HandlerThreads implements AutoCloseable {
                     idle.addLast(this);
                     return false;
                 }
-                woken = nextToWake();
+                woken = runs.isEmpty() ? awaiting : nextToWake();
             }
             LockSupport.unpark(woken);
             runAsNew(run);

@@ -72,6 +72,11 @@ final class RunLauncher {
         return rejected.isEmpty() ? Long.MAX_VALUE : nowMs + OFFER_PERIOD_MS;
     }
 
+    /** See {@link HandlerThreads#awaitBegun}. */
+    void awaitBegun() {
+        threads.awaitBegun();
+    }
+
     /** Ends the worker's own threads, once all runs have ended. */
     void close() {
         threads.close();

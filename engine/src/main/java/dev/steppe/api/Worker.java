@@ -186,6 +186,7 @@ public final class Worker implements AutoCloseable {
         cycle(null);
         while (!ended.isDone()) {
             try {
+                launcher.awaitBegun();
                 cycle(events.poll(dueMs - nowMs(), TimeUnit.MILLISECONDS));
             } catch (InterruptedException interrupted) {
                 cycle(() -> session.leave(nowMs()));

@@ -1,13 +1,14 @@
 package dev.steppe.backlog;
 
 import dev.steppe.command.WaitingTask;
-import dev.steppe.keyvalue.JsonFields;
 import dev.steppe.keyvalue.KeyCodec;
 import dev.steppe.keyvalue.KeyValueTable;
 import dev.steppe.keyvalue.RowCodec;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Opaque;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.state.StateReads;
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,25 +28,10 @@ public record Backlog(long number, long sinceMs, int addedCount, int waitingCoun
 
     /** By its job. Deleted by apply. */
     public static final KeyValueTable<JobKey, Backlog> TABLE = new KeyValueTable<>(
-            "backlog/",
-            KeyCodec.JOB,
-            RowCodec.json(
-                    1,
-                    backlog -> new JsonFields()
-                            .put("Number", backlog.number)
-                            .put("SinceMs", backlog.sinceMs)
-                            .put("AddedCount", backlog.addedCount)
-                            .put("WaitingCount", backlog.waitingCount)
-                            .put("FirstChunk", backlog.firstChunk)
-                            .put("LastChunk", backlog.lastChunk),
-                    fields -> new Backlog(
-                            fields.number("Number"),
-                            fields.number("SinceMs"),
-                            (int) fields.number("AddedCount"),
-                            (int) fields.number("WaitingCount"),
-                            (int) fields.number("FirstChunk"),
-                            (int) fields.number("LastChunk"))),
-            KeyValueTable.Owner.none());
+            "backlog/", KeyCodec.JOB, RowCodec.binary(Backlog::encode, Backlog::decode), KeyValueTable.Owner.none());
+
+    private static final byte VERSION = 1;
+    private static final int ROW_BYTES = 1 + 2 * Long.BYTES + 4 * Integer.BYTES;
 
     /** Null if the job holds no tasks, or no more. */
     public static @Nullable Backlog of(StateReads state, JobKey job) {
@@ -67,5 +53,27 @@ public record Backlog(long number, long sinceMs, int addedCount, int waitingCoun
     Backlog with(int addedTaskCount, int removedTaskCount, int newFirstChunk, int newLastChunk) {
         int count = waitingCount + addedTaskCount - removedTaskCount;
         return new Backlog(number, sinceMs, addedCount + addedTaskCount, count, newFirstChunk, newLastChunk);
+    }
+
+    /** The version, and then the components. Each call of a worker reads and writes the row, so it is no JSON. */
+    private static Opaque encode(Backlog backlog) {
+        byte[] bytes = new byte[ROW_BYTES];
+        ByteBuffer.wrap(bytes)
+                .put(VERSION)
+                .putLong(backlog.number)
+                .putLong(backlog.sinceMs)
+                .putInt(backlog.addedCount)
+                .putInt(backlog.waitingCount)
+                .putInt(backlog.firstChunk)
+                .putInt(backlog.lastChunk);
+        return Opaque.of(bytes);
+    }
+
+    private static Backlog decode(Opaque bytes) {
+        ByteBuffer in = ByteBuffer.wrap(bytes.bytes());
+        if (in.limit() != ROW_BYTES || in.get() != VERSION) {
+            throw new IllegalArgumentException("it is no backlog of version " + VERSION + "; start a newer build");
+        }
+        return new Backlog(in.getLong(), in.getLong(), in.getInt(), in.getInt(), in.getInt(), in.getInt());
     }
 }

@@ -107,7 +107,10 @@ final class OverlappingEventsTest {
     }
 
     private List<Integer> namesOf(String job) {
-        return fleet.live(job).stream().map(row -> row.slot().ordinal()).sorted().toList();
+        return fleet.live(job).stream()
+                .map(row -> row.slot().ordinal())
+                .sorted()
+                .toList();
     }
 
     @Test
