@@ -25,6 +25,7 @@ public final class TaskId<O extends @Nullable Object> {
     private static final Base64.Encoder LETTERS = Base64.getUrlEncoder().withoutPadding();
     private static final int TOKEN_MAX_CHARS = 32;
     private static final int KEY_HASH_BYTES = 18;
+    private static final int LETTER_COUNT = 26;
 
     /** A new id is these 96 random bits and a count. The dot keeps it apart from the id of any key. */
     private static final String ORIGIN = LETTERS.encodeToString(randomBytes(12)) + ".";
@@ -46,7 +47,16 @@ public final class TaskId<O extends @Nullable Object> {
     }
 
     static <O extends @Nullable Object> TaskId<O> fresh(TaskType<?, O> type) {
-        return new TaskId<>(type, type.name() + "/" + ORIGIN + Long.toString(COUNT.incrementAndGet(), 36));
+        return new TaskId<>(type, type.name() + "/" + ORIGIN + lettersOf(COUNT.incrementAndGet()));
+    }
+
+    /** With digits that span more than 31 characters, neighbouring ids would share the hash code of their text. */
+    private static String lettersOf(long count) {
+        StringBuilder letters = new StringBuilder();
+        for (long rest = count; rest > 0; rest /= LETTER_COUNT) {
+            letters.append((char) ('a' + rest % LETTER_COUNT));
+        }
+        return letters.reverse().toString();
     }
 
     static <O extends @Nullable Object> TaskId<O> ofKey(TaskType<?, O> type, String key) {

@@ -91,7 +91,7 @@ public final class BacklogWriter {
         Job shape = shape();
         int removedCount = 0;
         int chunk = backlog.firstChunk();
-        while (taken.size() < count && removedCount < backlog.waitingCount()) {
+        while (taken.size() < count && chunk <= backlog.lastChunk()) {
             TaskChunk.Place place = placeOf(chunk);
             TaskChunk stored = TaskChunk.at(state, place);
             List<TaskChunk.Row> rows = stored == null ? List.of() : stored.rows();
@@ -104,9 +104,9 @@ public final class BacklogWriter {
             }
             removedCount += end;
             put(place, rows.subList(end, rows.size()));
-            chunk += end == rows.size() && chunk < backlog.lastChunk() ? 1 : 0;
+            chunk += end == rows.size() ? 1 : 0;
         }
-        put(backlog.with(0, removedCount, chunk, backlog.lastChunk()));
+        put(backlog.with(0, removedCount, Math.min(chunk, backlog.lastChunk()), backlog.lastChunk()));
         return taken;
     }
 

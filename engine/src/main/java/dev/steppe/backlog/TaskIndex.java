@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the chunk of a waiting task by the key that its job will have. It is a hash table whose buckets are rows, so
  * views share it and snapshots have it. An entry has 32 further bits of the hash, the number of the backlog and that of
- * the chunk. The bucket ignores the last character of a key. A submitter counts its ids up, so 36 tasks in a row mostly
+ * the chunk. The bucket ignores the last character of a key. A submitter counts its ids up, so 26 tasks in a row mostly
  * share a bucket, which is then read and written once for all of them.
  *
  * <p>An instance writes within one entry, and keeps the changes of its current bucket until {@link #flush}.

@@ -70,7 +70,7 @@ final class PlanCommands {
         PlanOutcome outcome = outcome(entry, new Command.CommitPlans.Numbered(numbered.sequence(), plan), verdict);
         if (job != null && names != null && !(verdict instanceof PlanVerdict.Refused)) {
             if (job.spec().holdsTasks()) {
-                TaskCommands.afterPlan(entry, job);
+                TaskCommands.afterPlan(entry, job, plan.evalId());
             } else if (outcome.placedCount() > 0) {
                 names.storePlan(entry, job, endOfNames(plan, verdict));
             }

@@ -123,12 +123,13 @@ final class TaskCommands {
     }
 
     /** After a plan: tasks may have come since its view, although it has completed its evaluation. */
-    static void afterPlan(EntryTx entry, JobVersion job) {
+    static void afterPlan(EntryTx entry, JobVersion job, long evalId) {
         BacklogWriter backlog = BacklogWriter.of(entry, job);
+        Evaluation planned = entry.state().evaluation(evalId);
         if (backlog != null
                 && !backlog.removeIfEmpty()
-                && entry.state().evaluationsOfJob(job.key()).stream()
-                        .allMatch(row -> row.status().isTerminal())) {
+                && planned != null
+                && planned.status().isTerminal()) {
             entry.createEvaluation(job, Evaluation.Trigger.QUEUED_ALLOCS, 0, 0);
         }
     }

@@ -51,22 +51,34 @@ final class EmbeddedTasks implements TaskQueue {
             List<? extends TaskRequest<? extends O>> requests) {
         List<? extends TaskRequest<? extends O>> all = Required.list("requests", requests);
         List<TaskRequest<?>> rest = new ArrayList<>();
-        CompletableFuture<EngineAnswer> listed = CompletableFuture.completedFuture(new EngineAnswer.Accepted(0, -1));
-        for (List<TaskRequest<?>> list : TaskLists.of(all, rest)) {
-            listed = listed.thenCompose(answer ->
+        List<List<TaskRequest<?>>> lists = TaskLists.of(all, rest);
+        CompletableFuture<List<EngineAnswer>> answers = lists.isEmpty()
+                ? sendInOrderOfDependencies(rest)
+                : sendInTurn(lists)
+                        .thenCompose(answer -> answer instanceof EngineAnswer.Accepted
+                                ? sendInOrderOfDependencies(rest)
+                                : CompletableFuture.completedFuture(List.of(answer)));
+        return answers.thenApply(each -> {
+            each.forEach(EngineAnswer::orElseThrow);
+            return all.stream().map(request -> (TaskId<O>) request.id()).toList();
+        });
+    }
+
+    /** Completes with the answer to the last list, or to the first that was not accepted. */
+    private CompletableFuture<EngineAnswer> sendInTurn(List<List<TaskRequest<?>>> lists) {
+        CompletableFuture<EngineAnswer> last = send(lists.get(0));
+        for (List<TaskRequest<?>> list : lists.subList(1, lists.size())) {
+            last = last.thenCompose(answer ->
                     answer instanceof EngineAnswer.Accepted ? send(list) : CompletableFuture.completedFuture(answer));
         }
-        return listed.thenCompose(answer -> {
-                    EngineAnswer.Accepted unused = answer.orElseThrow();
-                    List<JointSubmission.Step> steps = rest.stream()
-                            .map(request -> TaskJobs.stepOf(namespace, request))
-                            .toList();
-                    return JointSubmission.submit(steps, new ListSender(rest));
-                })
-                .thenApply(answers -> {
-                    answers.forEach(EngineAnswer::orElseThrow);
-                    return all.stream().map(request -> (TaskId<O>) request.id()).toList();
-                });
+        return last;
+    }
+
+    private CompletableFuture<List<EngineAnswer>> sendInOrderOfDependencies(List<TaskRequest<?>> requests) {
+        List<JointSubmission.Step> steps = requests.stream()
+                .map(request -> TaskJobs.stepOf(namespace, request))
+                .toList();
+        return JointSubmission.submit(steps, new ListSender(requests));
     }
 
     /** Sends the tasks of one list, and no more of them once one was not accepted. */

@@ -4,14 +4,20 @@ import static dev.steppe.fsm.FsmWorld.group;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import dev.steppe.backlog.Backlog;
 import dev.steppe.command.Command;
 import dev.steppe.command.DecisionFields;
 import dev.steppe.command.Heir;
 import dev.steppe.command.NodeReport;
 import dev.steppe.command.ReportItem;
+import dev.steppe.command.Submission;
+import dev.steppe.command.WaitingTask;
 import dev.steppe.model.field.Fields;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Resources;
+import dev.steppe.model.job.SpecSettings;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.Node;
@@ -158,5 +164,35 @@ final class HandOverTest {
 
         assertEquals(1, world.state().allocationCountOf(single.key()));
         assertNull(world.state().blockedEvaluationOf(single.key()));
+    }
+
+    @Test
+    void evaluatesABacklogAgainWhoseTasksHaveComeAfterTheViewOfItsLastPlan() {
+        Job template = batch("task/echo/a", 1);
+        Job shape = template.withSettings(template.settings().with(SpecSettings.HANDLER, "echo"));
+        world.apply(submission(shape, "echo/a", "echo/b"));
+        JobKey backlog =
+                world.state().evaluation(Evaluation.idAt(world.index(), 0)).job();
+        long first = Evaluation.idAt(world.index(), 0);
+        world.apply(new Command.EvaluateJob(backlog, false));
+        long specIndex = world.state().node("n1").specIndex();
+        List<Plan.Place> places = IntStream.of(4_094, 4_095)
+                .mapToObj(name -> new Plan.Place("g", name, "n1", specIndex, 0, false, null, 0))
+                .toList();
+        Plan plan = world.plan(first, backlog, places, List.of(), Plan.DeploymentChange.NONE)
+                .concludingAt(world.index());
+        world.apply(submission(shape, "echo/c"));
+
+        world.commitFully(plan);
+
+        assertEquals(1, world.state().allocationCountOf(JobKey.of("task/echo/b")));
+        assertEquals(1, Backlog.waitingCountOf(world.state(), backlog));
+        assertEquals(Evaluation.Trigger.QUEUED_ALLOCS, world.triggers(backlog).get(2));
+    }
+
+    private static Command submission(Job shape, String... names) {
+        List<WaitingTask> tasks =
+                Stream.of(names).map(name -> new WaitingTask(name, Opaque.NONE)).toList();
+        return new Command.Submit(new Submission(shape, 0, 0).with(Submission.TASKS, tasks));
     }
 }
