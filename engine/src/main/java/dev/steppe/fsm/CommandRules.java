@@ -1,5 +1,9 @@
 package dev.steppe.fsm;
 
+import dev.steppe.backlog.Backlog;
+import dev.steppe.backlog.NextNames;
+import dev.steppe.backlog.TaskChunk;
+import dev.steppe.backlog.TaskIndex;
 import dev.steppe.command.ChildRequest;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues;
@@ -34,6 +38,10 @@ public final class CommandRules {
     private static final int ROWS_MAX = 10_000;
     /** Longest identifier in a request, in characters. */
     static final int NAME_MAX_CHARS = 128;
+
+    /** Apply relies on what it has written into these tables. */
+    private static final List<KeyValueTable<?, ?>> OF_APPLY =
+            List.of(Backlog.TABLE, TaskChunk.TABLE, TaskIndex.TABLE, NextNames.TABLE);
 
     private CommandRules() {}
 
@@ -196,6 +204,11 @@ public final class CommandRules {
         if (!context.view().follows(ApplyRule.KEEPS_ACLS)
                 && command.writes().stream().anyMatch(AclRows::isChangedBy)) {
             return Refusal.of(RefusalCode.LEVEL_TOO_LOW, "use ACLs");
+        }
+        for (WriteKeyValues.Write write : command.writes()) {
+            if (OF_APPLY.stream().anyMatch(table -> write.key().startsWith(table.prefix()))) {
+                return violated(RefusalCode.KEY_INVALID, write.key() + " belongs to the engine; use another key");
+            }
         }
         Refusal refusal = rows("keys", command.writes().size());
         return refusal != null ? refusal : violated(RefusalCode.KEY_INVALID, command.refusal());

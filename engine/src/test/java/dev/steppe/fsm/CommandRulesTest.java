@@ -166,6 +166,13 @@ final class CommandRulesTest {
     }
 
     @Test
+    void onlyApplyWritesTheRowsOfBacklogsAndHandOvers() {
+        for (String key : List.of("backlog/a/b/", "backlog-tasks/1-0", "backlog-index/0", "next-names/a/b/")) {
+            assertEquals(RefusalCode.KEY_INVALID, validate(writes(put(key, 0))).code());
+        }
+    }
+
+    @Test
     void aclRowsNeedLevel2() {
         Command command = writes(put(AclTables.POLICIES.storedKey("p"), 0));
         assertNull(validate(command));
