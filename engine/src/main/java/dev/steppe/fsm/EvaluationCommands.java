@@ -52,6 +52,7 @@ final class EvaluationCommands {
             boolean isConclusion = conclusion.status() != Evaluation.Status.PENDING;
             if (isConclusion && evaluation != null && !evaluation.status().isTerminal()) {
                 conclude(entry, evaluation, conclusion);
+                TaskCommands.afterConclusion(entry, evaluation.job());
             }
         }
         return entry.done();

@@ -29,8 +29,10 @@ import dev.steppe.state.AllocationEdit;
 import dev.steppe.state.table.AllocationDraft;
 import dev.steppe.verify.PlanVerdict;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -148,10 +150,14 @@ final class PlanEffect {
 
     private void stops() {
         List<Plan.Stop> stops = plan.stops();
+        Set<AllocationId> unreplaced = withRefusedRetry();
         for (int i = 0; i < stops.size(); i++) {
             if (verdict.acceptsStop(i)) {
                 Plan.Stop stop = stops.get(i);
                 AllocationEdit row = AllocationRows.named(entry, stop.id());
+                if (unreplaced.contains(stop.id()) && row.status().client() == ClientStatus.FAILED) {
+                    continue;
+                }
                 if (!row.isServerTerminal() || !entry.state().follows(ApplyRule.STOPS_COUNT_ONCE)) {
                     deltas.health(row, Health.UNKNOWN);
                 }
@@ -159,6 +165,25 @@ final class PlanEffect {
                 hasChangedAllocations = true;
             }
         }
+    }
+
+    /**
+     * The allocations whose rescheduling is refused. Only a successor inherits the attempts of a failed allocation, so
+     * it stays as it is for the next plan. Look-up only.
+     */
+    private Set<AllocationId> withRefusedRetry() {
+        if (verdict.refusals().isEmpty() || !entry.state().follows(ApplyRule.REFUSED_RETRIES_KEEP_THEIR_COUNT)) {
+            return Set.of();
+        }
+        Set<AllocationId> ids = new HashSet<>();
+        for (int row = 0; row < places.size(); row++) {
+            Plan.Place refused =
+                    verdict.acceptsPlace(row) ? null : plan.places().get(row);
+            if (refused != null && refused.rescheduled() && refused.previous() != null) {
+                ids.add(refused.previous());
+            }
+        }
+        return ids;
     }
 
     private void updates() {

@@ -134,6 +134,17 @@ final class TaskCommands {
         }
     }
 
+    /** The same if the evaluation ends in an entry after its plan, or has no plan. */
+    static void afterConclusion(EntryTx entry, JobKey key) {
+        JobVersion job = key.id().startsWith(BACKLOG_PREFIX) ? entry.state().job(key) : null;
+        if (job != null
+                && BacklogWriter.of(entry, job) != null
+                && entry.state().evaluationsOfJob(key).stream()
+                        .allMatch(row -> row.status().isTerminal())) {
+            entry.createEvaluation(job, Evaluation.Trigger.QUEUED_ALLOCS, 0, 0);
+        }
+    }
+
     private static CommandOutcome registered(EntryTx entry, long evalId) {
         return new CommandOutcome.JobRegistered(entry.index(), 0, evalId, entry.index());
     }

@@ -3,6 +3,7 @@ package dev.steppe.verify;
 import dev.steppe.feasible.GroupConditions;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.MemberLoss;
 import dev.steppe.model.job.TaskGroup;
@@ -154,8 +155,10 @@ final class StopCheck {
                         && context.view().follows(ApplyRule.GANGS_RESTART_WHOLE);
             case PURGED -> context.isJobGone();
             case MIGRATING ->
-                row.transition().migrate()
-                        || MovesUnderWay.isIn(StoredMove.Phase.PLACING_INSTEAD, context.view(), stop.id());
+                (row.transition().migrate()
+                                || MovesUnderWay.isIn(StoredMove.Phase.PLACING_INSTEAD, context.view(), stop.id()))
+                        && !(hasFinishedItsWork(context, row)
+                                && context.job().spec().type() == JobType.BATCH);
             case CANARY -> row.origin().canary();
             case UPDATED -> !context.isJobGone() && !context.isCurrent(row);
             case RESCHEDULED -> context.allocations().mayBeRescheduled();
