@@ -14,7 +14,7 @@ final class ArchitectureTest extends ArchitectureContract {
             raft.storage.memory rank region region.spi runtime server.planning state state.proposal
             transport transport.memory keyvalue model.acl model.quota replication model.condition model.reason model.refusal
             raft.storage queue rebalance model.volume leader.node server
-            claim move pipeline worker
+            backlog claim move pipeline worker
             """).packages("""
             check.driver     | IO |
             check.scheduling | IO |

@@ -61,6 +61,7 @@ final class EngineWorld {
 
     private final List<String> steps = new ArrayList<>();
     private long requestCount;
+    private Consumer<Ask> requestListener = request -> {};
     private long eventsLeft = EVENTS_MAX;
     private long budgetBytes = Long.MAX_VALUE;
     private boolean isResting;
@@ -245,7 +246,14 @@ final class EngineWorld {
 
     /** Sends a request from the process of {@code server}, which finds the leader. */
     void requestAt(EngineServer server, LongFunction<Ask> request, Consumer<Answer> onResponse) {
-        server.request(request.apply(++requestCount), onResponse);
+        Ask message = request.apply(++requestCount);
+        requestListener.accept(message);
+        server.request(message, onResponse);
+    }
+
+    /** Shows {@code listener} each request of {@link #requestAt}, before it is sent. */
+    void listenToRequests(Consumer<Ask> listener) {
+        requestListener = requestListener.andThen(listener);
     }
 
     /** Proposes a command once, and ignores the response. */

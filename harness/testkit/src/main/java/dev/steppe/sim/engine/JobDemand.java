@@ -1,5 +1,6 @@
 package dev.steppe.sim.engine;
 
+import dev.steppe.backlog.Backlog;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
@@ -201,7 +202,8 @@ final class JobDemand {
 
     /** How many allocations of a service or batch group are neither live nor over for good. */
     int missingCount(TaskGroup group) {
-        int count = group.count();
+        // The count of a backlog's job is only its capacity.
+        int count = job != null && job.spec().holdsTasks() ? Backlog.waitingCountOf(view, job.key()) : group.count();
         for (Allocation row : allocations) {
             if (row.slot().group().equals(group.name())
                     && (row.isTerminal() ? keepsItsName(row, group) : !isOnTrial(row))) {
@@ -209,6 +211,11 @@ final class JobDemand {
             }
         }
         return count;
+    }
+
+    /** How many of the missing allocations may be placed at log time {@code nowMs}. */
+    long dueCount(TaskGroup group, long nowMs) {
+        return missingCount(group) - awaitedCount(group, nowMs);
     }
 
     /** Whether a stored move lets the live allocation run on its target, beside a live predecessor of its name. */
@@ -427,7 +434,7 @@ final class JobDemand {
                 && active.groups().stream().anyMatch(state -> state.canaries().isWaiting())) {
             return lacksCanaries(current, active, group);
         }
-        return missingCount(group) > awaitedCount(group, nowMs)
+        return dueCount(group, nowMs) > 0
                 && (isRunning || !hasUnfinishedDeployment(view, current) || hasLostAName(current, group, nowMs));
     }
 

@@ -129,12 +129,15 @@ final class JobOrder {
         TaskGroup large = second.groups().get(0);
         Tally most = census.accounts().needOf(List.of(small));
         Tally least = Tally.of(large, 0);
-        return most.dimensions().allMatch(name -> most.get(name) * extentOf(small) < least.get(name) * extentOf(large));
+        return most.dimensions()
+                .allMatch(name -> most.get(name) * extentOf(first) < least.get(name) * extentOf(second));
     }
 
-    private static double extentOf(TaskGroup group) {
+    private static double extentOf(Job job) {
+        TaskGroup group = job.groups().get(0);
+        int count = job.holdsTasks() ? 1 : group.count(); // Each task of a backlog is a job of its own.
         long limitMs = group.policies().maxRunDurationMs();
-        return (double) group.count() * (limitMs == 0 ? QueuePolicy.TIME_MAX_MS : limitMs);
+        return (double) count * (limitMs == 0 ? QueuePolicy.TIME_MAX_MS : limitMs);
     }
 
     /**

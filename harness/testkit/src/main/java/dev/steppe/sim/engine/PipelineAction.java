@@ -1,7 +1,9 @@
 package dev.steppe.sim.engine;
 
+import dev.steppe.claim.QueueSettings;
 import dev.steppe.command.Command;
 import dev.steppe.gateway.GatewayMessage;
+import dev.steppe.keyvalue.Namespace;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
@@ -29,6 +31,54 @@ sealed interface PipelineAction {
         @Override
         public void applyTo(PipelineRun run) {
             run.operator().submitAll(jobs);
+        }
+    }
+
+    /** Submits tasks with a handler as one list, or one task alone. Only that may await others. */
+    record SubmitTasks(HandlerShape shape, List<String> names, List<String> awaited) implements PipelineAction {
+        public SubmitTasks {
+            if (names.isEmpty() || (names.size() > 1 && !awaited.isEmpty())) {
+                throw new IllegalArgumentException("name a task; a list of several tasks cannot await others");
+            }
+        }
+
+        List<JobKey> keys() {
+            return names.stream().map(shape::keyOf).toList();
+        }
+
+        @Override
+        public void applyTo(PipelineRun run) {
+            run.operator().submitTasks(this);
+        }
+    }
+
+    /** Stops or purges the job of the backlog in which a task waits. */
+    record EndBacklog(JobKey task, boolean isPurge) implements PipelineAction {
+        @Override
+        public void applyTo(PipelineRun run) {
+            JobKey job = run.backlogs().backlogOf(task);
+            if (job != null) {
+                run.operator().propose(isPurge ? new Command.PurgeJob(job, 0) : new Command.StopJob(job));
+            }
+        }
+    }
+
+    /** Creates a namespace with a weight, so that the namespaces share the nodes. */
+    record SetWeight(String namespace, int weight) implements PipelineAction {
+        @Override
+        public void applyTo(PipelineRun run) {
+            run.operator()
+                    .propose(new Command.WriteKeyValues(List.of(
+                            Namespace.TABLE.put(namespace, Namespace.UNRESTRICTED, Command.ANY_INDEX),
+                            QueueSettings.WEIGHTS.put(namespace, weight, Command.ANY_INDEX))));
+        }
+    }
+
+    /** From now on tasks end shortly after a multiple of this time, so that calls and plans race. */
+    record AlignEnds(long periodMs) implements PipelineAction {
+        @Override
+        public void applyTo(PipelineRun run) {
+            run.fleet().alignEnds(periodMs);
         }
     }
 

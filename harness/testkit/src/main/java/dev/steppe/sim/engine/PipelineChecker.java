@@ -122,9 +122,12 @@ final class PipelineChecker {
         world.reference().listen((entry, bytes) -> check(entry));
     }
 
-    /** The last specification of each job that has ever existed. */
+    /** The last specification of each job that has ever existed, apart from the tasks with a handler. */
     List<Job> jobs() {
-        return runs.values().stream().map(run -> run.job).toList();
+        return runs.values().stream()
+                .map(run -> run.job)
+                .filter(job -> !job.hasHandler())
+                .toList();
     }
 
     TaskRecord started(Work start, String nodeId, long leaseEndMs) {
@@ -176,7 +179,8 @@ final class PipelineChecker {
         metIf(task.isInterrupted(), PipelineMark.TASK_INTERRUPTED);
         Attempt attempt = attempts.get(start.id());
         if (attempt != null) {
-            attempt.isDone = isComplete && start.tasks().get(0).env().equals(attempt.work);
+            attempt.isDone = isComplete
+                    && (task.job().hasHandler() || start.tasks().get(0).env().equals(attempt.work));
         }
         meetDependencies(world.view());
     }
@@ -198,7 +202,7 @@ final class PipelineChecker {
         view.journal().jobs().forEach(changed::add);
         for (JobKey key : changed) {
             JobVersion job = view.job(key);
-            if (job != null && view.journal().jobs().contains(key)) {
+            if (job != null && !job.spec().holdsTasks() && view.journal().jobs().contains(key)) {
                 follow(entry, job);
                 meetEarlierRuns(Objects.requireNonNull(runs.get(key)), entry);
             }
@@ -305,11 +309,15 @@ final class PipelineChecker {
     }
 
     private void checkEnd(JobKey key, Progress end, StateView view) {
-        Run run = Objects.requireNonNull(runs.get(key));
+        Run run = runs.get(key); // A task that is purged in its backlog has never had a run.
         world.tell("log", key.id() + " ends as " + Findings.label(end.outcome()) + " at " + view.index());
         if (end.outcome() == Progress.Outcome.SUCCEEDED) {
-            String name = key.id() + "[" + run.doneNames().nextClearBit(0) + "]";
-            findings.check(run.isDone(), "W1", "its job has succeeded, but this run has not done the work of", name);
+            String name = key.id() + "[" + (run == null ? 0 : run.doneNames().nextClearBit(0)) + "]";
+            findings.check(
+                    run != null && run.isDone(),
+                    "W1",
+                    "its job has succeeded, but this run has not done the work of",
+                    name);
         }
         metIf(end.outcome() == Progress.Outcome.SUCCEEDED, PipelineMark.JOB_SUCCEEDED);
         metIf(end.outcome() == Progress.Outcome.FAILED, PipelineMark.JOB_FAILED);

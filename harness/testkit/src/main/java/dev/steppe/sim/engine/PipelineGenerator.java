@@ -2,6 +2,7 @@ package dev.steppe.sim.engine;
 
 import dev.steppe.command.Command;
 import dev.steppe.fault.SeededRandom;
+import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Task;
@@ -31,7 +32,7 @@ final class PipelineGenerator {
     /** The time to the next chance of an event: events may follow each other before the first has had its effect. */
     private static final List<Long> GAPS_MS = List.of(400L, 0L, 3L, 30L);
 
-    private static final List<Reschedule> POLICIES = List.of(
+    static final List<Reschedule> POLICIES = List.of(
             Reschedule.NEVER, Reschedule.OF_BATCH, new Reschedule(0, 0, 5_000, Reschedule.Growth.CONSTANT, 0, true));
 
     private enum Request {
@@ -56,6 +57,8 @@ final class PipelineGenerator {
     private final List<String> nodes = new ArrayList<>();
     /** As last submitted, each in the order of its dependencies. */
     private final List<List<Job>> pipelines = new ArrayList<>();
+
+    private int drawnPipelineCount;
 
     PipelineGenerator(PipelineRun run, Script script) {
         this.script = script;
@@ -84,6 +87,12 @@ final class PipelineGenerator {
         repeat(rate(700), this::request);
         repeat(rate(250), this::strikeWorker);
         repeat(2 * rates.server(), this::strikeServer);
+        if (Math.floorMod(world.course().seed(), 4) != 1) { // One seed of four has only pipelines.
+            BacklogGenerator backlogs = new BacklogGenerator(script, random.split(), this::add);
+            backlogs.submit();
+            repeat((int) random.between(100, 500), backlogs::submit);
+            repeat(rate(500), backlogs::request);
+        }
     }
 
     private int rate(int permilleMax) {
@@ -100,9 +109,10 @@ final class PipelineGenerator {
     }
 
     private void submitPipeline() {
-        if (pipelines.size() == PIPELINES_MAX) {
+        if (drawnPipelineCount == PIPELINES_MAX) {
             return;
         }
+        drawnPipelineCount++;
         List<Job> jobs = new ArrayList<>();
         for (long left = random.between(2, 4); left > 0; left--) {
             Job job = Job.batch("p" + pipelines.size() + "-" + (char) ('a' + jobs.size()), drawGroup());
@@ -114,7 +124,11 @@ final class PipelineGenerator {
             }
             jobs.add(job);
         }
-        pipelines.add(jobs);
+        add(jobs);
+    }
+
+    private void add(List<Job> jobs) {
+        pipelines.add(new ArrayList<>(jobs));
         submit(jobs);
     }
 
@@ -154,7 +168,11 @@ final class PipelineGenerator {
             case SCALE -> script.act(new Command.ScaleGroup(key, GROUP.name(), random.below(6), Command.ANY_INDEX, 0));
             case STOP -> script.act(new Command.StopJob(key));
             case PURGE -> script.act(new Command.PurgeJob(key, 0));
-            case RESUME -> script.act(new Command.ResumePipeline(key, 0));
+            case RESUME -> {
+                if (pipeline.stream().anyMatch(step -> !Dependency.allOf(step).isEmpty())) {
+                    script.act(new Command.ResumePipeline(key, 0));
+                }
+            }
             case HOLD -> {
                 script.act(new Command.HoldJob(key, true));
                 script.after(random.skewed(8_000), () -> script.act(new Command.HoldJob(key, false)));

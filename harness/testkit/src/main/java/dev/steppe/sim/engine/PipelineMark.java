@@ -27,5 +27,14 @@ enum PipelineMark {
     /** A joint submission was sent again after an unknown outcome. */
     SUBMISSION_REPEATED,
     /** An unchanged step ran again, as its input was outdated. */
-    STEP_REPEATED
+    STEP_REPEATED,
+    HANDED_TO_TASK,
+    HANDED_TO_SINGLE_JOB,
+    HANDED_TO_ARRAY,
+    /** An heir has got fewer allocations than the leader had named. */
+    HEIR_REFUSED,
+    PLAN_RENUMBERED_AFTER_HAND_OVER,
+    TASK_CANCELED_IN_BACKLOG,
+    TASK_OF_BACKLOG_RETRIED,
+    BACKLOG_CANCELED
 }

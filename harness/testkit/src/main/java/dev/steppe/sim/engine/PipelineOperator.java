@@ -4,22 +4,27 @@ import dev.steppe.api.EngineAnswer;
 import dev.steppe.check.InvariantViolated;
 import dev.steppe.command.Command;
 import dev.steppe.command.Submission;
+import dev.steppe.command.WaitingTask;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Opaque;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Progress;
 import dev.steppe.model.placement.Progress.Outcome;
 import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.pipeline.JobGate;
 import dev.steppe.pipeline.RunOutcomes;
 import dev.steppe.server.JointSubmission;
 import dev.steppe.state.StateView;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
+import java.util.stream.Collectors;
 
 /** Sends the requests of a dispatcher, each through the next member, and brings all pipelines to their end (W7). */
 final class PipelineOperator {
@@ -38,11 +43,13 @@ final class PipelineOperator {
 
     private final EngineWorld world;
     private final PipelineChecker checker;
+    private final BacklogChecker backlogs;
     private final WorkerFleet fleet;
     private int requestCount;
     private int openCount;
 
-    PipelineOperator(EngineWorld world, PipelineChecker checker, WorkerFleet fleet) {
+    PipelineOperator(EngineWorld world, PipelineChecker checker, BacklogChecker backlogs, WorkerFleet fleet) {
+        this.backlogs = backlogs;
         this.fleet = fleet;
         this.world = world;
         this.checker = checker;
@@ -81,6 +88,55 @@ final class PipelineOperator {
                 });
     }
 
+    /** Submits the tasks again until they are accepted or refused, as {@code Engine.tasks} does. */
+    void submitTasks(PipelineAction.SubmitTasks tasks) {
+        openCount++;
+        backlogs.submitted(tasks);
+        CompletableFuture<Void> unused = nextMember()
+                .send(id -> requestOf(tasks, id))
+                .thenAccept(answer -> {
+                    world.write("operator", () -> "gets " + answer + " for " + tasks.names());
+                    if (answer instanceof EngineAnswer.Refused refused) {
+                        world.findings().check(!isMalformed(refused.code()), "W14", "valid tasks are refused", refused);
+                    }
+                    if (answer instanceof EngineAnswer.Accepted
+                            || (answer instanceof EngineAnswer.Refused refused
+                                    && refused.code().category() == RefusalCode.Category.INDEX_CONFLICT)) {
+                        backlogs.accepted(tasks);
+                    }
+                    world.after(RETRY_MS, () -> {
+                        openCount--;
+                        if (answer instanceof EngineAnswer.Unknown) {
+                            submitTasks(tasks);
+                        }
+                    });
+                });
+    }
+
+    /** The namespace or the awaited task may be gone, or still on its way. */
+    private static boolean isMalformed(RefusalCode code) {
+        return code == RefusalCode.COMMAND_UNREADABLE
+                || (code.category() == RefusalCode.Category.INVALID_JOB
+                        && code != RefusalCode.DEPENDENCY_UNKNOWN
+                        && code != RefusalCode.JOB_NAMESPACE_MISSING);
+    }
+
+    private static Ask requestOf(PipelineAction.SubmitTasks tasks, long requestId) {
+        List<WaitingTask> rows = tasks.names().stream()
+                .map(name -> new WaitingTask(name, HandlerShape.inputOf(name)))
+                .toList();
+        if (rows.size() > 1) {
+            Job shape = tasks.shape().jobOf(new WaitingTask(rows.get(0).name(), Opaque.NONE));
+            return new GatewayMessage.Propose(
+                    requestId, new Command.Submit(new Submission(shape, 0, 0).with(Submission.TASKS, rows)));
+        }
+        Job job = tasks.shape().jobOf(rows.get(0));
+        String[] awaitedIds =
+                tasks.awaited().stream().map(name -> WaitingTask.PREFIX + name).toArray(String[]::new);
+        return new GatewayMessage.Submit(
+                requestId, awaitedIds.length == 0 ? job : job.afterSuccessOf(awaitedIds), 0, 0);
+    }
+
     private record StepSender(SimCallHost member, List<Job> jobs) implements JointSubmission.Sender<EngineAnswer> {
         @Override
         public CompletableFuture<EngineAnswer> submit(int position, List<String> togetherIds) {
@@ -114,18 +170,31 @@ final class PipelineOperator {
         awaitEnds();
         for (int round = 0; round < ROUNDS_MAX && !undone().isEmpty(); round++) {
             for (Job job : undone()) {
-                propose(new Command.ResumePipeline(job.key(), 0));
+                if (outcomeOf(job.key()) != Outcome.STOPPED || isInPipeline(job)) {
+                    propose(new Command.ResumePipeline(job.key(), 0));
+                }
             }
             awaitEnds();
-            submitAll(undone().stream()
+            undone().stream()
                     .map(job -> job.totalCount() > 0 ? job : PipelineGenerator.withCount(job, 1))
-                    .toList());
+                    .collect(Collectors.groupingBy(job -> job.key().namespace(), TreeMap::new, Collectors.toList()))
+                    .values()
+                    .forEach(this::submitAll);
             awaitEnds();
         }
         for (Job job : undone()) {
             world.findings().violate("W7", job.key().id() + " does not succeed: " + describe(job));
         }
+        backlogs.checkAtRest(world.view());
         world.findings().throwViolation();
+    }
+
+    /** A stopped job outside a pipeline is submitted again: the region does not keep its finished work for long. */
+    private boolean isInPipeline(Job job) {
+        return !Dependency.allOf(job).isEmpty()
+                || checker.jobs().stream()
+                        .anyMatch(other ->
+                                Dependency.allOf(other).contains(job.key().id()));
     }
 
     private List<Job> undone() {
@@ -140,7 +209,7 @@ final class PipelineOperator {
         long changedMs = world.nowMs();
         for (String unrest = unrest(); !unrest.isEmpty(); unrest = unrest()) {
             if (world.nowMs() > Math.min(endMs, changedMs + SILENCE_MAX_MS + FAILOVER_INTERVALS * intervalMs)) {
-                throw new InvariantViolated("W7", unrest);
+                throw new InvariantViolated(unrest.equals(backlogs.unrest()) ? "W15" : "W7", unrest);
             }
             long hash = world.view().stateHash();
             liftObstacles();
@@ -160,7 +229,7 @@ final class PipelineOperator {
                 return job.key().id() + " does not end: " + describe(job);
             }
         }
-        return openCount > 0 ? "a request gets no response" : "";
+        return openCount > 0 ? "a request gets no response" : backlogs.unrest();
     }
 
     private Outcome outcomeOf(JobKey key) {

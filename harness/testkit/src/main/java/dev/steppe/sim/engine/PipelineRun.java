@@ -37,6 +37,7 @@ final class PipelineRun {
     private final EngineWorld world;
     private final PipelineChecker checker;
     private final SessionChecker sessions;
+    private final BacklogChecker backlogs;
     private final PipelineOperator operator;
     private final WorkerFleet fleet = new WorkerFleet(this);
     private final Script script;
@@ -46,7 +47,9 @@ final class PipelineRun {
         world = new EngineWorld(setup.servers(), course, new Trace(lines), true);
         checker = new PipelineChecker(world);
         sessions = new SessionChecker(world);
-        operator = new PipelineOperator(world, checker, fleet);
+        backlogs = new BacklogChecker(world, checker);
+        new HandOverChecker(world, checker, backlogs).watch();
+        operator = new PipelineOperator(world, checker, backlogs, fleet);
         script = new Script(course, this::execute);
     }
 
@@ -118,6 +121,10 @@ final class PipelineRun {
 
     SessionChecker sessions() {
         return sessions;
+    }
+
+    BacklogChecker backlogs() {
+        return backlogs;
     }
 
     PipelineOperator operator() {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * The world of pipelines, for {@link Simulation}: workers call any of three servers, and run jobs that await each
  * other. The production classes are those of {@link EngineSimulation}, and the worker's session, its call, joint
  * submissions and the forwarding to the leader. Beside the rules of that world, it checks those of
- * {@code PipelineChecker} and {@code SessionChecker}.
+ * {@code PipelineChecker}, {@code SessionChecker}, {@code BacklogChecker} and {@code HandOverChecker}.
  */
 public final class PipelineSimulation implements World<PipelineSetup> {
     static final PipelineSimulation WORLD = new PipelineSimulation();
@@ -43,6 +43,8 @@ public final class PipelineSimulation implements World<PipelineSetup> {
                     PipelineSetup.CALM,
                     PipelineGenerator.TASK,
                     PipelineGenerator.GROUP,
+                    HandlerShape.DEFAULT,
+                    new PipelineAction.SubmitTasks(HandlerShape.DEFAULT, List.of("task"), List.of()),
                     Job.batch("job", PipelineGenerator.GROUP),
                     new Command.ScaleGroup(JobKey.of("job"), PipelineGenerator.GROUP.name(), 1, Command.ANY_INDEX, 0)),
             (setup, step) ->

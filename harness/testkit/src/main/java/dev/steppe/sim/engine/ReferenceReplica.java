@@ -12,6 +12,7 @@ import dev.steppe.raft.api.machine.EntryPosition;
 import dev.steppe.state.StateStore;
 import dev.steppe.state.StateView;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -62,6 +63,15 @@ final class ReferenceReplica {
 
     StateView view() {
         return view;
+    }
+
+    /** The view at {@code index} and all later ones; empty if that view is too old. */
+    List<StateView> viewsSince(long index) {
+        return history.containsKey(index)
+                ? history.tailMap(index).values().stream()
+                        .map(AppliedEntry::after)
+                        .toList()
+                : List.of();
     }
 
     MoveChecker moves() {

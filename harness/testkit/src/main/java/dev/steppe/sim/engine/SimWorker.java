@@ -27,6 +27,9 @@ final class SimWorker implements WorkerSession.Effects {
     private static final long FAREWELL_MS = 10_000;
 
     private static final long TASK_MAX_MS = 4_000;
+    /** About the time of two commits. */
+    private static final long END_JITTER_MS = 20;
+
     private static final long REPEAT_MAX_MS = 30_000;
     private static final long REBOOT_MS = 300;
     /** Of the tasks that may still run when their silent node goes down. */
@@ -62,6 +65,7 @@ final class SimWorker implements WorkerSession.Effects {
     private final WorkerFleet fleet;
     private final PipelineChecker checker;
     private final SessionChecker sessions;
+    private final BacklogChecker backlogs;
     private final String nodeId;
     private final SeededRandom random;
     private final WorkerSession session;
@@ -90,6 +94,7 @@ final class SimWorker implements WorkerSession.Effects {
         fleet = run.fleet();
         checker = run.checker();
         sessions = run.sessions();
+        backlogs = run.backlogs();
         nodeId = node.id();
         random = new SeededRandom(world.setup().seed() * 31 + sessionId.hashCode()).split();
         session = new WorkerSession(node, sessionId, this);
@@ -255,6 +260,7 @@ final class SimWorker implements WorkerSession.Effects {
     @Override
     public void start(Work work) {
         TaskRecord task = checker.started(work, nodeId, leaseEndMs);
+        backlogs.started(task);
         tasks.put(work.id(), task);
         long limitMs = task.job().groups().get(0).policies().maxRunDurationMs();
         TaskFate fate = world.course().choose("task of " + task.slot().job().id(), fleet.taskPermille(), TaskFate.ALL);
@@ -262,6 +268,10 @@ final class SimWorker implements WorkerSession.Effects {
             return;
         }
         long durationMs = random.hits(LONG_PERMILLE) ? random.between(0, 4 * intervalMs) : random.skewed(TASK_MAX_MS);
+        long periodMs = fleet.endPeriodMs();
+        if (periodMs > 0) {
+            durationMs = periodMs - world.nowMs() % periodMs + random.skewed(END_JITTER_MS);
+        }
         // Passing the time limit is a fault, and those end.
         later(world.isResting() && limitMs > 0 ? Math.min(durationMs, limitMs / 2) : durationMs, () -> {
             if (fate == TaskFate.KILLS_WORKER && !task.isInterrupted()) {
@@ -294,6 +304,12 @@ final class SimWorker implements WorkerSession.Effects {
             checker.metIf(leaveMs != Long.MAX_VALUE, PipelineMark.TASK_COMPLETED_IN_GRACE);
         }
         Outcome outcome = failure == null ? Outcome.SUCCEEDED : Outcome.FAILED;
-        session.onEnd(WorkReport.ended(task.work().id(), outcome, failure == null ? "" : failure), world.nowMs());
+        WorkReport report = WorkReport.ended(task.work().id(), outcome, failure == null ? "" : failure);
+        if (failure == null && task.job().hasHandler()) {
+            report = report.toBuilder()
+                    .result(HandlerShape.resultOf(task.work().name()))
+                    .build();
+        }
+        session.onEnd(report, world.nowMs());
     }
 }

@@ -1,9 +1,11 @@
 package dev.steppe.sim.engine;
 
+import dev.steppe.api.TaskShape;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.state.StateView;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -17,6 +19,7 @@ final class WorkerFleet {
     private final SortedMap<String, SimWorker> running = new TreeMap<>();
     private int sessionCount;
     private int taskPermille;
+    private long endPeriodMs;
 
     WorkerFleet(PipelineRun run) {
         this.run = run;
@@ -31,6 +34,15 @@ final class WorkerFleet {
         return taskPermille;
     }
 
+    void alignEnds(long periodMs) {
+        endPeriodMs = periodMs;
+    }
+
+    /** Tasks end shortly after a multiple of this time; 0 = at any time. */
+    long endPeriodMs() {
+        return endPeriodMs;
+    }
+
     /** Starts a worker with a new session, unless the node has one. */
     void start(String nodeId) {
         start(nodeId, "dc1");
@@ -39,8 +51,10 @@ final class WorkerFleet {
     void start(String nodeId, String datacenter) {
         if (!running.containsKey(nodeId)) {
             run.sessions().workerStarted(nodeId);
-            running.put(
-                    nodeId, new SimWorker(run, Node.of(nodeId, datacenter, CAPACITY), nodeId + "-" + ++sessionCount));
+            Node node = Node.of(nodeId, datacenter, CAPACITY).toBuilder()
+                    .attributes(new TreeMap<>(Map.of(HandlerShape.ATTRIBUTE, TaskShape.ATTRIBUTE_VALUE)))
+                    .build();
+            running.put(nodeId, new SimWorker(run, node, nodeId + "-" + ++sessionCount));
         }
     }
 

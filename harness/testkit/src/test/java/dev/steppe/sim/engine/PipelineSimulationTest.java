@@ -47,7 +47,20 @@ final class PipelineSimulationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"WM1, W1", "WM2, W9", "WM3, W9", "WM4, W3", "WM5, W2", "WM6, W10", "WM7, W11", "WM8, W12", "WM9, W13"})
+    @CsvSource({
+        "WM1, W1",
+        "WM2, W9",
+        "WM3, W9",
+        "WM4, W3",
+        "WM5, W2",
+        "WM6, W10",
+        "WM7, W11",
+        "WM8, W12",
+        "WM9, W13",
+        "WM10, W16",
+        "WM11, W20",
+        "WM12, W6"
+    })
     @Tag("extended")
     void findsKnownMistakes(String mutant, String rule) throws Exception {
         assertEquals(rule, Mutants.violatedRule(mutant, PipelineSimulationTest.class, "300"));
