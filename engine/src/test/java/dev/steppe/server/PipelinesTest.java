@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.steppe.api.AllocationReport;
 import dev.steppe.api.Engine;
 import dev.steppe.api.EngineAnswer;
+import dev.steppe.api.EngineConfig;
 import dev.steppe.api.Resumption;
 import dev.steppe.leader.Warnings;
 import dev.steppe.model.config.SchedulerConfig;
@@ -23,6 +24,7 @@ import dev.steppe.model.placement.DependencyStatus;
 import dev.steppe.model.placement.Progress;
 import dev.steppe.model.placement.Progress.Outcome;
 import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.model.retention.Retention;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -209,6 +211,27 @@ final class PipelinesTest {
         assertEquals(
                 RefusalCode.DEPENDENCY_CYCLE,
                 codeOf(manual.done(engine.submit(job("first").afterEndOf("second")))));
+    }
+
+    @Test
+    void aStoppedJobOutsideAPipelineKeepsItsFinishedWorkWhileItStays() {
+        Retention shortForRows = new Retention(1_000, 1_000, 1_000, 3_600_000, 1_000, 3_600_000);
+        JobKey key = JobKey.of("array");
+        try (ManualEngine own =
+                new ManualEngine(EngineConfig.builder().inMemory().retention(shortForRows))) {
+            own.register(node("a"));
+            own.submit(batch("array", 3, task()));
+            own.report(own.live("array").subList(0, 2), AllocationReport::complete);
+            own.must(own.engine.stop(key));
+            own.report(own.engine.view().stoppingOn("a"), AllocationReport::complete);
+            IntStream.range(0, 60).forEach(step -> own.pass(1_000));
+
+            own.done(own.engine.resumePipeline(key));
+
+            assertEquals(
+                    List.of(2),
+                    own.live("array").stream().map(row -> row.slot().ordinal()).toList());
+        }
     }
 
     @Test

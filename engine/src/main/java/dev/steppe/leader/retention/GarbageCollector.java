@@ -537,10 +537,17 @@ public final class GarbageCollector {
         return row != null && row.modifyIndex() > outcomeCutoffIndex && !RunOutcomes.isSuccess(row);
     }
 
-    /** Resuming a stopped job must not repeat the work that has succeeded. */
+    /** Resuming a stopped job must not repeat the work that has succeeded, so that work goes with the job. */
     private boolean isKeptForResuming(Allocation row, StateView current) {
         JobVersion job = row.hasSucceeded() ? current.job(row.slot().job()) : null;
-        return job != null && job.stopped() && mayBeResumed(job, current);
+        if (job == null
+                || !job.stopped()
+                || !RunOutcomes.isFor(job)
+                || !current.follows(ApplyRule.RUNS_HAVE_OUTCOMES)) {
+            return false;
+        }
+        KeyValue end = RunOutcomes.row(current, job.key(), job);
+        return end == null || !RunOutcomes.isSuccess(end);
     }
 
     /** Whether an early pass leaves a row of the job. Those of a stopped batch job record which work is done. */

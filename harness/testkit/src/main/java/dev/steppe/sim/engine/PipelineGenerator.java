@@ -2,7 +2,6 @@ package dev.steppe.sim.engine;
 
 import dev.steppe.command.Command;
 import dev.steppe.fault.SeededRandom;
-import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Task;
@@ -168,11 +167,7 @@ final class PipelineGenerator {
             case SCALE -> script.act(new Command.ScaleGroup(key, GROUP.name(), random.below(6), Command.ANY_INDEX, 0));
             case STOP -> script.act(new Command.StopJob(key));
             case PURGE -> script.act(new Command.PurgeJob(key, 0));
-            case RESUME -> {
-                if (pipeline.stream().anyMatch(step -> !Dependency.allOf(step).isEmpty())) {
-                    script.act(new Command.ResumePipeline(key, 0));
-                }
-            }
+            case RESUME -> script.act(new Command.ResumePipeline(key, 0));
             case HOLD -> {
                 script.act(new Command.HoldJob(key, true));
                 script.after(random.skewed(8_000), () -> script.act(new Command.HoldJob(key, false)));

@@ -170,9 +170,7 @@ final class PipelineOperator {
         awaitEnds();
         for (int round = 0; round < ROUNDS_MAX && !undone().isEmpty(); round++) {
             for (Job job : undone()) {
-                if (outcomeOf(job.key()) != Outcome.STOPPED || isInPipeline(job)) {
-                    propose(new Command.ResumePipeline(job.key(), 0));
-                }
+                propose(new Command.ResumePipeline(job.key(), 0));
             }
             awaitEnds();
             undone().stream()
@@ -187,14 +185,6 @@ final class PipelineOperator {
         }
         backlogs.checkAtRest(world.view());
         world.findings().throwViolation();
-    }
-
-    /** A stopped job outside a pipeline is submitted again: the region does not keep its finished work for long. */
-    private boolean isInPipeline(Job job) {
-        return !Dependency.allOf(job).isEmpty()
-                || checker.jobs().stream()
-                        .anyMatch(other ->
-                                Dependency.allOf(other).contains(job.key().id()));
     }
 
     private List<Job> undone() {
