@@ -5,6 +5,7 @@ import dev.steppe.backlog.Backlog;
 import dev.steppe.backlog.TaskChunk;
 import dev.steppe.backlog.TaskIndex;
 import dev.steppe.command.Command;
+import dev.steppe.command.Submission;
 import dev.steppe.command.WaitingTask;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -15,6 +16,7 @@ import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Progress;
 import dev.steppe.pipeline.RunOutcomes;
 import dev.steppe.state.StateView;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -51,10 +53,16 @@ final class BacklogChecker {
     /** The tasks in the chunks, each with the job of its backlog. */
     private SortedMap<JobKey, JobKey> waiting = new TreeMap<>();
 
+    /** The keys of the jobs and tasks that the current entry submits, in its order. */
+    private final List<JobKey> submitted = new ArrayList<>();
+
     private static final class StoredTask {
         private final JobKey key;
         private final PipelineAction.SubmitTasks submission;
         private final long index;
+        /** Among the tasks of the entry that has stored it. */
+        private final int position;
+
         private final Set<AllocationId> failed = new HashSet<>(); // look-up only
         private final Set<AllocationId> succeeded = new HashSet<>(); // look-up only
         private @Nullable JobKey backlog;
@@ -62,20 +70,15 @@ final class BacklogChecker {
         private boolean isCanceled;
         private boolean hasEnded;
 
-        StoredTask(JobKey key, PipelineAction.SubmitTasks submission, long index) {
+        StoredTask(JobKey key, PipelineAction.SubmitTasks submission, long index, int position) {
             this.key = key;
             this.submission = submission;
             this.index = index;
+            this.position = position;
         }
 
-        /** The submissions of one entry have no order. */
         boolean isBefore(StoredTask other) {
-            return index < other.index
-                    || (index == other.index && submission.equals(other.submission) && position() < other.position());
-        }
-
-        private int position() {
-            return submission.keys().indexOf(key);
+            return index < other.index || (index == other.index && position < other.position);
         }
     }
 
@@ -151,6 +154,15 @@ final class BacklogChecker {
     }
 
     private void check(AppliedEntry entry) {
+        submitted.clear();
+        for (Submission item :
+                entry.command() instanceof Command.Submit submit ? submit.items() : List.<Submission>of()) {
+            if (item.tasks().isEmpty()) {
+                submitted.add(item.job().key());
+            }
+            item.tasks()
+                    .forEach(task -> submitted.add(task.keyIn(item.job().key().namespace())));
+        }
         StateView view = entry.after();
         if (entry.command() instanceof Command.StopJob stop) {
             cancel(stop.job());
@@ -193,7 +205,9 @@ final class BacklogChecker {
     private StoredTask store(JobKey key, StateView view) {
         everStored.add(key);
         return tasks.computeIfAbsent(
-                key, unused -> new StoredTask(key, Objects.requireNonNull(submissions.get(key)), view.index()));
+                key,
+                unused -> new StoredTask(
+                        key, Objects.requireNonNull(submissions.get(key)), view.index(), submitted.indexOf(key)));
     }
 
     private void followChunks(StateView view) {

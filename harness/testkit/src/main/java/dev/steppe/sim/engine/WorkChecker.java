@@ -11,6 +11,8 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Move;
 import dev.steppe.model.placement.Progress;
+import dev.steppe.move.MovesUnderWay;
+import dev.steppe.move.StoredMove;
 import dev.steppe.pipeline.DependencyRows;
 import dev.steppe.pipeline.DependencyRows.Role;
 import dev.steppe.pipeline.JobGate;
@@ -121,7 +123,7 @@ final class WorkChecker {
 
     /**
      * Each move meets the constraints and finds room, once those before it are made. Room for a job may also await the
-     * end of batch work.
+     * end of batch work, and of the earlier moves whose successors are placed.
      */
     static void checkPlan(StateView view, List<Move> moves, boolean makesRoom, Findings findings) {
         Map<String, List<Allocation>> byNode = new HashMap<>(); // look-up only
@@ -138,7 +140,9 @@ final class WorkChecker {
             Job job = Objects.requireNonNull(view.job(row.slot().job())).spec();
             TaskGroup group = job.group(row.slot().group()).orElseThrow();
             NodeUsage usage = new NodeUsage(node.node());
-            target.stream().filter(each -> !makesRoom || !isBatch(view, each)).forEach(usage::addAmounts);
+            target.stream()
+                    .filter(each -> !makesRoom || !(isBatch(view, each) || hasSuccessor(view, each)))
+                    .forEach(usage::addAmounts);
             boolean isApart = !NodeUsage.wantsDistinctHosts(group)
                     || NodeUsage.ofGroup(target, job.key(), group.name()).isEmpty();
             findings.check(
@@ -152,6 +156,10 @@ final class WorkChecker {
             source.remove(row);
             target.add(row);
         }
+    }
+
+    private static boolean hasSuccessor(StateView view, Allocation row) {
+        return MovesUnderWay.isIn(StoredMove.Phase.PAIRED, view, row.id());
     }
 
     private static boolean isBatch(StateView view, Allocation row) {
