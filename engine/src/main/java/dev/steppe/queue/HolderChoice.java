@@ -36,6 +36,9 @@ final class HolderChoice {
     private final Set<Account> awaited = new LinkedHashSet<>();
     private final List<Candidate> holders = new ArrayList<>();
     private int nodeHolderCount;
+    /** Those of {@link #nodeHolderCount} that also need a quota or a limit. */
+    private int withAccountsCount;
+
     private int holdingCount;
     private int stepCount;
     private @Nullable Cursor current;
@@ -113,7 +116,19 @@ final class HolderChoice {
     private boolean mayReserve(Candidate candidate) {
         return (candidate.outranks(lowestPriority) || rivals.hasTurn(candidate))
                 && (nodeHolderCount < (candidate.isDue ? HOLDERS_WHEN_DUE : HOLDERS)
+                        || keepsItsPlace(candidate)
                         || (nodeHolderCount < HOLDERS_FOR_SHARE && rivals.isSmallest(candidate, heldBy(candidate))));
+    }
+
+    /**
+     * Jobs with accounts hold nodes whenever these accounts are about to have room. A holder behind them would lose its
+     * nodes each time, and small jobs would fill these.
+     */
+    private boolean keepsItsPlace(Candidate candidate) {
+        return candidate.holdsAnything()
+                && nodeHolderCount - withAccountsCount < HOLDERS
+                && nodeHolderCount < HOLDERS_WHEN_DUE
+                && candidate.line.accounts.isEmpty();
     }
 
     /** One waiting holder keeps later jobs from an account; more would only cost plans. */
@@ -138,6 +153,7 @@ final class HolderChoice {
                 return;
             }
             nodeHolderCount++;
+            withAccountsCount += candidate.line.accounts.isEmpty() ? 0 : 1;
             holdingCount += candidate.holdsAnything() ? 1 : 0;
             if (rivals.hasShares()) {
                 held.put(candidate.namespace(), heldBy(candidate).plus(candidate.reservation.shareAmounts()));
