@@ -11,6 +11,7 @@ import dev.steppe.claim.QueueSettings;
 import dev.steppe.command.Command;
 import dev.steppe.command.ReportItem;
 import dev.steppe.keyvalue.Quota;
+import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.config.NodePool;
 import dev.steppe.model.config.ReservationConfig;
@@ -322,6 +323,23 @@ final class ReservationTest {
         world.finish("first");
 
         assertEquals(Set.of("second"), world.running());
+    }
+
+    @Test
+    void keepsItsNodeWhileFourJobsWithLicencesReserveAheadOfIt() {
+        world.reserve(ReservationConfig.BY_PRIORITY);
+        world.apply(RegionLimits.put("seat", 4));
+        world.register(node("wide", 16));
+        world.run(batch("filler", 1, 16));
+        world.register(node("n", 2));
+        world.run(batch("first", 1, 1), batch("large", 1, 2).withPriority(70), batch("small", 1, 1));
+
+        for (int i = 0; i < 4; i++) {
+            world.run(QueueWorld.seated(batch("licensed" + i, 1, 4), 1).withPriority(90));
+        }
+
+        assertEquals(Set.of("first", "filler"), world.running());
+        assertEquals("large", world.reservations().get("n"));
     }
 
     @Test
