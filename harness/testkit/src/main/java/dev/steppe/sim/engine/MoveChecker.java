@@ -177,8 +177,16 @@ final class MoveChecker {
     private static boolean sharesName(StateView view, Allocation row) {
         return view.allocationsOfJob(row.slot().job()).stream()
                 .anyMatch(other -> other.slot().equals(row.slot())
-                        && !other.isTerminal()
+                        && holdsName(other)
                         && !other.id().equals(row.id()));
+    }
+
+    /** A failed allocation keeps its name until it is stopped or replaced, as it may be rescheduled under that name. */
+    private static boolean holdsName(Allocation row) {
+        boolean awaitsReplacement = row.status().client() == Allocation.ClientStatus.FAILED
+                && !row.isServerTerminal()
+                && row.history().next() == null;
+        return awaitsReplacement || !row.isTerminal();
     }
 
     private void checkMoved(AppliedEntry entry, Allocation old, Allocation row) {
