@@ -179,6 +179,7 @@ final class JobReservation {
         for (Slot slot : planned) {
             byNode.computeIfAbsent(slot.ordinal(), unused -> new Part()).slots.add(slot);
         }
+        noteYieldedNodes(former, horizon);
         readStarts(horizon);
         count = planned.size();
         plannedCount = count;
@@ -352,6 +353,18 @@ final class JobReservation {
             waiter.accounts.forEach(parts.accounts()::onReservable);
         }
         return hasSlipped;
+    }
+
+    /** Otherwise a waiter could go back and forth between two nodes that a job ahead reserves in turns. */
+    private void noteYieldedNodes(NavigableMap<Integer, Part> former, Horizon horizon) {
+        if (isAllAtOnce || byNode.isEmpty()) {
+            return;
+        }
+        former.forEach((ordinal, part) -> {
+            if (part.followsAnother() && part.firstMs >= Ending.SOME_TIME && !byNode.containsKey(ordinal)) {
+                lost.add(ordinal, horizon);
+            }
+        });
     }
 
     LostNodes lostNodes() {

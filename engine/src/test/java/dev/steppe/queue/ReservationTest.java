@@ -101,6 +101,30 @@ final class ReservationTest {
     }
 
     @Test
+    void doesNotReturnToANodeThatItHasLeftToAJobAhead() {
+        world.reserve(AT_ONCE);
+        for (String id : List.of("a", "b", "c")) {
+            world.register(node(id, 2).withMeta("rack", id));
+            world.run(batch("on-" + id, 1, id.equals("c") ? 2 : 1).withConstraints(onRack(id)));
+        }
+        world.run(batch("large", 1, 2));
+
+        for (String id : List.of("a", "b")) {
+            assertEquals(Map.of(id, "large"), world.reservations());
+            Job ahead = batch("ahead-" + id, 1, 2).withPriority(55).withConstraints(onRack(id));
+            world.run(ahead);
+            world.apply(new Command.StopJob(ahead.key()));
+            world.settle();
+        }
+
+        assertEquals(Map.of("c", "large"), world.reservations());
+    }
+
+    private static List<Constraint> onRack(String rack) {
+        return List.of(new Constraint("${meta.rack}", "=", rack));
+    }
+
+    @Test
     void holdsNoNodeForAVersionThatAwaitsItsPromotion() {
         world.reserve(ReservationConfig.BY_PRIORITY);
         world.register(node("n", 8));
