@@ -11,9 +11,9 @@ import java.util.Objects;
  *
  * <p>Without time limits the calendar cannot tell which node is free first, so a waiter stays where it is. If jobs
  * ahead take that node again and again, it would wait there for ever, while later jobs share another node that it could
- * hold. A node is <em>lost</em> when the waiter needs the end of an allocation that came after its claim, or leaves
- * the node because a job ahead has reserved it. The waiter then has to start over anyway, and does so on the node that
- * it has lost longest ago, or never.
+ * hold. A node is <em>lost</em> when the waiter needs the end of an allocation that came after its claim, or leaves the
+ * node because a job ahead has reserved it. The waiter then has to start over anyway, and does so on the node that it
+ * has lost longest ago, or never.
  */
 final class LostNodes {
     /** Before every log index. */
