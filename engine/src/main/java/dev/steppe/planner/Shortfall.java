@@ -1,6 +1,7 @@
 package dev.steppe.planner;
 
 import dev.steppe.backlog.Backlog;
+import dev.steppe.backlog.NextNames;
 import dev.steppe.feasible.GroupFeasibility;
 import dev.steppe.feasible.PluginChecks;
 import dev.steppe.model.job.JobType;
@@ -69,6 +70,11 @@ public record Shortfall(
             wanted = result.placements();
         }
         return of(job, wanted, null, blocked.failures(), view);
+    }
+
+    /** How many allocations of a failure of {@code evaluation} still wait; some may have been handed room since. */
+    public static int waitingCount(StateView view, Evaluation evaluation, GroupFailure failure) {
+        return NextNames.waitingCount(view, evaluation, failure);
     }
 
     /** The nodes that are not ruled out at a glance: by a pin, or because they have the group of a system job. */

@@ -1,6 +1,5 @@
 package dev.steppe.queue;
 
-import dev.steppe.backlog.NextNames;
 import dev.steppe.claim.QueueOrder;
 import dev.steppe.claim.QueuePosition;
 import dev.steppe.feasible.PluginChecks;
@@ -108,7 +107,7 @@ final class QueueEntry {
         for (GroupFailure failure : blocked.failures()) {
             if (!KeptTimeLimits.isOnlyReasonOf(failure)) {
                 counts.merge(
-                        failure.group(), Math.max(1, NextNames.waitingCount(view, blocked, failure)), Integer::sum);
+                        failure.group(), Math.max(1, Shortfall.waitingCount(view, blocked, failure)), Integer::sum);
             }
         }
         if (!counts.isEmpty() && job.isGang()) {

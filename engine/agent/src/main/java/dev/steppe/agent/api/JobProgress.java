@@ -1,7 +1,6 @@
 package dev.steppe.agent.api;
 
 import dev.steppe.agent.object.ApiJob;
-import dev.steppe.backlog.NextNames;
 import dev.steppe.feasible.PluginChecks;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
@@ -144,7 +143,7 @@ public record JobProgress(String status, SortedMap<String, Counts> groups, long 
                 for (GroupFailure failure : failures) {
                     Counts counts = groups.get(failure.group());
                     if (counts != null) {
-                        counts.queued = NextNames.waitingCount(view, evaluations.get(i), failure);
+                        counts.queued = Shortfall.waitingCount(view, evaluations.get(i), failure);
                     }
                 }
                 return;
