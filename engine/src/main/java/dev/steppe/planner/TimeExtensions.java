@@ -195,7 +195,8 @@ public final class TimeExtensions {
     }
 
     /**
-     * The reservations of an account that begin before the new end; none unless one of them counts on the old end.
+     * The grants of an account, and its reservations that begin before the new end; none unless one of these
+     * reservations counts on the old end.
      *
      * @param limit empty for a quota
      */
@@ -205,13 +206,13 @@ public final class TimeExtensions {
         List<QuotaClaim> reserved = new ArrayList<>();
         boolean isCounted = false;
         for (QuotaClaim claim : claims.ofAccounts()) {
+            Usage size = isGrant(claim) ? claim.amounts() : claim.need();
             boolean isOfAccount = claim.quota().equals(quota)
-                    && (limit.isEmpty()
-                            ? !claim.need().equals(Usage.NONE)
-                            : claim.need().amounts().get(limit) > 0);
+                    && (limit.isEmpty() ? !size.equals(Usage.NONE) : size.amounts().get(limit) > 0);
             if (isOfAccount && newEndMs > claim.startMs() && binds.test(claim.precedence())) {
                 reserved.add(claim);
-                isCounted |= claim.startMs() == Promise.UNKNOWN || oldEndMs - LATE_MS <= claim.startMs();
+                isCounted |= !isGrant(claim)
+                        && (claim.startMs() == Promise.UNKNOWN || oldEndMs - LATE_MS <= claim.startMs());
             }
         }
         return isCounted ? reserved : List.of();
@@ -225,10 +226,21 @@ public final class TimeExtensions {
         Usage needs = Usage.NONE;
         Usage claimed = Usage.NONE;
         for (QuotaClaim claim : reserved) {
-            needs = needs.plus(claim.need());
+            needs = needs.plus(isGrant(claim) && !hasReservation(claim, reserved) ? claim.amounts() : claim.need());
             claimed = claimed.plus(claim.amounts());
         }
         return budget.after(needs.minus(staying)).shortage(staying) == null
                 || budget.after(claimed).shortage(staying) == null;
+    }
+
+    private static boolean isGrant(QuotaClaim claim) {
+        return claim.need().equals(Usage.NONE);
+    }
+
+    /** The need of that reservation includes the grant. */
+    private static boolean hasReservation(QuotaClaim grant, List<QuotaClaim> claims) {
+        JobKey holder = grant.precedence().job();
+        return claims.stream()
+                .anyMatch(claim -> !isGrant(claim) && claim.precedence().job().equals(holder));
     }
 }

@@ -1,5 +1,17 @@
 package dev.steppe.server;
 
+import java.util.ArrayList;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.planner.TimeExtensions;
+import dev.steppe.keyvalue.RegionLimits;
+import dev.steppe.claim.QueuePosition;
+import dev.steppe.claim.Precedence;
+import dev.steppe.claim.NodeClaim;
+import dev.steppe.claim.Claims;
+import dev.steppe.claim.Promise;
+import dev.steppe.claim.QuotaClaim;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.state.StateView;
 import static dev.steppe.server.ManualEngine.batch;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -233,6 +245,35 @@ final class TimeExtensionsTest {
 
         assertFalse(manual.live("short").contains(running));
         assertFalse(manual.reasons("short").contains(Reason.TIME_LIMIT));
+    }
+
+    /** "short" has one unit of four. "second" needs one, and counts on that end once the other three are granted. */
+    @ParameterizedTest
+    @CsvSource({"2, false, false", "2, true, false", "3, false, true", "3, true, true"})
+    void aHigherLimitDoesNotCountOnRoomThatIsGrantedToAnotherJob(int granted, boolean keepsTurn, boolean isHeld) {
+        Scarce.LIMIT.provide(manual, "a");
+        manual.submit(timed("short", 1, Scarce.LIMIT.needing(1), 30));
+        StateView view = ((EngineViewOf) manual.engine.view()).state();
+        JobVersion job = view.job(SHORT);
+        Job spec = timed("short", 1, Scarce.LIMIT.needing(1), 120);
+        JobVersion raised = new JobVersion(spec, 1, 0, job.specHash(), false, false, 0, job.indexes(), "");
+        List<QuotaClaim> claims = new ArrayList<>();
+        claims.add(claimOf("first", granted, Promise.UNKNOWN));
+        if (keepsTurn) {
+            claims.add(claimOf("first", 0, view.logTimeMs()).needing(RegionLimits.usageOf("nuke", granted)));
+        }
+        claims.add(claimOf("second", 1, view.logTimeMs() + 30 * 60_000).needing(RegionLimits.usageOf("nuke", 1)));
+        Claims all = new Claims(view.index(), view.logTimeMs(), new NodeClaim[0], false, claims);
+
+        List<AllocationId> held = new TimeExtensions(all, raised, QueuePosition.LAST, view)
+                .heldBack(List.of(manual.live("short").get(0).id()));
+
+        assertEquals(isHeld, !held.isEmpty());
+    }
+
+    private static QuotaClaim claimOf(String job, int units, long startMs) {
+        Precedence precedence = new Precedence(JobKey.of(job), new QueuePosition(90, 0, 1), true, null);
+        return new QuotaClaim(QuotaClaim.LIMITS, precedence, RegionLimits.usageOf("nuke", units), startMs);
     }
 
     private void keepLogIn(Path directory) {
