@@ -276,7 +276,10 @@ final class BacklogChecker {
             case SUCCEEDED -> task.succeeded.size() == 1;
             case FAILED -> task.failed.size() > task.submission.shape().retryCount();
             case STOPPED -> task.isCanceled;
-            case CANCELED -> !task.submission.awaited().isEmpty();
+            case CANCELED ->
+                task.submission.awaited().stream()
+                        .map(name -> RunOutcomes.last(view, task.submission.shape().keyOf(name)))
+                        .anyMatch(awaited -> awaited == null || awaited.outcome() != Progress.Outcome.SUCCEEDED);
             case DRAINED, UNFINISHED -> false;
         };
         findings.check(hasReason, "W15", "has no reason to end as " + Findings.label(end.outcome()), task.key);

@@ -46,14 +46,14 @@ final class MoveChecker {
     private final Findings findings;
     private final SortedMap<AllocationId, Request> requests = new TreeMap<>();
     private final SortedSet<AllocationId> underWay = new TreeSet<>();
-    /** The successors whose predecessors shared their names with other allocations, so that they may take free ones. */
+    /** The successors that have taken free names, as their predecessors shared theirs with other allocations. */
     private final SortedSet<AllocationId> mayBeRenamed = new TreeSet<>();
     /** The stored moves that have failed since the last success on their target, without forced ones. */
     private final SortedSet<AllocationId> failed = new TreeSet<>();
 
     private long term;
 
-    private record Request(String toNodeId, boolean allowsOutage, boolean isForced, boolean isOfDrain) {}
+    private record Request(String toNodeId, boolean allowsOutage, boolean isForced, boolean isOfDrain, long timeMs) {}
 
     MoveChecker(Findings findings) {
         this.findings = findings;
@@ -100,17 +100,18 @@ final class MoveChecker {
         if (entry.outcome() instanceof CommandOutcome.Refused) {
             return;
         }
+        long nowMs = entry.after().logTimeMs();
         if (entry.command() instanceof Command.QueueMoves queue) {
             for (Command.ChangeMoves.Change move : queue.moves()) {
                 requests.put(
-                        move.id(), new Request(move.toNodeId(), queue.outages().contains(move.id()), false, false));
+                        move.id(), new Request(move.toNodeId(), queue.outages().contains(move.id()), false, false, nowMs));
                 failed.remove(move.id());
             }
             findings.metIf(queue.roomFor() != null, EngineMark.MOVES_MAKE_ROOM);
         } else if (entry.command() instanceof Command.ChangeMoves change
                 && change.operation() == Command.ChangeMoves.Step.FORCE) {
             for (Command.ChangeMoves.Change move : change.changes()) {
-                requests.put(move.id(), new Request(move.toNodeId(), true, true, false));
+                requests.put(move.id(), new Request(move.toNodeId(), true, true, false, nowMs));
                 failed.remove(move.id());
             }
         } else if (entry.command() instanceof Command.ChangeMoves change) {
@@ -124,7 +125,7 @@ final class MoveChecker {
         Allocation row = entry.after().allocation(move.id());
         if (stored != null && row != null && stored.requestIndex() == entry.index()) {
             boolean isDrained = JobBudget.isDrained(entry.after(), row);
-            requests.put(move.id(), new Request(move.toNodeId(), isDrained, false, true));
+            requests.put(move.id(), new Request(move.toNodeId(), isDrained, false, true, entry.after().logTimeMs()));
             failed.remove(move.id());
             findings.metIf(move.toNodeId().isEmpty(), EngineMark.DRAIN_FOUND_NO_PLACE);
             findings.metIf(!isDrained, EngineMark.MOVED_FOR_DRAIN);
@@ -165,13 +166,22 @@ final class MoveChecker {
             return;
         }
         Allocation previous = entry.after().allocation(previousId);
-        if (previous != null && sharesName(entry.before(), previous)) {
+        if (previous != null && sharesName(entry.before(), previous) && hasFreeName(entry.after(), row, previous)) {
             mayBeRenamed.add(row.id());
         }
         if (previous != null && !previous.isTerminal() && JobBudget.isConnected(entry.after(), previous)) {
             boolean isOnTarget = row.nodeId().equals(requestOf(previousId).toNodeId());
             findings.check(isOnTarget || row.origin().canary(), "PL30", "a successor is not on its target", row);
         }
+    }
+
+    private static boolean hasFreeName(StateView view, Allocation successor, Allocation previous) {
+        JobVersion job = JobDemand.versionOf(successor, view);
+        TaskGroup group = job == null ? null : job.spec().group(previous.slot().group()).orElse(null);
+        return group != null
+                && successor.slot().group().equals(group.name())
+                && successor.slot().ordinal() < group.count()
+                && !sharesName(view, successor);
     }
 
     private static boolean sharesName(StateView view, Allocation row) {
@@ -181,12 +191,15 @@ final class MoveChecker {
                         && !other.id().equals(row.id()));
     }
 
-    /** A failed allocation keeps its name until it is stopped or replaced, as it may be rescheduled under that name. */
+    /**
+     * A failed allocation keeps its name until it is stopped or replaced, as it may be rescheduled under that name. A
+     * canary only shares a name.
+     */
     private static boolean holdsName(Allocation row) {
         boolean awaitsReplacement = row.status().client() == Allocation.ClientStatus.FAILED
                 && !row.isServerTerminal()
                 && row.history().next() == null;
-        return awaitsReplacement || !row.isTerminal();
+        return !row.origin().canary() && (awaitsReplacement || !row.isTerminal());
     }
 
     private void checkMoved(AppliedEntry entry, Allocation old, Allocation row) {
@@ -360,11 +373,13 @@ final class MoveChecker {
                 moving);
     }
 
-    /** The end of the drain has overtaken the leader's decision. */
-    private static boolean hasDrainJustEnded(StateView view, Allocation row) {
+    /** The end of the drain has overtaken the leader's decision to begin a move that was requested before. */
+    private boolean hasDrainJustEnded(StateView view, Allocation row) {
         Drains.Ended last =
                 Objects.requireNonNull(view.node(row.nodeId())).drains().last();
-        return last != null && last.endTimeMs() >= view.logTimeMs() - IN_FLIGHT_MS;
+        return last != null
+                && last.endTimeMs() >= view.logTimeMs() - IN_FLIGHT_MS
+                && last.endTimeMs() >= requestOf(row.id()).timeMs();
     }
 
     private static boolean isHealthyOrGone(StateView view, @Nullable Allocation row) {

@@ -183,13 +183,19 @@ final class OvertakingChecker {
                     && isFirst();
         }
 
-        /** Whether time limits give the job a start, which it misses if the allocation ends at {@code endMs}. */
+        /**
+         * Whether time limits give the job a start, which it misses if the allocation ends at {@code endMs}. A job that
+         * can start now by evictions awaits no time limit.
+         */
         boolean isDelayedBy(Allocation raised, long endMs) {
+            if (canStartBeside(row -> !row.isTerminal() && !reservations.givesWay(row, job))) {
+                return false;
+            }
             return census.all().stream()
                     .mapToLong(row -> JobDemand.endMs(row, view))
                     .filter(startMs -> startMs > view.logTimeMs())
                     .sorted()
-                    .filter(this::canStartAt)
+                    .filter(startMs -> canStartBeside(row -> outlasts(row, startMs)))
                     .limit(1)
                     .map(startMs -> startMs + IN_FLIGHT_MS)
                     .anyMatch(lateMs -> (endMs == 0 || endMs > lateMs)
@@ -197,8 +203,8 @@ final class OvertakingChecker {
         }
 
         /** Room in an account gives the job no start while its nodes are still full. */
-        private boolean canStartAt(long timeMs) {
-            Outlook then = Outlook.with(census, row -> outlasts(row, timeMs));
+        private boolean canStartBeside(Predicate<Allocation> stay) {
+            Outlook then = Outlook.with(census, stay);
             return demand.unusedNode(reservations.moves().restrict(then, job.key()), view.logTimeMs()) != null;
         }
 

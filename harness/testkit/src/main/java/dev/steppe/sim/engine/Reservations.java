@@ -317,7 +317,7 @@ final class Reservations {
     }
 
     /** Whether the holder may replace the allocation, or evict it and so need not await its end. */
-    private boolean givesWay(Allocation row, JobVersion holder) {
+    boolean givesWay(Allocation row, JobVersion holder) {
         JobVersion version = JobDemand.versionOf(row, view);
         Job job = holder.spec();
         if (row.slot().job().equals(job.key())) {

@@ -319,7 +319,7 @@ final class EntryChecker {
         long upCount = after.allocationsOfJob(SimJobs.APP).stream()
                 .filter(row -> row.slot().group().equals(group.name()))
                 .filter(row -> !row.isTerminal())
-                .filter(row -> replicas.isUp(row.id()) || (replicas.isDownUnseen(row) && isReportedUp(row, after)))
+                .filter(row -> replicas.isUp(row.id()) || (replicas.isDownUnseen(row) && seemsUp(row, after)))
                 .count();
         int lackingMax = now.status().cause() == StopCause.DRAINED
                 ? group.policies().migrate().maxParallel()
@@ -329,6 +329,12 @@ final class EntryChecker {
                 "S21",
                 region,
                 "stops " + then.slot().name() + ", which serves, and leaves " + upCount + " replicas");
+    }
+
+    /** Whether the servers have no sign that the replica is down: neither a report, nor the silence of its node. */
+    private static boolean seemsUp(Allocation allocation, StateView view) {
+        NodeRow node = view.node(allocation.nodeId());
+        return node != null && node.status() == NodeStatus.READY && isReportedUp(allocation, view);
     }
 
     private static boolean isReportedUp(Allocation allocation, StateView view) {
