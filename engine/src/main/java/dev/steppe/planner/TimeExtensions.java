@@ -208,7 +208,9 @@ public final class TimeExtensions {
         for (QuotaClaim claim : claims.ofAccounts()) {
             Usage size = isGrant(claim) ? claim.amounts() : claim.need();
             boolean isOfAccount = claim.quota().equals(quota)
-                    && (limit.isEmpty() ? !size.equals(Usage.NONE) : size.amounts().get(limit) > 0);
+                    && (limit.isEmpty()
+                            ? !size.equals(Usage.NONE)
+                            : size.amounts().get(limit) > 0);
             if (isOfAccount && newEndMs > claim.startMs() && binds.test(claim.precedence())) {
                 reserved.add(claim);
                 isCounted |= !isGrant(claim)

@@ -278,7 +278,8 @@ final class BacklogChecker {
             case STOPPED -> task.isCanceled;
             case CANCELED ->
                 task.submission.awaited().stream()
-                        .map(name -> RunOutcomes.last(view, task.submission.shape().keyOf(name)))
+                        .map(name ->
+                                RunOutcomes.last(view, task.submission.shape().keyOf(name)))
                         .anyMatch(awaited -> awaited == null || awaited.outcome() != Progress.Outcome.SUCCEEDED);
             case DRAINED, UNFINISHED -> false;
         };

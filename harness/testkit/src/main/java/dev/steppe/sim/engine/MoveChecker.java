@@ -104,7 +104,8 @@ final class MoveChecker {
         if (entry.command() instanceof Command.QueueMoves queue) {
             for (Command.ChangeMoves.Change move : queue.moves()) {
                 requests.put(
-                        move.id(), new Request(move.toNodeId(), queue.outages().contains(move.id()), false, false, nowMs));
+                        move.id(),
+                        new Request(move.toNodeId(), queue.outages().contains(move.id()), false, false, nowMs));
                 failed.remove(move.id());
             }
             findings.metIf(queue.roomFor() != null, EngineMark.MOVES_MAKE_ROOM);
@@ -125,7 +126,14 @@ final class MoveChecker {
         Allocation row = entry.after().allocation(move.id());
         if (stored != null && row != null && stored.requestIndex() == entry.index()) {
             boolean isDrained = JobBudget.isDrained(entry.after(), row);
-            requests.put(move.id(), new Request(move.toNodeId(), isDrained, false, true, entry.after().logTimeMs()));
+            requests.put(
+                    move.id(),
+                    new Request(
+                            move.toNodeId(),
+                            isDrained,
+                            false,
+                            true,
+                            entry.after().logTimeMs()));
             failed.remove(move.id());
             findings.metIf(move.toNodeId().isEmpty(), EngineMark.DRAIN_FOUND_NO_PLACE);
             findings.metIf(!isDrained, EngineMark.MOVED_FOR_DRAIN);
@@ -177,7 +185,8 @@ final class MoveChecker {
 
     private static boolean hasFreeName(StateView view, Allocation successor, Allocation previous) {
         JobVersion job = JobDemand.versionOf(successor, view);
-        TaskGroup group = job == null ? null : job.spec().group(previous.slot().group()).orElse(null);
+        TaskGroup group =
+                job == null ? null : job.spec().group(previous.slot().group()).orElse(null);
         return group != null
                 && successor.slot().group().equals(group.name())
                 && successor.slot().ordinal() < group.count()
