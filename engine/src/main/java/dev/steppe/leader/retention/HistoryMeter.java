@@ -1,5 +1,6 @@
 package dev.steppe.leader.retention;
 
+import dev.steppe.keyvalue.KeyCodec;
 import dev.steppe.model.job.HeapSize;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -51,7 +52,8 @@ final class HistoryMeter {
 
     /** A job that has not succeeded keeps its retention, and so does its outcome. A task does not. */
     private static long bytesOfRun(KeyValue outcome, StateView view) {
-        JobKey key = RunOutcomes.TABLE.keyOf(outcome.key());
+        JobKey key = KeyCodec.jobOf(
+                outcome.key().substring(RunOutcomes.TABLE.prefix().length()));
         JobVersion job = key == null ? null : view.job(key);
         long outcomeBytes = RowSize.of(outcome.key(), outcome.value());
         if (job == null) {

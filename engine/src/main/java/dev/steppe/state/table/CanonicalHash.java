@@ -14,8 +14,11 @@ import org.jspecify.annotations.Nullable;
  * hashes on every server, JDK and release. Used by one thread.
  */
 public final class CanonicalHash {
+    private static final int PENDING_MAX_BYTES = 256;
+
     private final MessageDigest digest;
-    private final ByteBuffer scratch = ByteBuffer.allocate(Long.BYTES);
+    /** The digest gets the fields of a usual row in one call, as each of its calls costs more than a field. */
+    private final ByteBuffer pending = ByteBuffer.allocate(PENDING_MAX_BYTES);
 
     /** @param kind type of the hashed object: equal fields of different kinds have different hashes */
     public CanonicalHash(String kind) {
@@ -42,13 +45,26 @@ public final class CanonicalHash {
 
     CanonicalHash bytes(byte[] bytes) {
         number(bytes.length);
-        digest.update(bytes);
+        if (bytes.length <= pending.remaining()) {
+            pending.put(bytes);
+        } else {
+            flush();
+            digest.update(bytes);
+        }
         return this;
     }
 
     public CanonicalHash number(long value) {
-        digest.update(scratch.putLong(0, value).array());
+        if (pending.remaining() < Long.BYTES) {
+            flush();
+        }
+        pending.putLong(value);
         return this;
+    }
+
+    private void flush() {
+        digest.update(pending.array(), 0, pending.position());
+        pending.clear();
     }
 
     public CanonicalHash flag(boolean flag) {
@@ -66,6 +82,7 @@ public final class CanonicalHash {
 
     /** The hash of all fields that were added since the last call. */
     public long value() {
+        flush();
         return ByteBuffer.wrap(digest.digest()).getLong();
     }
 }

@@ -72,29 +72,31 @@ public final class KeyValueRows {
 
     /** The table with {@code row}, written by entry {@code index}, in place of the row with its key. */
     public KeyValueRows with(KeyValue row, long index) {
-        return with(row, index, new CanonicalHash());
+        return replacing(rows.get(row.key()), row, index, new CanonicalHash());
     }
 
-    /** The same with the caller's {@code hasher}, which has no fields before and after. */
-    public KeyValueRows with(KeyValue row, long index, CanonicalHash hasher) {
-        KeyValue old = rows.get(row.key());
+    /**
+     * The same for a caller that has read the {@code old} row with that key; null if there is none. {@code hasher} has
+     * no fields before and after.
+     */
+    public KeyValueRows replacing(@Nullable KeyValue old, KeyValue row, long index, CanonicalHash hasher) {
         long hashSum = rowHashSum + hashOf(row, hasher) - (old == null ? 0 : hashOf(old, hasher));
         return new KeyValueRows(rows.with(row), rowCount + (old == null ? 1 : 0), hashSum, index);
     }
 
     /** The table without the row {@code key}, which must exist; entry {@code index} deletes it. */
     public KeyValueRows without(String key, long index) {
-        return without(key, index, new CanonicalHash());
-    }
-
-    /** The same with the caller's {@code hasher}, which has no fields before and after. */
-    public KeyValueRows without(String key, long index, CanonicalHash hasher) {
         KeyValue old = rows.get(key);
         if (old == null) {
             throw Invariant.broken("no value to delete", key);
         }
+        return without(old, index, new CanonicalHash());
+    }
+
+    /** The same for a row of this table. {@code hasher} has no fields before and after. */
+    public KeyValueRows without(KeyValue old, long index, CanonicalHash hasher) {
         long hashSum = rowHashSum - hashOf(old, hasher);
-        return new KeyValueRows(rows.without(key), rowCount - 1, hashSum, index);
+        return new KeyValueRows(rows.without(old.key()), rowCount - 1, hashSum, index);
     }
 
     /** The same rows, last changed by entry {@code index}. */
