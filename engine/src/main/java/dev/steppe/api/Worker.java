@@ -18,6 +18,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -85,10 +86,11 @@ public final class Worker implements AutoCloseable {
 
     private Worker(Builder builder, Node node, Handler handler) {
         this.handler = handler;
-        transport = builder.transport;
+        transport = builder.transportOn.apply(events::add);
         launcher = new RunLauncher(node.id(), builder.executor);
-        session = new WorkerSession(node, UUID.randomUUID().toString(), new Effects());
         LongSupplier steppedClockMs = builder.steppedClockMs;
+        long quietMs = steppedClockMs == null ? WorkerSession.QUIET_MS : 0; // The clock of a test may stand still.
+        session = new WorkerSession(node, UUID.randomUUID().toString(), new Effects(), quietMs);
         long originNs = System.nanoTime();
         clockMs = steppedClockMs != null
                 ? steppedClockMs
@@ -98,7 +100,8 @@ public final class Worker implements AutoCloseable {
 
     /** Begins a worker for that node, which reaches an engine through {@code transport}. */
     public static Builder builder(Node node, Transport transport) {
-        return new Builder(node, transport);
+        Required.value("transport", transport);
+        return new Builder(node, steps -> transport);
     }
 
     /**
@@ -108,11 +111,14 @@ public final class Worker implements AutoCloseable {
      */
     public static Builder builder(Node node, Engine engine) {
         Required.value("engine", engine);
-        WorkerHost.Slot slot = engine instanceof WorkerHost host ? host.newSlot() : null;
-        if (slot == null) {
-            return new Builder(node, engine::exchange);
+        if (!(engine instanceof WorkerHost host)) {
+            return builder(node, engine::exchange);
         }
-        Builder builder = new Builder(node, slot).stepped(slot.clockMs()).executor(HandlerThreads::runInPlace);
+        WorkerHost.Slot slot = host.newSlot();
+        if (slot == null) {
+            return new Builder(node, steps -> request -> host.exchange(request, steps));
+        }
+        Builder builder = builder(node, slot).stepped(slot.clockMs()).executor(HandlerThreads::runInPlace);
         builder.onStart = slot::drive;
         return builder;
     }
@@ -186,7 +192,6 @@ public final class Worker implements AutoCloseable {
         cycle(null);
         while (!ended.isDone()) {
             try {
-                launcher.awaitBegun();
                 cycle(events.poll(dueMs - nowMs(), TimeUnit.MILLISECONDS));
             } catch (InterruptedException interrupted) {
                 cycle(() -> session.leave(nowMs()));
@@ -194,7 +199,7 @@ public final class Worker implements AutoCloseable {
         }
     }
 
-    private void cycle(@Nullable Runnable first) {
+    private void runEvents(@Nullable Runnable first) {
         for (Runnable event = first; event != null; event = events.poll()) {
             try {
                 event.run();
@@ -202,6 +207,12 @@ public final class Worker implements AutoCloseable {
                 session.fail("a response cannot be used: " + e);
             }
         }
+    }
+
+    private void cycle(@Nullable Runnable first) {
+        runEvents(first);
+        launcher.awaitBegun();
+        runEvents(events.poll());
         if (launcher.isShutDown()) {
             giveBackRuns();
         }
@@ -305,15 +316,17 @@ public final class Worker implements AutoCloseable {
     /** Builds a worker. Used by one thread. */
     public static final class Builder {
         private final Node node;
-        private final Transport transport;
+        /** Gets the worker's thread. An engine of this process builds its responses there, and wakes no other. */
+        private final Function<Executor, Transport> transportOn;
+
         private @Nullable Executor executor;
         private @Nullable LongSupplier steppedClockMs;
         private TaskHandlers handlers = TaskHandlers.NONE;
         private Consumer<Worker> onStart = worker -> {};
 
-        private Builder(Node node, Transport transport) {
+        private Builder(Node node, Function<Executor, Transport> transportOn) {
             this.node = Required.value("node", node);
-            this.transport = Required.value("transport", transport);
+            this.transportOn = transportOn;
         }
 
         /** Runs the tasks of that type with this handler. A task goes only to workers that have its handler. */

@@ -1,10 +1,12 @@
 package dev.steppe.api;
 
 import dev.steppe.base.Internal;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** An engine that may run the workers of its own process inside {@link Engine#doWork()}. */
+/** What an engine offers to the workers of its own process. */
 @Internal
 public interface WorkerHost {
     /** The place of one worker in the duty cycle of an engine. */
@@ -20,4 +22,7 @@ public interface WorkerHost {
     /** A slot for one worker; null unless the engine is {@link EngineThreads#INVOKED}. */
     @Nullable
     Slot newSlot();
+
+    /** {@link Engine#exchange}, whose steps run on {@code steps}, and whose future mostly completes there. */
+    CompletableFuture<SessionResponse> exchange(SessionRequest request, Executor steps);
 }

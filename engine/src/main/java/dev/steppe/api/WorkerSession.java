@@ -23,6 +23,12 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public final class WorkerSession {
+    /**
+     * After a response that has replaced each end with a start, the node is as full as before, and its next news is
+     * most likely another end. A call that only waits is therefore put off for so long, and mostly never sent.
+     */
+    public static final long QUIET_MS = 10;
+
     private static final long WAIT_MAX_MS = 10_000;
     /** A call waits for this part of the lease. After twice as long it is given up, which leaves time for two more. */
     private static final int WAITS_IN_LEASE = 6;
@@ -42,6 +48,7 @@ public final class WorkerSession {
     private final Node node;
     private final String id;
     private final Effects effects;
+    private final long quietMs;
     private final Map<AllocationId, StartedWork> running = new LinkedHashMap<>();
     private final Map<AllocationId, WorkReport> ended = new LinkedHashMap<>();
     private long index;
@@ -58,6 +65,9 @@ public final class WorkerSession {
     private long callCount;
     /** When the call is given up; without a call, when the next one is sent. */
     private long dueMs = Long.MIN_VALUE;
+
+    /** Until then only news makes it call; see {@link #QUIET_MS}. */
+    private long quietUntilMs = Long.MIN_VALUE;
 
     private long waitMs = 1_000;
     private long retryMs;
@@ -94,7 +104,8 @@ public final class WorkerSession {
 
     private record Call(long number, SessionRequest request, long sentMs) {}
 
-    public WorkerSession(Node node, String id, Effects effects) {
+    public WorkerSession(Node node, String id, Effects effects, long quietMs) {
+        this.quietMs = quietMs;
         this.node = node;
         this.id = id;
         this.effects = effects;
@@ -171,7 +182,9 @@ public final class WorkerSession {
 
     /** News does not wait for a call that waits. */
     private long nextCallMs() {
-        if (call == null || call.request().waitMs() == 0) {
+        if (call == null) {
+            return hasNews ? dueMs : Math.max(dueMs, quietUntilMs);
+        } else if (call.request().waitMs() == 0) {
             return dueMs;
         }
         return hasNews ? call.sentMs() : Math.min(dueMs, hasProgress ? call.sentMs() + PROGRESS_PERIOD_MS : NEVER);
@@ -248,10 +261,9 @@ public final class WorkerSession {
         if (response.isStored()) {
             retryMs = 0;
             isClosed |= sent.request().isLeaving();
-            for (WorkReport report : sent.request().reports()) {
-                if (report.hasEnded()) {
-                    ended.remove(report.id());
-                }
+            int endCount = forgetEnds(sent.request());
+            if (endCount > 0 && endCount == response.start().size() && ended.isEmpty()) {
+                quietUntilMs = nowMs + Math.min(quietMs, waitMs);
             }
         } else {
             backOff("keeps its lease, but its news cannot be stored: " + response.message(), nowMs);
@@ -270,6 +282,18 @@ public final class WorkerSession {
                 effects.start(work);
             }
         }
+    }
+
+    /** Returns how many ends the request had. */
+    private int forgetEnds(SessionRequest stored) {
+        int count = 0;
+        for (WorkReport report : stored.reports()) {
+            if (report.hasEnded()) {
+                ended.remove(report.id());
+                count++;
+            }
+        }
+        return count;
     }
 
     /** The engine does not know the session. The next request opens it, unless the worker leaves. */

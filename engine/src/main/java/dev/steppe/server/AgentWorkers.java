@@ -25,7 +25,7 @@ public final class AgentWorkers implements AutoCloseable {
     public AgentWorkers(String region, RegionServer server) {
         this.server = server;
         changes = new ChangeFeed(region + "-workers", /* isInvoked= */ false);
-        waits = new WorkerWaits(server, Runnable::run, changes);
+        waits = new WorkerWaits(server, changes);
     }
 
     /** Must get each view of the server. Does not wait. */
@@ -92,8 +92,18 @@ public final class AgentWorkers implements AutoCloseable {
         }
 
         @Override
+        public CompletableFuture<EngineAnswer> sendInPlace(LongFunction<GatewayMessage.Ask> message) {
+            return server.request(message).thenApply(LeaderClient::answerOf);
+        }
+
+        @Override
+        public Executor steps() {
+            return executor;
+        }
+
+        @Override
         public CompletableFuture<Boolean> await(SessionRequest request, long waitMs) {
-            return waits.await(request, waitMs).thenApplyAsync(hasNews -> hasNews, executor);
+            return waits.await(request, waitMs, executor);
         }
 
         @Override

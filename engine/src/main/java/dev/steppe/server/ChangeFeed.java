@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -53,10 +54,14 @@ final class ChangeFeed implements ServerWorld.ViewListener, AutoCloseable {
     public void onView(StateView view) {
         latest = view; // Before the subscriptions are read: a new one sees this view, or is seen here.
         Feeding[] all = feedings;
+        boolean isWanted = false;
         for (Feeding other : all) {
-            other.missed.add(view);
+            if (other.wantsViews.getAsBoolean()) {
+                other.missed.add(view);
+                isWanted = true;
+            }
         }
-        if (all.length > 0) {
+        if (isWanted) {
             LockSupport.unpark(thread);
         }
     }
@@ -76,10 +81,18 @@ final class ChangeFeed implements ServerWorld.ViewListener, AutoCloseable {
             Consumer<? super StateChange> listener,
             Executor executor,
             CompletableFuture<?> recovered) {
-        Feeding feeding =
-                new Feeding(sinceIndex, Required.value("listener", listener), Required.value("executor", executor));
+        Feeding feeding = new Feeding(
+                sinceIndex, Required.value("listener", listener), Required.value("executor", executor), () -> true);
         feeding.begin = recovered.thenRun(() -> add(feeding));
         return feeding;
+    }
+
+    /**
+     * Calls the listener on the thread of the feed until the feed is closed. The apply agent asks {@code wantsViews}
+     * for each view, and wakes no thread for a view that is not wanted. The next change then has no journals.
+     */
+    void follow(long sinceIndex, Consumer<? super StateChange> listener, BooleanSupplier wantsViews) {
+        add(new Feeding(sinceIndex, listener, Runnable::run, wantsViews));
     }
 
     private void add(Feeding feeding) {
@@ -191,6 +204,7 @@ final class ChangeFeed implements ServerWorld.ViewListener, AutoCloseable {
     private final class Feeding implements Subscription, Runnable {
         private final Consumer<? super StateChange> listener;
         private final Executor executor;
+        private final BooleanSupplier wantsViews;
         private final MissedViews missed = new MissedViews();
         /** Whether a task of it is at the executor. */
         private final AtomicBoolean isBusy = new AtomicBoolean();
@@ -204,7 +218,12 @@ final class ChangeFeed implements ServerWorld.ViewListener, AutoCloseable {
         /** The last index that the listener has seen; only the running task uses it. */
         private long seenIndex;
 
-        private Feeding(long sinceIndex, Consumer<? super StateChange> listener, Executor executor) {
+        private Feeding(
+                long sinceIndex,
+                Consumer<? super StateChange> listener,
+                Executor executor,
+                BooleanSupplier wantsViews) {
+            this.wantsViews = wantsViews;
             seenIndex = sinceIndex;
             this.listener = listener;
             this.executor = executor;

@@ -8,12 +8,22 @@ import dev.steppe.runtime.Delays;
 import dev.steppe.state.StateView;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Serves the calls of workers from the parts of an engine. Thread-safe. */
-record EmbeddedCallHost(RegionServer server, LeaderClient leader, WorkerWaits waits) implements WorkerCall.Host {
+/**
+ * Serves the calls of workers from the parts of an engine. Thread-safe.
+ *
+ * @param steps continues a call after each wait
+ */
+record EmbeddedCallHost(RegionServer server, LeaderClient leader, WorkerWaits waits, Executor steps)
+        implements WorkerCall.Host {
+    EmbeddedCallHost {
+        leader = leader.completingOn(steps);
+    }
+
     @Override
     public StateView view() {
         return server.view();
@@ -39,8 +49,13 @@ record EmbeddedCallHost(RegionServer server, LeaderClient leader, WorkerWaits wa
     }
 
     @Override
+    public CompletableFuture<EngineAnswer> sendInPlace(LongFunction<GatewayMessage.Ask> message) {
+        return leader.completingOn(Runnable::run).send(message);
+    }
+
+    @Override
     public CompletableFuture<Boolean> await(SessionRequest request, long waitMs) {
-        return waits.await(request, waitMs);
+        return waits.await(request, waitMs, steps);
     }
 
     @Override

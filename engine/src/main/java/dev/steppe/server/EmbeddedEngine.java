@@ -125,6 +125,7 @@ final class EmbeddedEngine implements Engine, Metered, WorkerHost {
     private final JobEnds ends;
     private final TaskJobs taskJobs = new TaskJobs();
     private final WorkerWaits waits;
+    private final Responders responders;
     private final InvokedWorkers invokedWorkers;
     private final PendingRegistrations pendingRegistrations;
     private final ChangeFeed changes;
@@ -156,8 +157,12 @@ final class EmbeddedEngine implements Engine, Metered, WorkerHost {
         heartbeats = new HeartbeatSender(server, leader, settings.cluster() == null);
         sender = new EngineSender(server, leader, wallClock);
         ends = new JobEnds(server, requests, changes);
-        waits = new WorkerWaits(server, callbacks, changes);
-        long unused = requests.open(reason -> waits.close());
+        waits = new WorkerWaits(server, changes);
+        responders = new Responders(settings, callbacks);
+        long unused = requests.open(reason -> {
+            responders.close();
+            waits.close();
+        });
         invokedWorkers = new InvokedWorkers(wallClock::time, () -> server.view().index());
         pendingRegistrations = server.pendingRegistrations();
     }
@@ -177,6 +182,7 @@ final class EmbeddedEngine implements Engine, Metered, WorkerHost {
         sender = new EngineSender(engine.sender, secret);
         ends = engine.ends;
         waits = engine.waits;
+        responders = engine.responders;
         invokedWorkers = engine.invokedWorkers;
         pendingRegistrations = engine.pendingRegistrations;
     }
@@ -484,8 +490,13 @@ final class EmbeddedEngine implements Engine, Metered, WorkerHost {
 
     @Override
     public CompletableFuture<SessionResponse> exchange(SessionRequest request) {
+        return responders.delivered(exchange(request, responders));
+    }
+
+    @Override
+    public CompletableFuture<SessionResponse> exchange(SessionRequest request, Executor steps) {
         check(Required.value("request", request).node());
-        WorkerCall.Host host = new EmbeddedCallHost(server, leader, waits);
+        WorkerCall.Host host = new EmbeddedCallHost(server, leader, waits, steps);
         if (!sender.hasToken()) {
             return new WorkerCall(host, request).run(view -> true);
         }
@@ -510,14 +521,16 @@ final class EmbeddedEngine implements Engine, Metered, WorkerHost {
 
     private WorkerServer listen(String address, @Nullable TlsCredentials credentials) throws OperatingFault {
         sender.requireNoToken();
-        return new RemoteWorkers(new EmbeddedCallHost(server, leader, waits), sender, credentials, this::check)
+        return new RemoteWorkers(
+                        new EmbeddedCallHost(server, leader, waits, responders), sender, credentials, this::check)
                 .listen(Required.value("address", address), server, requests);
     }
 
     @Override
     public CompletableFuture<WorkerResponse> sync(WorkerRequest request) {
         check(Required.value("request", request).node());
-        return WorkerCall.run(new EmbeddedCallHost(server, leader, waits), request, this::mayServeNodes);
+        WorkerCall.Host host = new EmbeddedCallHost(server, leader, waits, responders);
+        return responders.delivered(WorkerCall.run(host, request, this::mayServeNodes));
     }
 
     private void check(@Nullable Node node) {

@@ -34,6 +34,8 @@ final class JobEnds {
     private final Set<JobKey> withoutOutcome = new HashSet<>();
 
     private boolean isFollowing; // guarded by this
+    /** For the apply agent, which takes no lock. Written under this. */
+    private volatile boolean isAnyWaiting;
 
     /** Views before {@code sinceIndex} may lack the job, or show the end of its earlier run. */
     private record Waiting(long sinceIndex, CompletableFuture<End> future) {}
@@ -53,10 +55,10 @@ final class JobEnds {
         CompletableFuture<End> future = new CompletableFuture<>();
         synchronized (this) {
             waiting.computeIfAbsent(job, unused -> new ArrayList<>(1)).add(new Waiting(current.index(), future));
+            isAnyWaiting = true;
             if (!isFollowing) {
                 isFollowing = true;
-                changes.subscribe(
-                        current.index(), this::onChange, Runnable::run, CompletableFuture.completedFuture(current));
+                changes.follow(current.index(), this::onChange, () -> isAnyWaiting);
             }
         }
         check(job, changes.newest(server.view()));
@@ -127,6 +129,7 @@ final class JobEnds {
         if (!withoutOutcome.isEmpty() && !waiting.containsKey(key)) {
             withoutOutcome.remove(key);
         }
+        isAnyWaiting = !waiting.isEmpty();
         return over;
     }
 }

@@ -42,6 +42,7 @@ final class LeaderClient {
     private final GuardedFuture.Guard guard;
     private final boolean isAlone;
     private final Recovery recovery;
+    private final Executor completions;
 
     LeaderClient(RegionServer server, OpenRequests requests, GuardedFuture.Guard guard) {
         this.server = server;
@@ -49,9 +50,24 @@ final class LeaderClient {
         this.guard = guard;
         isAlone = requests.config().cluster() == null;
         recovery = new Recovery(server);
+        completions = requests.callbacks();
         if (!isAlone) {
             awaitCurrent(new CompletableFuture<>());
         }
+    }
+
+    private LeaderClient(LeaderClient other, Executor completions) {
+        server = other.server;
+        requests = other.requests;
+        guard = other.guard;
+        isAlone = other.isAlone;
+        recovery = other.recovery;
+        this.completions = completions;
+    }
+
+    /** The same client, whose futures complete on that executor instead of among the embedder's callbacks. */
+    LeaderClient completingOn(Executor executor) {
+        return new LeaderClient(this, executor);
     }
 
     /** A future that may be handed to the embedder. */
@@ -102,13 +118,12 @@ final class LeaderClient {
         return future;
     }
 
-    /** Completes a future on the embedder's executor if there is one. */
     private <T> void complete(CompletableFuture<T> future, Supplier<T> result) {
-        CompletableFuture<T> unused = future.completeAsync(result, requests.callbacks());
+        CompletableFuture<T> unused = future.completeAsync(result, completions);
     }
 
     private void cancel(CompletableFuture<?> future, String reason) {
-        requests.call(() -> future.completeExceptionally(new CancellationException(reason)));
+        completions.execute(() -> future.completeExceptionally(new CancellationException(reason)));
     }
 
     /** Sends a request whose response does not matter; false if it was not taken. */

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
@@ -86,6 +87,16 @@ public final class WorkerCall {
 
         /** Sends a request to the leader. After {@code Accepted}, {@link #view} has the entry. */
         CompletableFuture<EngineAnswer> send(LongFunction<GatewayMessage.Ask> message);
+
+        /** The same without a switch of threads: it may complete on an agent, so the next step must be brief. */
+        default CompletableFuture<EngineAnswer> sendInPlace(LongFunction<GatewayMessage.Ask> message) {
+            return send(message);
+        }
+
+        /** Continues a call after each wait. */
+        default Executor steps() {
+            return Runnable::run;
+        }
 
         /** Completes with true once the worker {@linkplain #hasNews has news}, or with false after {@code waitMs}. */
         CompletableFuture<Boolean> await(SessionRequest request, long waitMs);
@@ -146,7 +157,7 @@ public final class WorkerCall {
     /** Completes {@code response} unless a step fails, or the call has got its view meanwhile. */
     private void renewAtLeader(long leaseMs, CompletableFuture<SessionResponse> response) {
         CompletableFuture<Void> unused = host.readAtLeader(request.nodeId())
-                .thenCompose(confirmed -> beat())
+                .thenCompose(confirmed -> host.send(this::beat))
                 .thenCompose(answer -> answer instanceof EngineAnswer.Accepted
                         ? host.readAtLeader(request.nodeId())
                         : CompletableFuture.failedFuture(new CancellationException(host.busyReason())))
@@ -171,8 +182,8 @@ public final class WorkerCall {
                 .toList();
     }
 
-    private CompletableFuture<EngineAnswer> beat() {
-        return host.send(requestId -> new GatewayMessage.Beat(requestId, List.of(request.nodeId())));
+    private GatewayMessage.Ask beat(long requestId) {
+        return new GatewayMessage.Beat(requestId, List.of(request.nodeId()));
     }
 
     private boolean isOpenIn(StateView view) {
@@ -215,13 +226,11 @@ public final class WorkerCall {
     private CompletableFuture<SessionResponse> renew(StateView view) {
         NodeRow row = view.node(request.nodeId());
         if (heartbeats != null) {
-            CompletableFuture<EngineAnswer> beat = beat();
             boolean sendsEnds = row != null && row.status() == NodeStatus.READY && hasEnd();
-            Function<StateView, CompletableFuture<SessionResponse>> report =
-                    sendsEnds ? reportAhead(view) : this::report;
-            return beat.thenCompose(answer -> answer instanceof EngineAnswer.Accepted
-                    ? host.current().thenCompose(report)
-                    : declined(Status.BUSY, host.busyReason()));
+            WorkerDifference difference = sendsEnds ? new WorkerDifference(request, view) : null;
+            return difference != null && difference.needsEntry()
+                    ? reportAhead(difference)
+                    : secondView(host.send(this::beat)).thenCompose(this::report);
         } else if (row != null
                 && row.status() == NodeStatus.DOWN
                 && !request.isLeaving()
@@ -247,17 +256,26 @@ public final class WorkerCall {
         return false;
     }
 
-    /** Sends the news by the first view at once, and returns what {@link #report} is for the second view. */
-    private Function<StateView, CompletableFuture<SessionResponse>> reportAhead(StateView first) {
-        WorkerDifference difference = new WorkerDifference(request, first);
-        if (!difference.needsEntry()) {
-            return this::report;
-        }
-        CompletableFuture<EngineAnswer> entries = writeInTime(difference);
-        return second -> {
-            hasView.complete(true);
-            return afterEntries(entries, () -> new WorkerDifference(request, second), this::awaitWork);
-        };
+    /** Fails unless the heartbeat is accepted. */
+    private CompletableFuture<StateView> secondView(CompletableFuture<EngineAnswer> beat) {
+        return beat.thenCompose(answer -> answer instanceof EngineAnswer.Accepted
+                ? host.current()
+                : CompletableFuture.failedFuture(new CancellationException(host.busyReason())));
+    }
+
+    /**
+     * Sends the news by the first view right behind the heartbeat. The heartbeat's answer mostly comes first, and only
+     * takes the second view, so no thread is woken for it.
+     */
+    private CompletableFuture<SessionResponse> reportAhead(WorkerDifference difference) {
+        CompletableFuture<StateView> second = secondView(host.sendInPlace(this::beat));
+        CompletableFuture<Void> unused = second.thenRun(() -> hasView.complete(true));
+        return writeInTime(difference)
+                .thenCompose(answer -> (second.isDone()
+                                ? second
+                                : second.whenCompleteAsync((view, fault) -> {}, host.steps()))
+                        .thenCompose(view ->
+                                afterEntries(answer, () -> new WorkerDifference(request, view), this::awaitWork)));
     }
 
     private CompletableFuture<SessionResponse> awaitWork(WorkerDifference difference) {
@@ -277,7 +295,7 @@ public final class WorkerCall {
     private CompletableFuture<SessionResponse> store(
             WorkerDifference difference, Function<WorkerDifference, CompletableFuture<SessionResponse>> next) {
         return difference.needsEntry()
-                ? afterEntries(writeInTime(difference), () -> difference, next)
+                ? writeInTime(difference).thenCompose(answer -> afterEntries(answer, () -> difference, next))
                 : next.apply(difference);
     }
 
@@ -291,19 +309,17 @@ public final class WorkerCall {
 
     /** If the entries are not stored, the response comes from {@code leased}, whose view followed the heartbeat. */
     private CompletableFuture<SessionResponse> afterEntries(
-            CompletableFuture<EngineAnswer> entries,
+            EngineAnswer answer,
             Supplier<WorkerDifference> leased,
             Function<WorkerDifference, CompletableFuture<SessionResponse>> next) {
-        return entries.thenCompose(answer -> {
-            if (answer instanceof EngineAnswer.Accepted) {
-                return next.apply(new WorkerDifference(request, host.view()));
-            } else if (isAboutSession(answer)) {
-                return host.current().thenApply(this::notOpen);
-            }
-            WorkerDifference difference = leased.get();
-            return CompletableFuture.completedFuture(
-                    difference.isOpen() ? accepted(difference, false, reasonOf(answer)) : notOpen(difference.view()));
-        });
+        if (answer instanceof EngineAnswer.Accepted) {
+            return next.apply(new WorkerDifference(request, host.view()));
+        } else if (isAboutSession(answer)) {
+            return host.current().thenApply(this::notOpen);
+        }
+        WorkerDifference difference = leased.get();
+        return CompletableFuture.completedFuture(
+                difference.isOpen() ? accepted(difference, false, reasonOf(answer)) : notOpen(difference.view()));
     }
 
     /**

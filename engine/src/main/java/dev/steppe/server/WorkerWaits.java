@@ -20,7 +20,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 final class WorkerWaits {
     private final RegionServer server;
-    private final Executor completions;
     private final ChangeFeed changes;
     private final Map<String, Wait> byNode = new ConcurrentHashMap<>();
     private final Set<Wait> awaitingPredecessors = ConcurrentHashMap.newKeySet();
@@ -29,10 +28,12 @@ final class WorkerWaits {
 
     private final class Wait {
         private final SessionRequest request;
+        private final Executor completions;
         private final CompletableFuture<Boolean> hasNews = new CompletableFuture<>();
         private final AtomicBoolean isOver = new AtomicBoolean();
 
-        Wait(SessionRequest request) {
+        Wait(SessionRequest request, Executor completions) {
+            this.completions = completions;
             this.request = request;
         }
 
@@ -55,9 +56,8 @@ final class WorkerWaits {
         }
     }
 
-    WorkerWaits(RegionServer server, Executor completions, ChangeFeed changes) {
+    WorkerWaits(RegionServer server, ChangeFeed changes) {
         this.server = server;
-        this.completions = completions;
         this.changes = changes;
     }
 
@@ -65,12 +65,11 @@ final class WorkerWaits {
      * Completes with true when the worker has something to learn. Completes with false after {@code waitMs}, when
      * another call of its node begins to wait, or when the engine ends.
      */
-    CompletableFuture<Boolean> await(SessionRequest request, long waitMs) {
+    CompletableFuture<Boolean> await(SessionRequest request, long waitMs, Executor completions) {
         if (isFollowing.compareAndSet(false, true)) {
-            changes.subscribe(
-                    server.view().index(), this::onChange, Runnable::run, CompletableFuture.completedFuture(null));
+            changes.follow(server.view().index(), this::onChange, () -> !byNode.isEmpty());
         }
-        Wait wait = new Wait(request);
+        Wait wait = new Wait(request, completions);
         Wait earlier = byNode.put(request.nodeId(), wait);
         if (earlier != null) {
             earlier.end(false);

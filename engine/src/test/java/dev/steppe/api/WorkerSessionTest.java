@@ -33,7 +33,7 @@ final class WorkerSessionTest implements WorkerSession.Effects {
 
     private final List<String> effects = new ArrayList<>();
     private final List<SessionRequest> requests = new ArrayList<>();
-    private final WorkerSession session = new WorkerSession(NODE, "first", this);
+    private final WorkerSession session = new WorkerSession(NODE, "first", this, WorkerSession.QUIET_MS);
     private long leaseMs = 600_000;
     private long nowMs;
 
@@ -126,6 +126,28 @@ final class WorkerSessionTest implements WorkerSession.Effects {
         nowMs = 3_000;
         give();
         assertEquals(List.of("start task", "stop"), effects);
+    }
+
+    @Test
+    void putsOffACallThatOnlyWaitsIfEachEndWasReplaced() {
+        Work second = Work.builder(AllocationId.of(1, 1, 1), "second").build();
+        Work third = Work.builder(AllocationId.of(1, 1, 2), "third").build();
+        give(TASK);
+        end(TASK, Outcome.SUCCEEDED);
+        int before = requests.size();
+
+        give(second);
+        assertEquals(WorkerSession.QUIET_MS, at(1));
+        assertEquals(before, requests.size());
+        end(second, Outcome.SUCCEEDED);
+        assertEquals(before + 1, requests.size(), "an end goes at once");
+
+        give(third);
+        at(1 + WorkerSession.QUIET_MS);
+        assertEquals(before + 2, requests.size());
+        end(third, Outcome.SUCCEEDED);
+        give();
+        assertEquals(before + 4, requests.size(), "a node with room waits for work at once");
     }
 
     @Test

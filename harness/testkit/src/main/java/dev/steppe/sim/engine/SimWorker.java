@@ -97,7 +97,7 @@ final class SimWorker implements WorkerSession.Effects {
         backlogs = run.backlogs();
         nodeId = node.id();
         random = new SeededRandom(world.setup().seed() * 31 + sessionId.hashCode()).split();
-        session = new WorkerSession(node, sessionId, this);
+        session = new WorkerSession(node, sessionId, this, WorkerSession.QUIET_MS);
         intervalMs = world.setup().scheduling().heartbeatMs();
         memberId = anyMember();
         later(0, () -> {});
