@@ -2,13 +2,16 @@ package dev.steppe.backlog;
 
 import dev.steppe.apply.ApplyTx;
 import dev.steppe.command.WaitingTask;
+import dev.steppe.keyvalue.KeyCodec;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobTemplateCache;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.state.StateTx;
+import dev.steppe.state.VerifyView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -149,6 +152,7 @@ public final class BacklogWriter {
             }
         }
         state.dropKeyValue(Backlog.TABLE.storedKey(job.key()), entry.index());
+        state.dropKeyValue(gateKeyOf(job.key()), entry.index());
         state.purgeJob(job.key());
         return true;
     }
@@ -168,7 +172,15 @@ public final class BacklogWriter {
         JobVersion task =
                 new JobVersion(spec, 0, 0, entry.specHash(spec), false, false, row.submitTimeMs(), indexes, "");
         state.putJob(task);
+        KeyValue gate = state.hasGates() ? state.keyValue(gateKeyOf(job.key())) : null;
+        if (gate != null) { // A task that is canceled before its start time may be started again.
+            state.putKeyValue(gateKeyOf(spec.key()), gate.value(), entry.index());
+        }
         return task;
+    }
+
+    private static String gateKeyOf(JobKey job) {
+        return VerifyView.GATE_PREFIX + KeyCodec.ofJob(job);
     }
 
     private TaskChunk.Place placeOf(int chunk) {

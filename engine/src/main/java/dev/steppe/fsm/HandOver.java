@@ -8,15 +8,21 @@ import dev.steppe.command.DecisionFields;
 import dev.steppe.command.Heir;
 import dev.steppe.command.NodeReport;
 import dev.steppe.command.ReportItem;
+import dev.steppe.keyvalue.Quota;
+import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.field.Fields;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.PlaceColumns;
+import dev.steppe.model.placement.Usage;
+import dev.steppe.model.quota.QuotaBudget;
 import dev.steppe.state.StateTx;
 import dev.steppe.state.table.AllocationDraft;
 import dev.steppe.verify.SinglePlacementCheck;
@@ -31,7 +37,7 @@ import java.util.function.Supplier;
 /**
  * Places the {@link Heir}s of an entry in the room that its ends free, and claims them for the session that has
  * reported these ends ({@code engine/docs/internals/hand-over.md}). The leader has chosen them. An heir gets less, or
- * nothing, if its job or the node has changed since, or if an end was stored before. Used for one entry.
+ * nothing, if its job, its accounts or the node have changed since, or if an end was stored before. Used for one entry.
  */
 final class HandOver {
     private final EntryTx entry;
@@ -94,11 +100,15 @@ final class HandOver {
             return;
         }
         Resources amount = check.plainAmountOf(job.spec(), node, state);
-        int count = amount == null ? 0 : Math.min(heir.count(), Math.min(idCount(), fittingCount(amount, node)));
-        if (amount == null || count <= 0) {
+        if (amount == null) {
             return;
         }
-        Room room = new Room(node, amount);
+        Room room = new Room(
+                node, amount, Held.NONE.withLimits(job.spec().groups().get(0).limits()));
+        int count = admittedCount(job, room, Math.min(heir.count(), Math.min(idCount(), fittingCount(amount, node))));
+        if (count <= 0) {
+            return;
+        }
         if (job.spec().holdsTasks()) {
             placeTasks(job, count, room);
         } else if (job.spec().totalCount() > 1) {
@@ -108,7 +118,14 @@ final class HandOver {
         }
     }
 
-    private record Room(NodeRow node, Resources amount) {}
+    private record Room(NodeRow node, Resources amount, Held held) {}
+
+    /** A quota or a limit may have been lowered since the leader chose the heir. */
+    private int admittedCount(JobVersion job, Room room, int countMax) {
+        int count = RegionLimits.fittingCount(room.held().limits(), countMax, NamedAmounts.NONE, state);
+        QuotaBudget quota = count <= 0 ? null : Quota.budgetOf(state, job.key().namespace());
+        return quota == null ? count : quota.fittingCount(Usage.of(room.amount(), room.held()), count);
+    }
 
     /** The ids go on from the last one of this term, up to the first that a later plan may have. */
     private int idCount() {
@@ -178,7 +195,8 @@ final class HandOver {
                 .begin(job.key(), group, entry.index(), entry.nowMs())
                 .origin(job.indexes().createIndex(), job.version())
                 .id(entry.term(), sequence)
-                .resources(room.amount());
+                .resources(room.amount())
+                .held(room.held());
         state.placeAllocations(draft, places.build(), 0, count, node);
     }
 

@@ -16,6 +16,7 @@ import dev.steppe.model.job.SpecSettings;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.pipeline.Binding;
+import dev.steppe.pipeline.GateCommands;
 import dev.steppe.state.StateReads;
 import dev.steppe.state.StateTx;
 import java.util.ArrayList;
@@ -45,12 +46,14 @@ final class TaskCommands {
 
     private TaskCommands() {}
 
-    /** Whether the submission is a {@linkplain #isPlainTask plain task} without options. */
+    /** Whether the submission is a {@linkplain #isPlainTask plain task} without options or a start time. */
     static boolean mayWaitInBacklog(Submission item) {
-        return item.fields().isEmpty() && isPlainTask(item);
+        return item.fields().isEmpty()
+                && isPlainTask(item)
+                && !item.job().settings().fields().has(SpecSettings.START_MS.field());
     }
 
-    /** Whether the job is a task that has to be new, and has no settings but its handler and its input. */
+    /** Whether the job is a task that has to be new, and has no settings but its handler, input and start time. */
     static boolean isPlainTask(Submission item) {
         Job job = item.job();
         return item.checkIndex() == 0
@@ -60,6 +63,7 @@ final class TaskCommands {
                 && job.settings().isEmpty()
                 && job.settings()
                                 .withBytes(SpecSettings.INPUT, Opaque.NONE)
+                                .with(SpecSettings.START_MS, 0L)
                                 .fields()
                                 .size()
                         == 1;
@@ -117,6 +121,7 @@ final class TaskCommands {
                 .instanceAsSpelled(key, key.id(), shape.settings().withBytes(SpecSettings.INPUT, Opaque.NONE));
         JobVersion job = JobCommands.nextVersion(entry, spec, -1, entry.specHash(spec), item.submitTimeMs());
         entry.state().putJob(job);
+        GateCommands.bindStartTime(entry, null, job);
         BacklogWriter.begin(entry, job, number).add(tasks, item.submitTimeMs());
         putNewest(entry, spec);
         return registered(entry, entry.createEvaluation(job, Evaluation.Trigger.JOB_REGISTER, 0, 0));

@@ -42,6 +42,14 @@ final class Accounts {
                 : ids.stream().map(id -> byId.computeIfAbsent(id, this::open)).toList();
     }
 
+    /** The same without those that no waiter has ever needed. */
+    List<Account> known(String namespace, NamedAmounts limits) {
+        List<AccountId> ids = AccountId.of(namespace, limits, calendar.view());
+        return ids.isEmpty()
+                ? List.of()
+                : ids.stream().map(byId::get).filter(Objects::nonNull).toList();
+    }
+
     private Account open(AccountId id) {
         Account account = new Account(id, this, calendar);
         if (id.isLimit()) {

@@ -353,9 +353,9 @@ final class CapacityMatcher {
         }
     }
 
-    /** See {@link HeirSearch#find}. With shares, each end may change whose turn it is, so nobody inherits. */
+    /** See {@link HeirSearch#find}. */
     List<Heir> heirsOf(FreedRoom room, SinglePlacementCheck check, Predicate<Waiter> isHeldUp) {
-        return parts.shares() != null || parts.calendar().isHeld(room.node().ordinal())
+        return parts.calendar().isHeld(room.node().ordinal())
                 ? List.of()
                 : new HeirSearch(parts, index, check, room, nowMs).find(isHeldUp);
     }

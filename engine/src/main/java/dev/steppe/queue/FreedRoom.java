@@ -4,6 +4,7 @@ import dev.steppe.claim.NodeAmounts;
 import dev.steppe.command.NodeReport;
 import dev.steppe.command.ReportItem;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.pipeline.DependencyRows;
 import dev.steppe.pipeline.JobGate;
@@ -15,16 +16,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * What the ends of one report will free on its node, and what may be placed there in the same entry.
  *
+ * @param limits what the ends give back to the limits of the region
+ * @param namespace that of all ends; empty if they have several, none of which has a quota
  * @param startsMax the most allocations
  * @param jobCountMin a job with fewer allocations is no heir
  */
-public record FreedRoom(NodeRow node, NodeAmounts amounts, int startsMax, int jobCountMin) {
+public record FreedRoom(
+        NodeRow node, NodeAmounts amounts, NamedAmounts limits, String namespace, int startsMax, int jobCountMin) {
     /** With more dependents, one of them is taken to be released. */
     private static final int DEPENDENTS_MAX = 8;
 
     /**
-     * Null if the report frees nothing, or if its ends change who can use the room: they also free a part of the node
-     * or of an account, or may release a dependent.
+     * Null if the report frees nothing, or if its ends change who can use the room: they also free a part of the node,
+     * or a quota beside the work of another namespace, or may release a dependent.
      */
     public static @Nullable FreedRoom of(NodeReport report, int startsMax, int jobCountMin, StateView view) {
         NodeRow node = view.node(report.nodeId());
@@ -33,7 +37,10 @@ public record FreedRoom(NodeRow node, NodeAmounts amounts, int startsMax, int jo
         }
         List<ReportItem> items = report.items();
         NodeAmounts sum = NodeAmounts.NONE;
+        NamedAmounts limits = NamedAmounts.NONE;
         JobKey checked = null;
+        boolean isMixed = false;
+        boolean hasQuota = false;
         for (int i = 0; i < items.size(); i++) {
             AllocationCursor row = items.get(i).client().isTerminal()
                     ? view.cursorAt(items.get(i).id())
@@ -42,17 +49,21 @@ public record FreedRoom(NodeRow node, NodeAmounts amounts, int startsMax, int jo
                 continue;
             }
             JobKey job = row.job();
-            if (!row.held().isNone()) {
+            if (!row.held().withLimits(NamedAmounts.NONE).isNone()) {
                 return null;
             }
             sum = sum.plus(NodeAmounts.of(row.resources(), row.held()));
-            if (!job.equals(checked)
-                    && (view.quotaOf(job.namespace()) != null || mayRelease(job, items.size(), view))) {
+            limits = limits.plus(row.held().limits());
+            if (!job.equals(checked) && mayRelease(job, items.size(), view)) {
                 return null;
             }
+            isMixed |= checked != null && !checked.namespace().equals(job.namespace());
+            hasQuota |= view.quotaOf(job.namespace()) != null;
             checked = job;
         }
-        return sum.isNone() ? null : new FreedRoom(node, sum, startsMax, jobCountMin);
+        return checked == null || sum.isNone() || (isMixed && hasQuota)
+                ? null
+                : new FreedRoom(node, sum, limits, isMixed ? "" : checked.namespace(), startsMax, jobCountMin);
     }
 
     private static boolean mayRelease(JobKey job, int endCount, StateView view) {

@@ -9,6 +9,7 @@ import dev.steppe.claim.QueuePosition;
 import dev.steppe.command.Heir;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.planner.Shortfall;
 import dev.steppe.state.StateView;
@@ -26,6 +27,11 @@ import org.jspecify.annotations.Nullable;
  * none is passed that the queue would have served. For example, four cores come free. An array at the head has one name
  * left, and gets one core. The next job needs a port, which a planner has to choose. It and the jobs behind it get the
  * other three cores in the usual way.
+ *
+ * <p>A quota or a limit is wanted on all nodes, and a share depends on all of them. So an heir takes no more of these
+ * than the ends give back. It inherits an account only if all demands that need the account are like its own, so that
+ * it is the first of them on any node. With shares it inherits only from its own namespace, and only if it has the turn
+ * even before the ends.
  */
 final class HeirSearch implements Supply {
     private final QueueParts parts;
@@ -38,6 +44,10 @@ final class HeirSearch implements Supply {
     /** What the heirs so far leave of the room. */
     private NodeAmounts left;
 
+    private NamedAmounts limitsLeft;
+    /** The accounts that the ends give back to, and that some demand needs. */
+    private final List<Account> wanted = new ArrayList<>(0);
+
     HeirSearch(QueueParts parts, WaiterIndex index, SinglePlacementCheck check, FreedRoom room, long nowMs) {
         this.parts = parts;
         this.index = index;
@@ -47,6 +57,12 @@ final class HeirSearch implements Supply {
         view = parts.view();
         node = room.node();
         left = room.amounts();
+        limitsLeft = room.limits();
+        for (Account account : parts.accounts().known(room.namespace(), room.limits())) {
+            if (index.hasDemandOf(account)) {
+                wanted.add(account);
+            }
+        }
     }
 
     /**
@@ -63,7 +79,7 @@ final class HeirSearch implements Supply {
             Waiter waiter = demand.waiter;
             JobVersion job = view.job(waiter.job);
             int fittingCount = job != null && mayInherit(demand, job) && !isHeldUp.test(waiter)
-                    ? left.fittingCount(demand.shape.need().amounts(), startCount)
+                    ? fittingCount(demand.shape.need(), startCount)
                     : 0;
             int waitingCount = job == null || fittingCount == 0 ? 0 : waitingCountOf(demand, job);
             int count = Math.min(fittingCount, waitingCount);
@@ -72,6 +88,7 @@ final class HeirSearch implements Supply {
             }
             heirs.add(new Heir(node.node().id(), waiter.job, job.indexes().jobModifyIndex(), count));
             left = left.minus(demand.shape.need().amounts().times(count));
+            limitsLeft = limitsLeft.minus(demand.shape.need().limits().times(count));
             startCount -= count;
             if (count < waitingCount) {
                 break;
@@ -90,7 +107,37 @@ final class HeirSearch implements Supply {
     }
 
     private @Nullable Demand first() {
-        return left.isNone() ? null : index.first(this, nowMs);
+        if (left.isNone()) {
+            return null;
+        }
+        Demand onNode = index.first(this, nowMs);
+        if (wanted.isEmpty()) {
+            return onNode;
+        }
+        // The search misses a demand whose account is exhausted until the ends are applied.
+        Demand ofAccounts = index.firstIfAlike(wanted.get(0));
+        boolean isFirst = ofAccounts != null
+                && wanted.stream().allMatch(account -> isFirstIn(account, ofAccounts))
+                && (onNode == null
+                        || onNode.equals(ofAccounts)
+                        || (parts.shares() == null && ofAccounts.waiter.position.isBefore(onNode.waiter.position)));
+        return isFirst ? ofAccounts : null;
+    }
+
+    private boolean isFirstIn(Account account, Demand demand) {
+        return demand.equals(index.firstIfAlike(account))
+                && account.reserved().stream()
+                        .noneMatch(holder -> holder.waiter().position.isBefore(demand.waiter.position));
+    }
+
+    private int fittingCount(Size need, int countMax) {
+        long count = left.fittingCount(need.amounts(), countMax);
+        for (int i = 0; i < need.limits().size(); i++) {
+            count = Math.min(
+                    count,
+                    limitsLeft.get(need.limits().nameAt(i)) / need.limits().amountAt(i));
+        }
+        return (int) count;
     }
 
     private boolean mayInherit(Demand demand, JobVersion job) {
@@ -106,6 +153,8 @@ final class HeirSearch implements Supply {
                 && job.spec().groups().size() == 1
                 && job.spec().totalCount() >= room.jobCountMin()
                 && demand.lane.reclaim().isNone()
+                && wanted.containsAll(demand.lane.accounts())
+                && (parts.shares() == null || waiter.job.namespace().equals(room.namespace()))
                 && parts.reader().isPlain(waiter)
                 && check.plainAmountOf(job.spec(), node, view) != null
                 && !isReservedAgainst(waiter.job, waiter.position);

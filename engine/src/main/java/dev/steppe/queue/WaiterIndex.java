@@ -60,7 +60,7 @@ final class WaiterIndex {
         private final LaneKey key;
         private final Demand sample;
         private final SizeTree<Shape> tree = new SizeTree<>();
-        private final Map<ShapeKey, Shape> shapes = new HashMap<>(); // look-up only, never iterated
+        private final Map<ShapeKey, Shape> shapes = new HashMap<>(); // iterated only if it has one
         private final List<Forest> forests = new ArrayList<>();
         private final List<SizeTree.Entry<Lane>> entries = new ArrayList<>(); // one for each forest
         private @Nullable Account parkedBy;
@@ -81,6 +81,7 @@ final class WaiterIndex {
     /** Trees of lanes, the highest priority first; none is empty. */
     private static final class Forest {
         private final NavigableMap<Integer, SizeTree<Lane>> trees = new TreeMap<>(Comparator.reverseOrder());
+        private final Set<Lane> lanes = new LinkedHashSet<>();
         private final Set<Lane> parked = new LinkedHashSet<>();
     }
 
@@ -107,6 +108,7 @@ final class WaiterIndex {
         for (Account account : first.lane.accounts()) {
             lane.forests.add(byAccount.computeIfAbsent(account, unused -> new Forest()));
         }
+        lane.forests.forEach(forest -> forest.lanes.add(lane));
         return lane;
     }
 
@@ -204,6 +206,24 @@ final class WaiterIndex {
         return shape == null ? null : shape.demands.first();
     }
 
+    /** Whether any demand needs the account. */
+    boolean hasDemandOf(Account account) {
+        Forest forest = byAccount.get(account);
+        return forest != null && !forest.lanes.isEmpty();
+    }
+
+    /** The first demand that needs the account, parked or not, if all that do have one shape; otherwise null. */
+    @Nullable
+    Demand firstIfAlike(Account account) {
+        Forest forest = byAccount.get(account);
+        Lane lane = forest == null || forest.lanes.size() != 1
+                ? null
+                : forest.lanes.iterator().next();
+        return lane == null || lane.shapes.size() != 1
+                ? null
+                : lane.shapes.values().iterator().next().demands.first();
+    }
+
     /** False only if the node is not ready, or has too little room for every demand. */
     boolean mayUse(int ordinal) {
         for (Map.Entry<Integer, SizeTree<Lane>> tree : all.trees.entrySet()) {
@@ -252,6 +272,7 @@ final class WaiterIndex {
             takeOut(lane);
             unpark(lane);
             lanes.remove(lane.key);
+            lane.forests.forEach(forest -> forest.lanes.remove(lane));
             return;
         }
         // A lane that replaces allocations may fit where nothing is free.

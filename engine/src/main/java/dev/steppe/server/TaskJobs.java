@@ -100,12 +100,7 @@ final class TaskJobs {
                 : job.afterSuccessOf(awaitedIdsOf(request).toArray(String[]::new));
     }
 
-    /** Whether the task can be submitted with others of its shape. */
-    static boolean isListable(TaskRequest<?> request) {
-        return request.startMs() == 0 && request.awaited().isEmpty();
-    }
-
-    /** The submission of {@linkplain #isListable listable} tasks of one shape. */
+    /** The submission of one of the {@link TaskLists}. */
     Command submissionOf(String namespace, List<TaskRequest<?>> requests, long nowMs) {
         List<WaitingTask> tasks = new ArrayList<>(requests.size());
         requests.forEach(request -> tasks.add(new WaitingTask(request.id().toString(), request.input())));

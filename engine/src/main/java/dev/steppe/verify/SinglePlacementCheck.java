@@ -7,6 +7,7 @@ import dev.steppe.feasible.ConditionParser;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobTemplateCache;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.NodeRow;
@@ -27,12 +28,13 @@ public final class SinglePlacementCheck {
     /**
      * The first group of a template, which is mostly its only one.
      *
-     * @param conditions null unless its allocations need only amounts, and a node that meets these
+     * @param conditions null unless its allocations need only amounts, limits, and a node that meets these
      */
     private record FirstGroup(
             String name,
             int count,
             Resources amount,
+            NamedAmounts limits,
             ConditionParser parser,
             @Nullable Numbered conditions) {}
 
@@ -44,6 +46,8 @@ public final class SinglePlacementCheck {
     public @Nullable Resources amountOf(Job job, PlaceColumns places, int row, NodeRow node, VerifyView view) {
         FirstGroup group = plainGroupOf(job, node, view);
         return group != null
+                        && group.limits.isEmpty()
+                        && view.quotaOf(job.key().namespace()) == null
                         && isWanted(places, row, group)
                         && node.specIndex() == places.nodeSpecIndex(row)
                         && fits(group.amount, node.ordinal(), view)
@@ -52,8 +56,9 @@ public final class SinglePlacementCheck {
     }
 
     /**
-     * The resources that an allocation of the job's first group takes, if free capacity and a free name are all that
-     * its placement on {@code node} needs; else null. Hand-overs follow this answer, so a change needs an apply level.
+     * The resources that an allocation of the job's first group takes, if its placement on {@code node} needs only free
+     * capacity, room in its quota and limits, and a free name; else null. Hand-overs follow this answer, so a change
+     * needs an apply level.
      */
     public @Nullable Resources plainAmountOf(Job job, NodeRow node, VerifyView view) {
         FirstGroup group = plainGroupOf(job, node, view);
@@ -69,7 +74,6 @@ public final class SinglePlacementCheck {
                             view.follows(ApplyRule.DRIVERS_PROVIDE_BRIDGES)));
             boolean isPlain = group.conditions != null
                     && !JobGate.of(view, job.key()).isClosed()
-                    && view.quotaOf(job.key().namespace()) == null
                     && isAvailable(node, view)
                     && conditions.refusal(group.conditions, node) == null;
             return isPlain ? group : null;
@@ -86,7 +90,7 @@ public final class SinglePlacementCheck {
 
     private FirstGroup derive(Job job, TaskGroup group, ConditionParser parser) {
         GroupDemands demands = GroupDemands.of(job, group);
-        boolean needsOnlyAmounts = !demands.hasParts()
+        boolean needsOnlyAmounts = !demands.hasNodeParts()
                 && !demands.hasConstraints()
                 && demands.memoryMaxMb() == 0
                 && !job.allAtOnce()
@@ -95,6 +99,7 @@ public final class SinglePlacementCheck {
                 group.name(),
                 group.count(),
                 demands.requested().shares(),
+                demands.limits(),
                 parser,
                 needsOnlyAmounts ? conditions.ofTemplate(job, group, parser) : null);
         groups.put(job, group, derived);

@@ -21,11 +21,14 @@ import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.Node;
+import dev.steppe.model.quota.QuotaLimit;
 import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.pipeline.JobGate;
 import dev.steppe.state.StateView;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -169,6 +172,43 @@ final class BacklogTest {
     }
 
     @Test
+    void tasksWithOneStartTimeShareABacklogThatOpensThen() {
+        startWorker(2);
+        Instant start = manual.now().plusSeconds(60);
+        List<TaskId<String>> ids = now(tasks().submitAll(words(0, 100).stream()
+                .map(word -> ECHO.request(word).at(start))
+                .toList()));
+        assertEquals(1, manual.engine.view().jobs().size());
+        assertTrue(now(tasks().cancel(ids.get(99))));
+        assertTrue(JobGate.of(state(), TaskJobs.keyOf("default", ids.get(99))).isClosed());
+        submit(ECHO, List.of("now", "too"));
+        endAll();
+        manual.pass(59_000);
+        assertTrue(started.isEmpty());
+
+        manual.pass(1_000);
+        assertEquals(1, endOne());
+        endAll();
+
+        assertEquals(words(0, 99), ran.subList(2, ran.size()));
+        assertNoRowIsLeft();
+    }
+
+    @Test
+    void aBacklogTakesItsStartTimeAlongWhenItsLastTaskIsCanceled() {
+        Instant start = manual.now().plusSeconds(60);
+        List<TaskId<String>> ids = now(tasks().submitAll(words(0, 20).stream()
+                .map(word -> ECHO.request(word).at(start))
+                .toList()));
+        JobKey backlog = backlog();
+
+        ids.forEach(id -> assertTrue(now(tasks().cancel(id))));
+
+        assertEquals(JobGate.OPEN, JobGate.of(state(), backlog));
+        assertNoRowIsLeft();
+    }
+
+    @Test
     void aWaitingTaskIsKnownAndIsNotSubmittedTwice() {
         List<TaskRequest<String>> list = List.of(
                 ECHO.request("a").withKey("1"),
@@ -307,7 +347,7 @@ final class BacklogTest {
         now(manual.engine.putLimit("licences", 2)).orElseThrow();
         startWorker(8);
         submit(ECHO.withLimit("licences", 1), words(0, 6));
-        endOne();
+        assertEquals(1, endOne());
         assertEquals(2, started.size());
 
         now(manual.engine.putLimit("licences", 1)).orElseThrow();
@@ -316,6 +356,55 @@ final class BacklogTest {
         endAll();
 
         assertEquals(words(0, 6), ran);
+    }
+
+    @Test
+    void noTaskInheritsALimitThatAJobAheadAwaitsOnAnotherNode() {
+        now(manual.engine.putLimit("licences", 1)).orElseThrow();
+        startWorker(1);
+        submit(ECHO.withLimit("licences", 1), words(0, 3));
+        manual.register(Node.of("large", "dc1", Resources.cores(8).memoryGib(8).diskGib(8)));
+        Task licensed = Task.of("run", Resources.cores(4).memoryMib(64)).withLimit("licences", 1);
+        manual.submit(Job.batch("ahead", TaskGroup.of("g", 1, licensed)).withPriority(90));
+
+        endOne();
+
+        assertEquals(1, manual.live("ahead").size());
+        assertTrue(started.isEmpty());
+    }
+
+    @Test
+    void tasksInheritTheirQuotaInOneEntryUntilItIsLowered() {
+        int coreMhz = Resources.cores(1).cpuMhz();
+        now(manual.engine.putQuota("team", QuotaLimit.of(2 * coreMhz, 0))).orElseThrow();
+        now(manual.engine.assignQuota("default", "team")).orElseThrow();
+        startWorker(8);
+        submit(ECHO, words(0, 6));
+        assertEquals(1, endOne());
+        assertEquals(2, started.size());
+
+        now(manual.engine.putQuota("team", QuotaLimit.of(coreMhz, 0))).orElseThrow();
+        endOne();
+        assertEquals(1, started.size());
+        endAll();
+
+        assertEquals(words(0, 6), ran);
+    }
+
+    @Test
+    void withSharesATaskInheritsOnlyWhileItsNamespaceHasTheTurn() {
+        now(manual.engine.setWeight("default", 1)).orElseThrow();
+        now(manual.engine.setWeight("other", 1)).orElseThrow();
+        startWorker(2);
+        submit(ECHO, words(0, 6));
+        assertEquals(1, endOne());
+
+        now(manual.engine.tasks("other").submitAll(List.of(ECHO.request("x"), ECHO.request("y"))));
+        endOne();
+        endOne();
+        endOne();
+
+        assertEquals(List.of("0", "1", "2", "x"), ran);
     }
 
     @Test

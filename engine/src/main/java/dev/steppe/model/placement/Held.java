@@ -47,6 +47,12 @@ public record Held(
         return new Held(newPorts, newCores, newDevices, memoryMaxMb, amounts, limits);
     }
 
+    /** The same with so much of the region's limits. */
+    @Internal
+    public Held withLimits(NamedAmounts newLimits) {
+        return newLimits.equals(limits) ? this : new Held(ports, cores, devices, memoryMaxMb, amounts, newLimits);
+    }
+
     /** Whether it has ports, cores or devices. */
     @Internal
     public boolean hasParts() {

@@ -64,7 +64,8 @@ final class BacklogGenerator {
                     random.of(PRIORITIES),
                     random.of(MEMORIES_MB),
                     licenceCount,
-                    random.below(3)));
+                    random.below(3),
+                    random.hits(150) ? random.between(1_000, 25_000) : 0));
         }
     }
 

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The three servers of a region, the way to their leader, and the checkers that watch them. */
 final class EngineWorld {
-    private static final long WALL_CLOCK_ORIGIN_MS = 1_800_000_000_000L;
+    static final long WALL_CLOCK_ORIGIN_MS = 1_800_000_000_000L;
     private static final long LATENCY_MS = 1;
     /** Several times the events of the busiest run that comes to rest. */
     private static final long EVENTS_MAX = 15_000_000;

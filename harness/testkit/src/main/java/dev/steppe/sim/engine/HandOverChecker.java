@@ -1,5 +1,6 @@
 package dev.steppe.sim.engine;
 
+import dev.steppe.claim.QueueSettings;
 import dev.steppe.command.Command;
 import dev.steppe.command.DecisionFields;
 import dev.steppe.command.Heir;
@@ -119,6 +120,9 @@ final class HandOverChecker {
             marks.metIf(heir.hasHandler(), PipelineMark.HANDED_TO_TASK);
             marks.metIf(!heir.hasHandler() && heir.totalCount() == 1, PipelineMark.HANDED_TO_SINGLE_JOB);
             marks.metIf(heir.totalCount() > 1, PipelineMark.HANDED_TO_ARRAY);
+            marks.metIf(!row.held().limits().isEmpty(), PipelineMark.HANDED_WITH_LIMIT);
+            marks.metIf(!QueueSettings.WEIGHTS.keys(view).isEmpty(), PipelineMark.HANDED_WITH_SHARES);
+            marks.metIf(!views.isEmpty(), PipelineMark.HAND_OVER_JUDGED);
             Resources room = sumOf(placed.stream()
                     .filter(other -> specOf(other, view).priority() <= heir.priority())
                     .toList());

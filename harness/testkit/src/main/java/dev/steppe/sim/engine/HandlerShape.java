@@ -15,9 +15,13 @@ import dev.steppe.model.job.policy.Reschedule;
 import dev.steppe.workload.Workload;
 import java.util.List;
 
-/** The shape of simulated tasks with a handler. Their inputs and results follow from their names. */
-record HandlerShape(String namespace, int priority, int memoryMb, int licenceCount, int retryCount) {
-    static final HandlerShape DEFAULT = new HandlerShape(Namespace.DEFAULT, 50, 100, 0, 0);
+/**
+ * The shape of simulated tasks with a handler. Their inputs and results follow from their names.
+ *
+ * @param startAfterMs their start time, counted from the origin of the wall clock; 0 = none
+ */
+record HandlerShape(String namespace, int priority, int memoryMb, int licenceCount, int retryCount, long startAfterMs) {
+    static final HandlerShape DEFAULT = new HandlerShape(Namespace.DEFAULT, 50, 100, 0, 0, 0);
 
     private static final String HANDLER = "render";
     /** Every worker has this attribute. */
@@ -57,6 +61,8 @@ record HandlerShape(String namespace, int priority, int memoryMb, int licenceCou
                 .withKey(new JobKey(namespace, HANDLER))
                 .withPriority(priority)
                 .withConstraints(List.of(new Constraint("${attr." + ATTRIBUTE + "}", "=", TaskShape.ATTRIBUTE_VALUE)));
-        return task.jobLike(job.withSettings(job.settings().with(SpecSettings.HANDLER, HANDLER)));
+        long startMs = startAfterMs == 0 ? 0 : EngineWorld.WALL_CLOCK_ORIGIN_MS + startAfterMs;
+        return task.jobLike(job.withSettings(
+                job.settings().with(SpecSettings.HANDLER, HANDLER).with(SpecSettings.START_MS, startMs)));
     }
 }

@@ -31,6 +31,10 @@ enum PipelineMark {
     HANDED_TO_TASK,
     HANDED_TO_SINGLE_JOB,
     HANDED_TO_ARRAY,
+    HANDED_WITH_LIMIT,
+    HANDED_WITH_SHARES,
+    /** W20 was judged: the views since the call was sent were still kept. */
+    HAND_OVER_JUDGED,
     /** An heir has got fewer allocations than the leader had named. */
     HEIR_REFUSED,
     PLAN_RENUMBERED_AFTER_HAND_OVER,
