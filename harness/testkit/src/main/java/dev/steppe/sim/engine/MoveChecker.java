@@ -243,7 +243,9 @@ final class MoveChecker {
         findings.check(move.phase() == Phase.PLACING_INSTEAD, "PL30", "was to start its successor first", old);
         JobBudget budget =
                 JobBudget.of(entry.before(), old.slot().job()).without(row -> isEvictedBefore(entry, row, successor));
-        boolean isOutage = budget.servingCountBeside(old) == 0;
+        // Two replicas may share a name for a while, and each of them serves.
+        boolean isOutage = budget.liveOf(Objects.requireNonNull(budget.groupOf(old))).stream()
+                .noneMatch(other -> !other.id().equals(old.id()) && budget.serves(other));
         findings.check(!isOutage || request.allowsOutage(), "PL31", "nobody has allowed the outage of", old);
         findings.met(isOutage ? EngineMark.MOVE_WAS_OUTAGE : EngineMark.MOVE_STOPPED_FIRST);
     }
