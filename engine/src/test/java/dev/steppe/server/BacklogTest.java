@@ -1,5 +1,8 @@
 package dev.steppe.server;
 
+import dev.steppe.model.config.ReservationConfig;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static dev.steppe.api.PayloadCodec.NONE;
 import static dev.steppe.api.PayloadCodec.TEXT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -358,8 +361,10 @@ final class BacklogTest {
         assertEquals(words(0, 6), ran);
     }
 
-    @Test
-    void noTaskInheritsALimitThatAJobAheadAwaitsOnAnotherNode() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void noTaskInheritsALimitThatAJobAheadAwaitsOnAnotherNode(boolean reserves) {
+        manual.must(manual.engine.setReservation(reserves ? ReservationConfig.BY_PRIORITY : ReservationConfig.OFF));
         now(manual.engine.putLimit("licences", 1)).orElseThrow();
         startWorker(1);
         submit(ECHO.withLimit("licences", 1), words(0, 3));
@@ -400,11 +405,21 @@ final class BacklogTest {
         assertEquals(1, endOne());
 
         now(manual.engine.tasks("other").submitAll(List.of(ECHO.request("x"), ECHO.request("y"))));
-        endOne();
-        endOne();
-        endOne();
+        endAll();
 
-        assertEquals(List.of("0", "1", "2", "x"), ran);
+        assertEquals(List.of("0", "1", "2", "x", "3", "y", "4", "5"), ran);
+    }
+
+    @Test
+    void aPlannerCountsAQuotaThatTheEndsDoNotGiveBack() {
+        now(manual.engine.putQuota("team", QuotaLimit.of(100_000, 0))).orElseThrow();
+        now(manual.engine.assignQuota("other", "team")).orElseThrow();
+        startWorker(1);
+        submit(ECHO, List.of("0"));
+        now(manual.engine.tasks("other").submitAll(List.of(ECHO.request("x"), ECHO.request("y"))));
+
+        assertTrue(endOne() > 1);
+        assertEquals(1, endOne());
     }
 
     @Test
