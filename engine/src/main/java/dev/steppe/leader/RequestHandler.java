@@ -26,7 +26,6 @@ import dev.steppe.leader.retention.GrowthTable;
 import dev.steppe.leader.retention.JobGrowth;
 import dev.steppe.model.acl.Rights;
 import dev.steppe.model.config.ApplyRule;
-import dev.steppe.model.field.Fields;
 import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Opaque;
@@ -42,7 +41,9 @@ import dev.steppe.region.FederationState;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.agrona.concurrent.EpochClock;
@@ -69,6 +70,8 @@ final class RequestHandler {
     private final SubmissionQueue submissions;
     private final Authorizer authorizer = new Authorizer();
     private final EpochClock wallClock;
+    /** By node, the calls of its worker whose entries have no outcome yet. Look-up only. */
+    private final Map<String, Integer> openCallCounts = new HashMap<>();
 
     /** Handles the requests of {@code region}; the same agent owns every argument but the pending registrations. */
     RequestHandler(
@@ -423,19 +426,27 @@ final class RequestHandler {
         boolean decides = ApplyRule.LEADERS_DECIDE.holdsAt(level);
         Command.SyncSession decided = decides ? ReportPolicy.decided(sync, view, view.index()) : sync;
         EvaluationDispatcher dispatcher = tasks.dispatcher();
-        List<Heir> heirs = dispatcher.heirsOf(sync.reported(), sync.fields().get(DecisionFields.SPARE_STARTS), 1);
-        if (heirs.isEmpty()) {
-            propose(requestId, decided, onResponse);
-        } else {
-            Fields fields = decided.fields().with(DecisionFields.HEIRS, heirs);
-            Command command =
-                    new Command.SyncSession(sync.session(), sync.seenIndex(), sync.reported(), sync.claimed(), fields);
-            propose(requestId, command, response -> {
-                onResponse.accept(response);
+        String nodeId = sync.reported().nodeId();
+        // An open entry of the node may have the same ends, whose room the view still shows as theirs.
+        boolean isOnlyCall = openCallCounts.merge(nodeId, 1, Integer::sum) == 1;
+        int startsMax = isOnlyCall ? sync.fields().get(DecisionFields.SPARE_STARTS) : 0;
+        List<Heir> heirs = dispatcher.heirsOf(sync.reported(), startsMax, 1);
+        Command command = heirs.isEmpty()
+                ? decided
+                : new Command.SyncSession(
+                        sync.session(),
+                        sync.seenIndex(),
+                        sync.reported(),
+                        sync.claimed(),
+                        decided.fields().with(DecisionFields.HEIRS, heirs));
+        propose(requestId, command, response -> {
+            openCallCounts.computeIfPresent(nodeId, (unused, count) -> count == 1 ? null : count - 1);
+            onResponse.accept(response);
+            if (!heirs.isEmpty()) {
                 dispatcher.onHandOver(heirs);
-            });
-        }
-        tasks.afterReport(sync.reported().nodeId());
+            }
+        });
+        tasks.afterReport(nodeId);
     }
 
     private boolean isKnown(String nodeId, StateView view) {

@@ -51,6 +51,7 @@ public final class JobQueue {
     private final ExtensionWaits extensions = new ExtensionWaits();
     private final MoveHolds holds = new MoveHolds();
     private final SinglePlacementCheck heirCheck = new SinglePlacementCheck();
+    private final OpenHeirs openHeirs = new OpenHeirs();
     private @Nullable StateView view;
     private @Nullable CapacityMatcher matcher;
     private CapacityMatcher.@Nullable Indexes indexes;
@@ -75,6 +76,7 @@ public final class JobQueue {
     /** Forgets all waiters, and starts from {@code newView}; null = this server does not lead. */
     public void reset(@Nullable StateView newView) {
         waiters.clear();
+        openHeirs.clear();
         extensions.clear();
         extendingNamespaces = Set.of();
         view = newView;
@@ -188,6 +190,7 @@ public final class JobQueue {
     }
 
     private void removeWaiter(JobKey job) {
+        openHeirs.remove(job);
         Waiter waiter = waiters.remove(job);
         if (matcher != null && isIdle(Objects.requireNonNull(view))) {
             matcher = null;
@@ -214,17 +217,27 @@ public final class JobQueue {
      * @param isPlanning whether a job has such an evaluation
      */
     public List<Heir> heirsOf(FreedRoom room, int planningPriority, Predicate<JobKey> isPlanning) {
-        return matcher == null
-                ? List.of()
-                : matcher.heirsOf(
-                        room,
-                        heirCheck,
-                        waiter -> waiter.position.priority() < planningPriority
-                                || (waiter.allocationCount() == 1 && isPlanning.test(waiter.job)));
+        if (matcher == null) {
+            return List.of();
+        }
+        int openPriority = Math.max(planningPriority, openHeirs.highestPriority());
+        List<Heir> heirs = matcher.heirsOf(
+                room,
+                heirCheck,
+                waiter -> waiter.position.priority() < openPriority
+                        || (waiter.allocationCount() == 1 && isPlanning.test(waiter.job)));
+        for (Heir heir : heirs) {
+            Waiter waiter = Objects.requireNonNull(waiters.get(heir.job()));
+            if (waiter.isHeir) {
+                openHeirs.add(waiter.job, waiter.position.priority());
+            }
+        }
+        return heirs;
     }
 
     /** An heir that still waits has got nothing, and competes again. */
     public void onHandOver(Heir heir, long nowMs) {
+        openHeirs.remove(heir.job());
         Waiter waiter = waiters.get(heir.job());
         if (waiter != null && waiter.isHeir) {
             add(waiter.row, waiter.shortfall, null, nowMs);

@@ -1,8 +1,5 @@
 package dev.steppe.server;
 
-import dev.steppe.model.config.ReservationConfig;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static dev.steppe.api.PayloadCodec.NONE;
 import static dev.steppe.api.PayloadCodec.TEXT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -12,18 +9,23 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.steppe.api.EngineAnswer;
 import dev.steppe.api.EngineConfig;
 import dev.steppe.api.RetryPolicy;
+import dev.steppe.api.SessionRequest;
+import dev.steppe.api.SessionResponse;
 import dev.steppe.api.TaskId;
 import dev.steppe.api.TaskQueue;
 import dev.steppe.api.TaskRequest;
 import dev.steppe.api.TaskStatus.State;
 import dev.steppe.api.TaskType;
+import dev.steppe.api.WorkReport;
 import dev.steppe.api.Worker;
+import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.Node;
+import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.quota.QuotaLimit;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.pipeline.JobGate;
@@ -38,9 +40,12 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tasks that wait as rows, and the hand-over of a worker's room, as an embedder sees them. */
 final class BacklogTest {
@@ -292,6 +297,35 @@ final class BacklogTest {
         endAll();
 
         assertEquals(List.of("0", "1", "x", "y", "2", "3"), ran);
+    }
+
+    @Test
+    void aRepeatedCallNamesNoSecondHeirThatALowerPriorityCouldPass() {
+        manual.must(manual.engine.setReservation(ReservationConfig.OFF));
+        List<SessionRequest> opened = new ArrayList<>();
+        for (String id : List.of("a", "b")) {
+            Node node = Node.of(id, "dc1", Resources.cores(1).memoryGib(8).diskGib(8));
+            SessionRequest.Builder open = SessionRequest.builder(id, "session").node(node);
+            opened.add(open.index(state().index()).build());
+            now(manual.engine.exchange(open.build()));
+        }
+        manual.submit(batch("running", 2, 1));
+        List<SessionRequest> ends = new ArrayList<>();
+        for (SessionRequest open : opened) {
+            SessionResponse given = now(manual.engine.exchange(open));
+            WorkReport end = WorkReport.ended(given.start().get(0).id(), Allocation.Outcome.SUCCEEDED, "");
+            ends.add(open.toBuilder().index(given.index()).reports(List.of(end)).build());
+        }
+        manual.submit(
+                batch("first", 1, 1).withPriority(60), batch("second", 1, 1).withPriority(60), batch("low", 1, 1));
+
+        List<CompletableFuture<SessionResponse>> calls = Stream.of(ends.get(0), ends.get(0), ends.get(1))
+                .map(manual.engine::exchange)
+                .toList();
+        calls.forEach(this::now);
+
+        assertEquals(1, manual.live("second").size());
+        assertEquals(List.of(), manual.live("low"));
     }
 
     @Test

@@ -1,6 +1,5 @@
 package dev.steppe.sim.engine;
 
-import dev.steppe.model.node.NodeRow;
 import dev.steppe.command.Command;
 import dev.steppe.model.config.QueuePolicy;
 import dev.steppe.model.config.ReservationConfig;
@@ -8,6 +7,7 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.sim.engine.Outlook.Hold;
@@ -62,7 +62,8 @@ final class OvertakingChecker {
             SortedMap<String, Allocation> firstPlaced) {
         /** One of its first allocations may have got a longer time limit. */
         Round lastingUntil(long endMs) {
-            return new Round(terms, index, Math.max(backfillEndMs, endMs), overtakenCount, overtakenSinceMs, firstPlaced);
+            return new Round(
+                    terms, index, Math.max(backfillEndMs, endMs), overtakenCount, overtakenSinceMs, firstPlaced);
         }
     }
 
