@@ -190,13 +190,18 @@ public final class MoveRunner {
         }
     }
 
-    /** Whether the view has a change of the move from before the proposal that begins or skips it. */
+    /**
+     * Whether the view has a change of the move from before the proposal that begins or skips it. Apply also begins a
+     * request that has replaced the move meanwhile, if it has the same target.
+     */
     private boolean isAhead(Item item, StateView view) {
         StoredMove stored = proposedMs.containsKey(item) ? StoredMove.of(view, item.id) : null;
-        return stored != null
-                && stored.position() == item.position
-                && stored.phase() == Phase.WAITING
-                && item.move().phase() != Phase.WAITING;
+        if (stored == null || stored.phase() != Phase.WAITING || item.move().phase() == Phase.WAITING) {
+            return false;
+        }
+        return stored.position() == item.position
+                || (item.move().phase().isPlacing()
+                        && stored.toNodeId().equals(item.move().toNodeId()));
     }
 
     private void onProgress(Item item) {

@@ -244,6 +244,23 @@ final class MoveRunnerTest {
     }
 
     @Test
+    void beginsNoOtherMoveOfTheJobIfANewRequestOvertakesItsBegin() {
+        List<Allocation> rows = run(web(2, 100, Update.NONE));
+        world.apply(new Command.DrainNodes(List.of("a"), DrainSpec.withoutDeadline()));
+        change(ChangeMoves.Step.DRAIN, rows.subList(0, 1));
+        runner.start(world.view());
+        List<Command> proposals = new ArrayList<>();
+        runner.doWork(world.view(), world.nowMs(), proposals::add);
+        change(ChangeMoves.Step.QUEUE, List.of(rows.get(1), rows.get(0)));
+        runner.published(world.view());
+        runner.doWork(world.view(), world.nowMs(), proposals::add);
+
+        proposals.forEach(world::apply);
+
+        assertEquals(1, countIn(MoveStatus.State.MOVING));
+    }
+
+    @Test
     void beginsNoMoveInThePlaceOfOneWhoseEndIsOnlyProposed() {
         List<JobKey> jobs = queueSixMoves();
         work();
