@@ -7,7 +7,6 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
-import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.sim.engine.Outlook.Hold;
@@ -25,9 +24,6 @@ import org.jspecify.annotations.Nullable;
  * batch allocations have ended. The job is <em>overtaken</em> when that is no longer so, on any node or in any of its
  * accounts, because of allocations that later jobs have placed since. That may happen when a reservation moves to other
  * nodes, but not again and again. Nor may a later job delay its start by raising a time limit.
- *
- * <p>A round does not count if a job that may pass was the first to be placed on a node that the waiter could use. That
- * node may have been the reserved one, and no scheduler can know beforehand which node such a job will leave alone.
  */
 final class OvertakingChecker {
     private static final int OVERTAKEN_MAX = 2;
@@ -51,19 +47,11 @@ final class OvertakingChecker {
     /**
      * @param index the last entry before the round
      * @param backfillEndMs when the last {@code max_run_duration} of its first allocations ends
-     * @param firstPlaced by node, the first allocation that was placed in the round
      */
-    private record Round(
-            Terms terms,
-            long index,
-            long backfillEndMs,
-            int overtakenCount,
-            long overtakenSinceMs,
-            SortedMap<String, Allocation> firstPlaced) {
+    private record Round(Terms terms, long index, long backfillEndMs, int overtakenCount, long overtakenSinceMs) {
         /** One of its first allocations may have got a longer time limit. */
         Round lastingUntil(long endMs) {
-            return new Round(
-                    terms, index, Math.max(backfillEndMs, endMs), overtakenCount, overtakenSinceMs, firstPlaced);
+            return new Round(terms, index, Math.max(backfillEndMs, endMs), overtakenCount, overtakenSinceMs);
         }
     }
 
@@ -77,9 +65,7 @@ final class OvertakingChecker {
         for (Allocation row :
                 rounds.isEmpty() ? List.<Allocation>of() : view.journal().allocationRows()) {
             Allocation old = entry.before().allocation(row.id());
-            if (old == null) {
-                rounds.values().forEach(round -> round.firstPlaced().putIfAbsent(row.nodeId(), row));
-            } else if (old.origin().jobVersion() != row.origin().jobVersion()) {
+            if (old != null && old.origin().jobVersion() != row.origin().jobVersion()) {
                 checkUpdate(entry, old, row);
             }
         }
@@ -158,7 +144,7 @@ final class OvertakingChecker {
                 Predicate<Allocation> stayRightly =
                         row -> row.createIndex() > round.index() ? !overtakes(row, round) : !isBatch(row);
                 boolean isOvertaken = fitsBeside(stayRightly) && (isFirst() || fitsBesideJobsAhead(stayRightly));
-                count = isOvertaken ? round.overtakenCount() + (mayHaveLostItsNode(round) ? 0 : 1) : 0;
+                count = isOvertaken ? round.overtakenCount() + 1 : 0;
                 sinceMs = count > 1 ? round.overtakenSinceMs() : sinceMs;
                 boolean isBounded = count <= OVERTAKEN_MAX || lastOvertakenMs(round) <= sinceMs + IN_FLIGHT_MS;
                 findings.check(isBounded, "PL21", "later jobs overtake again and again", blocked);
@@ -169,19 +155,7 @@ final class OvertakingChecker {
             findings.met(EngineMark.WAITED_FOR_BATCH_WORK);
             findings.metIf(awaitsNamedAmount(), EngineMark.WAITED_FOR_AMOUNT);
             findings.metIf(terms.policy().smallFirstMs() > 0 && isPassedBySize(), EngineMark.SMALL_WENT_FIRST);
-            return new Round(terms, view.index(), backfillEndMs(view.index()), count, sinceMs, new TreeMap<>());
-        }
-
-        private boolean mayHaveLostItsNode(Round round) {
-            Outlook future = Outlook.with(census, row -> !isBatch(row));
-            return round.firstPlaced().values().stream().anyMatch(row -> {
-                NodeRow node = view.node(row.nodeId());
-                return node != null
-                        && JobDemand.versionOf(row, view) != null
-                        && !overtakes(row, round)
-                        && !isBackfill(row, round)
-                        && NodeUsage.fitsAnyGroup(future, node.ordinal(), job.spec());
-            });
+            return new Round(terms, view.index(), backfillEndMs(view.index()), count, sinceMs);
         }
 
         /**
