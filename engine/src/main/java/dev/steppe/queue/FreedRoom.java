@@ -6,6 +6,7 @@ import dev.steppe.command.ReportItem;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.placement.AllocationId;
 import dev.steppe.pipeline.DependencyRows;
 import dev.steppe.pipeline.JobGate;
 import dev.steppe.state.AllocationCursor;
@@ -16,13 +17,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * What the ends of one report will free on its node, and what may be placed there in the same entry.
  *
+ * @param lastEnd one of the allocations that end
  * @param limits what the ends give back to the limits of the region
  * @param namespace that of all ends; empty if they have several, none of which has a quota
  * @param startsMax the most allocations
  * @param jobCountMin a job with fewer allocations is no heir
  */
 public record FreedRoom(
-        NodeRow node, NodeAmounts amounts, NamedAmounts limits, String namespace, int startsMax, int jobCountMin) {
+        NodeRow node,
+        AllocationId lastEnd,
+        NodeAmounts amounts,
+        NamedAmounts limits,
+        String namespace,
+        int startsMax,
+        int jobCountMin) {
     /** With more dependents, one of them is taken to be released. */
     private static final int DEPENDENTS_MAX = 8;
 
@@ -39,6 +47,7 @@ public record FreedRoom(
         NodeAmounts sum = NodeAmounts.NONE;
         NamedAmounts limits = NamedAmounts.NONE;
         JobKey checked = null;
+        AllocationId lastEnd = null;
         boolean isMixed = false;
         boolean hasQuota = false;
         for (int i = 0; i < items.size(); i++) {
@@ -60,10 +69,11 @@ public record FreedRoom(
             isMixed |= checked != null && !checked.namespace().equals(job.namespace());
             hasQuota |= view.quotaOf(job.namespace()) != null;
             checked = job;
+            lastEnd = items.get(i).id();
         }
-        return checked == null || sum.isNone() || (isMixed && hasQuota)
+        return checked == null || lastEnd == null || sum.isNone() || (isMixed && hasQuota)
                 ? null
-                : new FreedRoom(node, sum, limits, isMixed ? "" : checked.namespace(), startsMax, jobCountMin);
+                : new FreedRoom(node, lastEnd, sum, limits, isMixed ? "" : checked.namespace(), startsMax, jobCountMin);
     }
 
     private static boolean mayRelease(JobKey job, int endCount, StateView view) {

@@ -229,7 +229,7 @@ public final class JobQueue {
         for (Heir heir : heirs) {
             Waiter waiter = Objects.requireNonNull(waiters.get(heir.job()));
             if (waiter.isHeir) {
-                openHeirs.add(waiter.job, waiter.position.priority());
+                openHeirs.add(heir, waiter.position.priority(), room.lastEnd());
             }
         }
         return heirs;
@@ -237,6 +237,9 @@ public final class JobQueue {
 
     /** An heir that still waits has got nothing, and competes again. */
     public void onHandOver(Heir heir, long nowMs) {
+        if (!openHeirs.contains(heir)) {
+            return;
+        }
         openHeirs.remove(heir.job());
         Waiter waiter = waiters.get(heir.job());
         if (waiter != null && waiter.isHeir) {
@@ -319,6 +322,10 @@ public final class JobQueue {
             return published;
         }
         StateView current = Objects.requireNonNull(view);
+        // The outcome of an entry comes after its view, whose room must not go to the jobs behind a refused heir.
+        for (Heir heir = openHeirs.firstRefused(current); heir != null; heir = openHeirs.firstRefused(current)) {
+            onHandOver(heir, nowMs);
+        }
         if (matcher == null) {
             indexes = indexes == null ? new CapacityMatcher.Indexes() : indexes;
             matcher = new CapacityMatcher(

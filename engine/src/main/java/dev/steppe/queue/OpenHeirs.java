@@ -1,10 +1,15 @@
 package dev.steppe.queue;
 
+import dev.steppe.command.Heir;
 import dev.steppe.model.job.JobKey;
-import java.util.HashMap;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.state.AllocationCursor;
+import dev.steppe.state.StateView;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The jobs that have left the queue's index as heirs, and whose entries are not applied yet. Apply may give them
@@ -12,19 +17,41 @@ import java.util.TreeMap;
  * {@link JobQueue}.
  */
 final class OpenHeirs {
-    private final Map<JobKey, Integer> priorities = new HashMap<>(); // look-up only
+    /** In the order of their entries. */
+    private final Map<JobKey, Open> byJob = new LinkedHashMap<>();
+
     private final NavigableMap<Integer, Integer> countsByPriority = new TreeMap<>();
 
-    void add(JobKey job, int priority) {
-        remove(job);
-        priorities.put(job, priority);
+    /** {@code ending} is an allocation that the heir's entry ends. */
+    private record Open(Heir heir, int priority, AllocationId ending) {}
+
+    void add(Heir heir, int priority, AllocationId ending) {
+        remove(heir.job());
+        byJob.put(heir.job(), new Open(heir, priority, ending));
         countsByPriority.merge(priority, 1, Integer::sum);
     }
 
+    /** False also if a later entry has named the job again. */
+    boolean contains(Heir heir) {
+        Open open = byJob.get(heir.job());
+        return open != null && open.heir().equals(heir);
+    }
+
+    /** The oldest heir if the view shows its entry, which has thus given it nothing; else null. */
+    @Nullable
+    Heir firstRefused(StateView view) {
+        if (byJob.isEmpty()) {
+            return null;
+        }
+        Open first = byJob.values().iterator().next();
+        AllocationCursor row = view.cursorAt(first.ending());
+        return row == null || row.isTerminal() ? first.heir() : null;
+    }
+
     void remove(JobKey job) {
-        Integer priority = priorities.isEmpty() ? null : priorities.remove(job);
-        if (priority != null) {
-            countsByPriority.computeIfPresent(priority, (unused, count) -> count == 1 ? null : count - 1);
+        Open open = byJob.isEmpty() ? null : byJob.remove(job);
+        if (open != null) {
+            countsByPriority.computeIfPresent(open.priority(), (unused, count) -> count == 1 ? null : count - 1);
         }
     }
 
@@ -34,7 +61,7 @@ final class OpenHeirs {
     }
 
     void clear() {
-        priorities.clear();
+        byJob.clear();
         countsByPriority.clear();
     }
 }

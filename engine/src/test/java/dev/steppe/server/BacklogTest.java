@@ -25,6 +25,7 @@ import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.Node;
+import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.quota.QuotaLimit;
 import dev.steppe.model.refusal.RefusalCode;
@@ -203,6 +204,17 @@ final class BacklogTest {
     }
 
     @Test
+    void neighboursInAListKeepTheirOwnStartTimes() {
+        startWorker(1);
+        Instant start = manual.now().plusSeconds(60);
+        now(tasks().submitAll(List.of(ECHO.request("now"), ECHO.request("later").at(start))));
+
+        endAll();
+
+        assertEquals(List.of("now"), ran);
+    }
+
+    @Test
     void aBacklogTakesItsStartTimeAlongWhenItsLastTaskIsCanceled() {
         Instant start = manual.now().plusSeconds(60);
         List<TaskId<String>> ids = now(tasks().submitAll(words(0, 20).stream()
@@ -301,6 +313,34 @@ final class BacklogTest {
 
     @Test
     void aRepeatedCallNamesNoSecondHeirThatALowerPriorityCouldPass() {
+        List<SessionRequest> ends = endsOnTwoFullNodes();
+        manual.submit(
+                batch("first", 1, 1).withPriority(60), batch("second", 1, 1).withPriority(60), batch("low", 1, 1));
+
+        List<CompletableFuture<SessionResponse>> calls = Stream.of(ends.get(0), ends.get(0), ends.get(1))
+                .map(manual.engine::exchange)
+                .toList();
+        calls.forEach(this::now);
+
+        assertEquals(1, manual.live("second").size());
+        assertEquals(List.of(), manual.live("low"));
+    }
+
+    @Test
+    void noLowerPriorityInheritsWhileAnHeirMayStillGetNothing() {
+        List<SessionRequest> ends = endsOnTwoFullNodes();
+        manual.submit(batch("high", 1, 1).withPriority(60), batch("low", 1, 1));
+
+        CompletableFuture<EngineAnswer> closed = manual.engine.setEligibility("a", NodeRow.Eligibility.INELIGIBLE);
+        ends.stream().map(manual.engine::exchange).toList().forEach(this::now);
+
+        manual.must(closed);
+        assertEquals(List.of(), manual.live("low"));
+        assertEquals("b", manual.live("high").get(0).nodeId());
+    }
+
+    /** The calls that report the end of the only task of the nodes a and b. */
+    private List<SessionRequest> endsOnTwoFullNodes() {
         manual.must(manual.engine.setReservation(ReservationConfig.OFF));
         List<SessionRequest> opened = new ArrayList<>();
         for (String id : List.of("a", "b")) {
@@ -316,16 +356,7 @@ final class BacklogTest {
             WorkReport end = WorkReport.ended(given.start().get(0).id(), Allocation.Outcome.SUCCEEDED, "");
             ends.add(open.toBuilder().index(given.index()).reports(List.of(end)).build());
         }
-        manual.submit(
-                batch("first", 1, 1).withPriority(60), batch("second", 1, 1).withPriority(60), batch("low", 1, 1));
-
-        List<CompletableFuture<SessionResponse>> calls = Stream.of(ends.get(0), ends.get(0), ends.get(1))
-                .map(manual.engine::exchange)
-                .toList();
-        calls.forEach(this::now);
-
-        assertEquals(1, manual.live("second").size());
-        assertEquals(List.of(), manual.live("low"));
+        return ends;
     }
 
     @Test
