@@ -16,9 +16,11 @@ import dev.steppe.pipeline.RunEnds;
 import dev.steppe.state.AllocationEdit;
 import dev.steppe.state.StateTx;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -37,16 +39,19 @@ final class CollectionCommands {
         StateTx state = entry.state();
         // Jobs first, so that the rows of a collected job can be collected in the same entry.
         CollectionChecks jobs = rules(entry, command);
-        for (JobKey key : new TreeSet<>(command.jobs())) {
+        Set<JobKey> kept = new HashSet<>(); // look-up only
+        boolean isDecided = state.follows(ApplyRule.LEADERS_DECIDE);
+        // The leader names the jobs in the order of their rows, in which they are found without the index.
+        for (JobKey key : isDecided ? command.jobs() : new TreeSet<>(command.jobs())) {
             JobVersion current = state.job(key);
             if (current != null && jobs.isCollectable(current)) {
                 RunEnds.beforeRemoval(entry, current);
                 state.purgeJob(key);
+            } else if (current != null && isDecided) {
+                kept.add(key); // The leader has chosen its rows only because the job was to go.
             }
         }
-        List<AllocationId> silent = state.follows(ApplyRule.LEADERS_DECIDE)
-                ? command.fields().get(DecisionFields.SILENT)
-                : command.allocations();
+        List<AllocationId> silent = isDecided ? command.fields().get(DecisionFields.SILENT) : command.allocations();
         for (AllocationId id : silent) {
             AllocationEdit row = state.editAllocation(id);
             if (row != null && row.isShuttingDown() && jobs.hasEndedInSilence(row.record())) {
@@ -54,12 +59,16 @@ final class CollectionCommands {
             }
         }
         CollectionChecks rules = rules(entry, command);
-        List<Allocation> allocations = chosen(command.allocations(), state::allocation, rules::isCollectable);
+        List<Allocation> allocations = chosen(
+                command.allocations(),
+                state::allocation,
+                row -> !kept.contains(row.slot().job()) && rules.isCollectable(row));
         List<CollectedAllocation> collected = withDetails(state, allocations);
         state.removeAllocations(allocations);
         VolumeClaims.forget(entry, allocations);
         history.collected(collected, entry.nowMs(), state.level());
-        List<Evaluation> evaluations = chosen(command.evaluations(), state::evaluation, rules::isCollectable);
+        List<Evaluation> evaluations = chosen(
+                command.evaluations(), state::evaluation, row -> !kept.contains(row.job()) && rules.isCollectable(row));
         state.removeEvaluations(evaluations);
         List<Deployment> deployments = chosen(command.deployments(), state::deployment, rules::isCollectable);
         state.removeDeployments(deployments);

@@ -652,6 +652,15 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
                 && (isAnyOpen(job.evaluations(), evaluations()) || isAnyOpen(job.allocations(), allocations()));
     }
 
+    /** How many allocations and evaluations the job has. Reads none of them. */
+    @Internal
+    public final int rowCountOf(JobKey key) {
+        JobRow job = jobRow(key);
+        return job == null
+                ? 0
+                : job.allocations().rowCount() + job.evaluations().rowCount();
+    }
+
     /** The last entry that changed an allocation, evaluation or deployment of the job; 0 if it has none. No records. */
     @Internal
     public final long lastRowIndexOf(JobKey key) {

@@ -90,6 +90,11 @@ final class CollectionDecisionTest {
                 .decidedAt(world.index(), List.of());
     }
 
+    private Collect ofRows() {
+        return new Collect(NONE, List.of(), List.of(id), evaluationIds(), List.of(), List.of("n1"))
+                .decidedAt(world.index(), List.of());
+    }
+
     private Collect everything() {
         return new Collect(NONE, List.of(WEB.key()), List.of(id), evaluationIds(), List.of(), List.of("n1"))
                 .decidedAt(world.index(), List.of());
@@ -120,7 +125,8 @@ final class CollectionDecisionTest {
         run(WEB, ClientStatus.RUNNING);
         world.apply(new Command.EvaluateJob(WEB.key(), false));
 
-        world.applyAsItIs(everything());
+        world.applyAsItIs(ofJob());
+        world.applyAsItIs(ofRows());
 
         assertEquals(List.of(true, true, true, true), presence());
         stopAllocation();
@@ -133,15 +139,31 @@ final class CollectionDecisionTest {
         run(WEB, ClientStatus.RUNNING);
         world.apply(new Command.EvaluateJob(WEB.key(), false));
         long openId = world.state().lastEvaluationOf(WEB.key()).id();
-        Collect decision = everything();
+        Collect ofJob = ofJob();
+        Collect ofRows = ofRows();
         world.report(allocation(), ClientStatus.FAILED, Health.UNKNOWN);
         world.apply(new Command.SetEligibility(List.of("n1"), Eligibility.INELIGIBLE));
         concludeAll();
 
-        world.applyAsItIs(decision);
+        world.applyAsItIs(ofJob);
+        world.applyAsItIs(ofRows);
 
         assertEquals(List.of(true, true, true, true), presence());
         assertEquals(openId, evaluationIds().get(0));
+    }
+
+    /** Without its allocation, the job would run again. */
+    @Test
+    void keepsTheRowsThatWereToGoWithAJobThatStays() {
+        run(BATCH, ClientStatus.COMPLETE);
+        long firstId = evaluationIds().get(0);
+        Collect decision = everything();
+        world.apply(new Command.EvaluateJob(WEB.key(), false));
+
+        world.applyAsItIs(decision);
+
+        assertNotNull(allocation());
+        assertEquals(firstId, evaluationIds().get(0));
     }
 
     @Test

@@ -113,7 +113,20 @@ public final class CollectionPolicy {
 
     /** Whether an allocation may be collected. The first call for a job may read all of its rows. */
     public boolean isCollectable(Allocation row) {
-        JobVersion job = state.job(row.slot().job());
+        return isCollectable(row, state.job(row.slot().job()));
+    }
+
+    /** Whether the allocation may be collected as soon as its job is. */
+    boolean goesWithItsJob(Allocation row) {
+        return isCollectable(row, null);
+    }
+
+    /** The same for an evaluation, if all allocations of the job go too. */
+    boolean goesWithItsJob(Evaluation row) {
+        return row.status().isTerminal() && row.modifyIndex() <= cutoffs.evaluationIndex();
+    }
+
+    private boolean isCollectable(Allocation row, @Nullable JobVersion job) {
         boolean runsToCompletion = job != null && job.spec().type().runsToCompletion();
         long cutoffIndex = runsToCompletion ? cutoffs.batchIndex() : cutoffs.evaluationIndex();
         if (!row.isTerminal()

@@ -16,6 +16,7 @@ import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.retention.Cutoffs;
 import dev.steppe.model.retention.Past;
 import dev.steppe.model.retention.Retention;
@@ -53,6 +54,8 @@ public final class GarbageCollector {
     static final int LOOKS_MAX_COUNT = 512;
     /** Rows of one command. */
     static final int BATCH_MAX_COUNT = 1_024;
+    /** The allocations and evaluations that may go in the entry of their job. */
+    private static final int ROWS_WITH_JOB_MAX_COUNT = 16;
     /** The credit for an allocation or a run that has ended. */
     static final int LOOKS_PER_END = 32;
     /** Steps of one duty cycle, and commands in flight, while there is credit. */
@@ -485,6 +488,7 @@ public final class GarbageCollector {
                     batch.jobs.add(rows.jobKeyAt(ordinal));
                     batch.dependencyCount +=
                             Dependency.allOf(versions.get(0).spec()).size();
+                    addRowsOf(versions.get(0).key(), current, rules);
                 }
             }
             case ALLOCATIONS -> {
@@ -523,6 +527,31 @@ public final class GarbageCollector {
                 }
             }
         }
+    }
+
+    /**
+     * Lets the few rows of a collected job go in the same entry, if all may. Otherwise the later stages and their
+     * entries would each look the job up again.
+     */
+    private void addRowsOf(JobKey job, StateView current, CollectionPolicy rules) {
+        if (!current.follows(ApplyRule.LEADERS_DECIDE) || current.rowCountOf(job) > ROWS_WITH_JOB_MAX_COUNT) {
+            return;
+        }
+        long sparedIndex = earlyPass == null ? 0 : early.foundFullIndex();
+        List<Allocation> allocations = current.allocationsOfJob(job);
+        List<Evaluation> evaluations = current.evaluationsOfJob(job);
+        for (Allocation row : allocations) {
+            if (!rules.goesWithItsJob(row) || row.modifyIndex() <= sparedIndex) {
+                return;
+            }
+        }
+        for (Evaluation row : evaluations) {
+            if (!rules.goesWithItsJob(row) || row.modifyIndex() <= sparedIndex) {
+                return;
+            }
+        }
+        allocations.forEach(row -> batch.allocations.add(row.id()));
+        evaluations.forEach(row -> batch.evaluations.add(row.id()));
     }
 
     /** The keys of dependencies, which may be many and which apply removes, are not parsed. */

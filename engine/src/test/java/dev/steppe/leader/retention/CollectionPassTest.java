@@ -20,6 +20,7 @@ import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Plan;
+import dev.steppe.model.retention.Cutoffs;
 import dev.steppe.model.retention.Retention;
 import dev.steppe.pipeline.RunOutcomes;
 import dev.steppe.planner.EngineWorld;
@@ -129,8 +130,45 @@ final class CollectionPassTest {
     }
 
     @Test
+    void collectsASmallJobWithItsRowsInOneEntry() {
+        run(batch("done"), ClientStatus.COMPLETE);
+        collector.start(world.view(), world.nowMs());
+        collector.force(world.nowMs());
+
+        collector.onTime(world.nowMs(), world::apply);
+
+        assertNull(world.view().job(JobKey.of("done")));
+        assertEquals(List.of(0, 0, 0), rowCounts("done"));
+    }
+
+    @Test
+    void leavesTheRowsOfACollectedJobToTheirOwnRetention() {
+        Retention usual = Retention.DEFAULT;
+        run(batch("done"), ClientStatus.RUNNING);
+        markTime();
+        world.pass(2 * usual.evaluationMs()); // Only the evaluation is old.
+        markTime();
+        world.report(world.live(JobKey.of("done")).get(0), ClientStatus.COMPLETE, Health.UNKNOWN);
+        GarbageCollector hasty = new GarbageCollector(new Retention(
+                1, usual.evaluationMs(), usual.batchMs(), 1, usual.deploymentMs(), usual.nodeMs(), usual.outcomeMs()));
+        hasty.start(world.view(), world.nowMs());
+
+        for (int cycle = 0; cycle < 40; cycle++) {
+            world.pass(1_000);
+            hasty.published(world.view());
+            hasty.onTime(world.nowMs(), command -> hasty.onOutcome(world.apply(command), world.nowMs()));
+        }
+
+        assertNull(world.view().job(JobKey.of("done")));
+        assertEquals(1, rowCounts("done").get(0));
+    }
+
+    @Test
     void scansTheNextTableOnlyOnAViewThatShowsItsCommands() {
         run(batch("done"), ClientStatus.COMPLETE);
+        for (int i = 0; i < 16; i++) { // Too many rows to go in the entry of the job.
+            conclude(world.apply(new Command.EvaluateJob(JobKey.of("done"), false)));
+        }
         collector.start(world.view(), world.nowMs());
         collector.force(world.nowMs());
 
@@ -228,6 +266,20 @@ final class CollectionPassTest {
         world.view().forEachJob(job -> kept.add(job.key().id()));
         assertEquals(Set.of("before-the-budget", "needed", "waiter", "stopped"), Set.copyOf(kept));
         assertEquals(1, world.view().allocationCountOf(JobKey.of("stopped")));
+    }
+
+    @Test
+    void sparesTheEvaluationOfAnEarlyCollectedJobIfTheStateWasFoundFullWithIt() {
+        budgetBytes = 1;
+        run(batch("done"), ClientStatus.RUNNING);
+        collector.start(world.view(), world.nowMs());
+        collector.onCycle(world.nowMs());
+        world.report(world.live(JobKey.of("done")).get(0), ClientStatus.COMPLETE, Health.UNKNOWN);
+
+        collectEarly();
+
+        assertNull(world.view().job(JobKey.of("done")));
+        assertEquals(List.of(0, 1, 0), rowCounts("done"));
     }
 
     @Test
@@ -340,6 +392,12 @@ final class CollectionPassTest {
             world.pass(3_600_000);
             runPass();
         }
+    }
+
+    /** Rows age by the times that collections record. */
+    private void markTime() {
+        world.apply(
+                new Command.Collect(new Cutoffs(0, 0, 0, 0, 0), List.of(), List.of(), List.of(), List.of(), List.of()));
     }
 
     /** Allocations, evaluations and deployments. */
