@@ -30,6 +30,9 @@ final class JobExaminer {
     /** What the report of its failure adds for a job that finds no node. */
     private static final int FAILURE_ROWS = 256;
 
+    /** So many finished tasks cost as much as a row. Smaller slices would mostly pay for waking the threads. */
+    private static final int SKIPPED_PER_ROW = 16;
+
     /** A planner keeps its last view on the heap; it is dropped if real work holds up the pass for so many entries. */
     private static final long IDLE_ENTRIES_MAX = 1 << 14;
 
@@ -69,13 +72,13 @@ final class JobExaminer {
         StateContent content = view.content();
         List<Finding> findings = new ArrayList<>();
         long rowCount = 0;
+        int skippedCount = 0;
         int ordinal = content.jobFrom(slice.fromOrdinal());
         while (ordinal != StateContent.NONE && rowCount < SLICE_ROWS && isIdle.getAsBoolean()) {
-            JobVersion job = view.job(content.jobKeyAt(ordinal));
-            if (job != null && isHistory(job, view)) {
-                rowCount++;
+            if (content.hasSucceededAtOnce(ordinal)) {
+                rowCount += skippedCount++ % SKIPPED_PER_ROW == 0 ? 1 : 0;
             } else {
-                rowCount += JOB_ROWS + (job == null ? 0 : examine(job, slice, model, findings));
+                rowCount += examine(content.jobKeyAt(ordinal), slice, model, findings);
             }
             ordinal = content.jobFrom(ordinal + 1);
         }
@@ -92,7 +95,16 @@ final class JobExaminer {
     }
 
     /** Returns the cost. */
-    private long examine(JobVersion job, Slice slice, Planner model, List<Finding> findings) {
+    private long examine(JobKey key, Slice slice, Planner model, List<Finding> findings) {
+        StateView view = slice.view().uncommitted();
+        JobVersion job = view.job(key);
+        if (job != null && isHistory(job, view)) {
+            return 1;
+        }
+        return JOB_ROWS + (job == null ? 0 : plan(job, slice, model, findings));
+    }
+
+    private long plan(JobVersion job, Slice slice, Planner model, List<Finding> findings) {
         StateView view = slice.view().uncommitted();
         JobInspection inspection = new JobInspection(view, job, slice.nowMs());
         if (!inspection.isAtRest()) {

@@ -1,8 +1,10 @@
 package dev.steppe.state;
 
+import dev.steppe.base.Internal;
 import dev.steppe.model.config.NodePool;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.node.NodeRow;
@@ -12,9 +14,11 @@ import dev.steppe.model.retention.Past;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.StagedSpec;
 import dev.steppe.model.volume.Volume;
+import dev.steppe.state.page.OrdinalRun;
 import dev.steppe.state.page.Page;
 import dev.steppe.state.page.RowRanks;
 import dev.steppe.state.page.Rows;
+import dev.steppe.state.table.JobRow;
 import dev.steppe.state.table.NodeClass;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -106,6 +110,26 @@ public final class StateContent {
     /** The key of job {@code ordinal}. */
     public JobKey jobKeyAt(int ordinal) {
         return view.jobAt(ordinal).key();
+    }
+
+    /**
+     * Whether job {@code ordinal} is a batch job whose only allocation has succeeded, without an open evaluation. It
+     * looks nothing up by a key, so it suits a scan of all jobs.
+     */
+    @Internal
+    public boolean hasSucceededAtOnce(int ordinal) {
+        JobRow row = view.jobAt(ordinal);
+        JobVersion job = row.current();
+        OrdinalRun allocations = row.allocations();
+        if (job == null
+                || job.spec().type() != JobType.BATCH
+                || job.spec().totalCount() != 1
+                || allocations.rowCount() != 1
+                || view.evaluations().nextOpenPlace(row.evaluations(), 0) != Rows.ABSENT) {
+            return false;
+        }
+        AllocationCursor only = allocationCursorAt(allocations.at(0));
+        return only.origin().isOf(job) && only.status().endedAs(Allocation.Outcome.SUCCEEDED);
     }
 
     /** The stored versions of job {@code ordinal}, newest first. */

@@ -35,6 +35,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The sweep of a whole server. Evaluations get lost as by an operator who deletes them. */
 final class JobSweepTest {
@@ -193,6 +195,47 @@ final class JobSweepTest {
         pass(300_000);
 
         assertEquals(1, sweptRowCount() - rowCount);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"second name", "new version", "lost node"})
+    void repairsABatchJobWhoseOnlyAllocationHasEndedWhileWorkIsLeft(String left) {
+        run(job("web", left.equals("second name") ? 2 : 1, 3_000).withType(JobType.BATCH));
+        Allocation row = region.view().allocationsOfJob(WEB).get(0);
+        Command end = Command.Report.of("n1", List.of(new ReportItem(row.id(), ClientStatus.COMPLETE, Health.UNKNOWN)));
+        switch (left) {
+            case "second name" -> withoutEvaluations(end);
+            case "new version" -> {
+                region.write(end);
+                withoutEvaluations(submission(Job.batch("web", TaskGroup.of("other", 1, Task.of("t", "exec", 1, 10)))));
+            }
+            default -> {
+                register("n2");
+                withoutEvaluations(new Command.SetNodeStatus(List.of("n1"), NodeStatus.DOWN));
+            }
+        }
+
+        pass(10_000);
+
+        assertEquals(1, repairs.size());
+        assertEquals(2, region.view().allocationCountOf(WEB));
+    }
+
+    @Test
+    void countsSixteenFinishedTasksAsOneRow() {
+        for (int i = 0; i < 32; i++) {
+            run(job("task-" + i, 1, 10).withType(JobType.BATCH));
+            Allocation row =
+                    region.view().allocationsOfJob(JobKey.of("task-" + i)).get(0);
+            ReportItem end = new ReportItem(row.id(), ClientStatus.COMPLETE, Health.UNKNOWN);
+            region.write(Command.Report.of("n1", List.of(end)));
+        }
+        pass(10_000);
+        long rowCount = sweptRowCount();
+
+        pass(300_000);
+
+        assertEquals(2, sweptRowCount() - rowCount);
     }
 
     @Test

@@ -201,7 +201,11 @@ public record Job(
 
     /** Sum of the counts of all groups. */
     public int totalCount() {
-        return groups.stream().mapToInt(TaskGroup::count).reduce(0, Math::addExact);
+        int count = 0;
+        for (int i = 0; i < groups.size(); i++) {
+            count = Math.addExact(count, groups.get(i).count());
+        }
+        return count;
     }
 
     /** The same as {@link #of} for work that ends: each allocation runs until it succeeds. */
