@@ -3,7 +3,6 @@ package dev.steppe.leader;
 import dev.steppe.access.Principal;
 import dev.steppe.claim.Claims;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
-import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.gateway.LinkEvent;
@@ -195,21 +194,23 @@ public sealed interface LeaderMessage {
         }
     }
 
-    /** A message with a job that {@link SubmissionChecks} has validated and encoded; no other class creates one. */
+    /**
+     * A message with a job or a worker's call that {@link SubmissionChecks} has checked; no other class creates one.
+     */
     final class Validated implements External {
-        final GatewayMessage.Submit submit;
-        /** See {@code CommandCodec.bodyOf}. */
+        final Ask request;
+        /** Of a job, see {@code CommandCodec.bodyOf}; else empty. */
         final byte[] body;
         /** Of the whole command. */
         final int lengthBytes;
-        /** The level for which the job was encoded. */
+        /** The level for which the command was encoded. */
         final int level;
 
         private final External message;
 
-        Validated(External message, GatewayMessage.Submit submit, byte[] body, int lengthBytes, int level) {
+        Validated(External message, Ask request, byte[] body, int lengthBytes, int level) {
             this.message = message;
-            this.submit = submit;
+            this.request = request;
             this.body = body;
             this.lengthBytes = lengthBytes;
             this.level = level;

@@ -348,7 +348,7 @@ final class RequestHandler {
                     && reports.fits(report.nodes().get(0));
             refusal = sender.kind() != Principal.Kind.SERVER && isSmallReport
                     ? validator.violation(command, view, pendingRegistrations)
-                    : validator.refusal(command, view, pendingRegistrations);
+                    : validator.refusal(propose, command, view, pendingRegistrations);
         }
         if (refusal == null && command instanceof Command.RegisterNodes register) {
             refusal = ClonedNodes.refusal(register.nodes(), view);

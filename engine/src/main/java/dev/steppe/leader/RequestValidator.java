@@ -36,7 +36,7 @@ final class RequestValidator {
     private final WireWriter names = new WireWriter(scratch);
 
     /** The submissions of this duty cycle that other threads have validated. */
-    private final IdentityHashMap<GatewayMessage.Submit, LeaderMessage.Validated> validated =
+    private final IdentityHashMap<GatewayMessage.Ask, LeaderMessage.Validated> validated =
             new IdentityHashMap<>(); // look-up only
 
     private final int maxEntryBytes;
@@ -83,30 +83,37 @@ final class RequestValidator {
      */
     @Nullable
     Refusal refusal(Command command, StateView view, PendingRegistrations registrations) {
+        return refusal(command, view, registrations, /* isDecodable= */ false);
+    }
+
+    private @Nullable Refusal refusal(
+            Command command, StateView view, PendingRegistrations registrations, boolean isDecodable) {
         try {
             Refusal refusal = violation(command, view, registrations);
-            return refusal != null ? refusal : encodingRefusal(command);
+            return refusal != null || isDecodable ? refusal : encodingRefusal(command);
         } catch (RuntimeException | StackOverflowError e) {
             // Only the command is involved here, so any exception is the command's fault.
             return Refusal.of(RefusalCode.COMMAND_UNREADABLE, e);
         }
     }
 
-    /** The same for the {@code command} of {@code submit}, which may have been validated already. */
+    /** The same for the {@code command} of {@code request}, which may have been validated already. */
     @Nullable
-    Refusal refusal(GatewayMessage.Submit submit, Command command, StateView view, PendingRegistrations registrations) {
-        LeaderMessage.Validated known = validated.isEmpty() ? null : validated.remove(submit);
+    Refusal refusal(GatewayMessage.Ask request, Command command, StateView view, PendingRegistrations registrations) {
+        LeaderMessage.Validated known = validated.isEmpty() ? null : validated.remove(request);
         if (known == null || known.level != level) {
             return refusal(command, view, registrations);
         }
         checkedBody = known.body;
         checkedBytes = known.lengthBytes;
-        return null;
+        return command instanceof Command.Submit
+                ? null
+                : refusal(command, view, registrations, /* isDecodable= */ true);
     }
 
     /** That very submission needs no validation until {@link #forgetValidated}. */
     void remember(LeaderMessage.Validated submission) {
-        validated.put(submission.submit, submission);
+        validated.put(submission.request, submission);
     }
 
     /** Releases the submissions that were refused for another reason, forwarded or put off. */
@@ -128,6 +135,15 @@ final class RequestValidator {
             return isValid ? checkedBody : null;
         } catch (RuntimeException | StackOverflowError e) {
             return null; // The leader agent meets the same exception, and words the refusal.
+        }
+    }
+
+    /** Whether an entry can hold the call, and every replica can decode it. */
+    boolean isDecodable(Command.SyncSession call) {
+        try {
+            return encodingRefusal(call) == null;
+        } catch (RuntimeException | StackOverflowError e) {
+            return false; // The leader agent meets the same exception, and words the refusal.
         }
     }
 

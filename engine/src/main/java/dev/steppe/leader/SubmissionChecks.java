@@ -8,13 +8,15 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates and encodes a submitted job on the thread that posts it, so that the leader agent need not. Only a success
- * is passed on. The leader agent validates every submission that arrives without one, and so words all refusals. Any
- * thread; a thread has a validator to itself while it uses it, and never waits for one.
+ * Validates and encodes a submitted job, or the call of a worker, on the thread that posts it, so that the leader agent
+ * need not. Only a success is passed on. The leader agent validates every submission that arrives without one, and so
+ * words all refusals. Any thread; a thread has a validator to itself while it uses it, and never waits for one.
  */
 final class SubmissionChecks {
     /** Each has caches of some megabytes, and together they are faster than apply. */
     private static final int VALIDATOR_COUNT = 2;
+
+    private static final byte[] NO_BODY = {};
 
     /** Null while a thread uses it. */
     private final AtomicReferenceArray<@Nullable RequestValidator> idle = new AtomicReferenceArray<>(VALIDATOR_COUNT);
@@ -26,19 +28,21 @@ final class SubmissionChecks {
         }
     }
 
-    /** The message as a {@link LeaderMessage.Validated} if it submits a job that is valid in any state; else itself. */
+    /**
+     * The message as a {@link LeaderMessage.Validated} if it submits a job that is valid in any state, or proposes a
+     * call that can be decoded; else itself.
+     */
     LeaderMessage.External validated(LeaderMessage.External message, int level) {
-        GatewayMessage.Submit submit = submissionOf(message);
-        for (int i = 0; submit != null && i < VALIDATOR_COUNT; i++) {
+        Ask request = checkedRequestOf(message);
+        for (int i = 0; request != null && i < VALIDATOR_COUNT; i++) {
             RequestValidator validator = idle.getAndSet(i, null);
             if (validator != null) {
                 try {
-                    var command = new Command.Submit(submit.job(), submit.checkIndex(), submit.submitTimeMs());
                     validator.useLevel(level);
-                    byte[] body = validator.bodyIfValid(command);
+                    byte[] body = bodyIfValid(request, validator);
                     return body == null
                             ? message
-                            : new LeaderMessage.Validated(message, submit, body, validator.checkedBytes(), level);
+                            : new LeaderMessage.Validated(message, request, body, validator.checkedBytes(), level);
                 } finally {
                     idle.set(i, validator);
                 }
@@ -47,8 +51,16 @@ final class SubmissionChecks {
         return message;
     }
 
-    /** Null unless the message submits a job of one region. */
-    private static GatewayMessage.@Nullable Submit submissionOf(LeaderMessage.External message) {
+    private static byte @Nullable [] bodyIfValid(Ask request, RequestValidator validator) {
+        if (request instanceof GatewayMessage.Submit submit) {
+            return validator.bodyIfValid(new Command.Submit(submit.job(), submit.checkIndex(), submit.submitTimeMs()));
+        }
+        Command.SyncSession call = callOf(request);
+        return call != null && validator.isDecodable(call) ? NO_BODY : null;
+    }
+
+    /** Null unless the message submits a job of one region, or proposes the call of a worker. */
+    private static @Nullable Ask checkedRequestOf(LeaderMessage.External message) {
         Ask request = null;
         if (message instanceof LeaderMessage.Request direct) {
             request = direct.message();
@@ -58,6 +70,15 @@ final class SubmissionChecks {
         if (request instanceof GatewayMessage.Envelope envelope) {
             request = envelope.request();
         }
-        return request instanceof GatewayMessage.Submit submit && submit.job().multiregion() == null ? submit : null;
+        boolean isLocalJob =
+                request instanceof GatewayMessage.Submit submit && submit.job().multiregion() == null;
+        return isLocalJob || callOf(request) != null ? request : null;
+    }
+
+    private static Command.@Nullable SyncSession callOf(@Nullable Ask request) {
+        return request instanceof GatewayMessage.Propose propose
+                        && propose.command() instanceof Command.SyncSession call
+                ? call
+                : null;
     }
 }

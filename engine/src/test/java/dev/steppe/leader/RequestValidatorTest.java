@@ -11,6 +11,8 @@ import com.sun.management.ThreadMXBean;
 import dev.steppe.codec.CommandCodec;
 import dev.steppe.codec.MalformedBytes;
 import dev.steppe.command.Command;
+import dev.steppe.command.DecisionFields;
+import dev.steppe.command.NodeReport;
 import dev.steppe.command.ReportItem;
 import dev.steppe.command.Submission;
 import dev.steppe.fsm.EngineFsm;
@@ -19,6 +21,7 @@ import dev.steppe.gateway.GatewayMessage.Submit;
 import dev.steppe.leader.node.PendingRegistrations;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.field.Fields;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
@@ -129,6 +132,25 @@ final class RequestValidatorTest {
         }
         var request = new LeaderMessage.Request(new Submit(7, job, Command.ANY_INDEX, 0), false, unused -> {});
         assertSame(request, new SubmissionChecks(10).validated(request, ApplyRule.NEWEST_LEVEL));
+    }
+
+    @Test
+    void checksTheBytesOfACallOnThePostingThreadAndItsRulesOnTheLeaderAgent() {
+        RequestValidator refusingAll = new RequestValidator(new CommandCodec(), 0);
+        Fields leadersOwn = Fields.NONE.with(DecisionFields.REPORT_VIEW_INDEX, 1L);
+        for (Fields fields : List.of(Fields.NONE, leadersOwn)) {
+            Command call = new Command.SyncSession("s", 1, new NodeReport("n1", List.of()), List.of(), fields);
+            var propose = new GatewayMessage.Propose(7, call);
+            var message = new LeaderMessage.ToLeader(propose, response -> {});
+            assertSame(message, new SubmissionChecks(1).validated(message, ApplyRule.NEWEST_LEVEL), "too long");
+
+            refusingAll.remember(
+                    (LeaderMessage.Validated) new SubmissionChecks(1 << 20).validated(message, ApplyRule.NEWEST_LEVEL));
+
+            Refusal refusal = refusingAll.refusal(propose, call, store.view(), new PendingRegistrations());
+            assertEquals(refusal(call), refusal == null ? "" : refusal.message());
+            assertEquals(fields.equals(leadersOwn), refusal != null);
+        }
     }
 
     @Test
