@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** Divides the requests of one call into lists of one shape and start time, each of which fits into an entry. */
 final class TaskLists {
@@ -28,6 +29,7 @@ final class TaskLists {
     static List<List<TaskRequest<?>>> of(List<? extends TaskRequest<?>> requests, List<TaskRequest<?>> rest) {
         List<List<TaskRequest<?>>> lists = new ArrayList<>();
         Map<Kind, List<TaskRequest<?>>> part = new LinkedHashMap<>();
+        List<TaskRequest<?>> list = new ArrayList<>();
         int count = 0;
         int inputBytes = 0;
         for (TaskRequest<?> request : requests) {
@@ -35,17 +37,24 @@ final class TaskLists {
                 rest.add(request);
                 continue;
             }
-            part.computeIfAbsent(new Kind(request.shape(), request.startMs()), unused -> new ArrayList<>())
-                    .add(request);
+            if (list.isEmpty() || !isOfSameKind(list.get(0), request)) { // Hashing a shape costs more than the rest.
+                list = part.computeIfAbsent(new Kind(request.shape(), request.startMs()), unused -> new ArrayList<>());
+            }
+            list.add(request);
             inputBytes += request.input().lengthBytes();
             if (++count == WaitingTask.LISTED_MAX || inputBytes >= INPUTS_MAX_BYTES) {
                 end(part, lists, rest);
+                list = new ArrayList<>();
                 count = 0;
                 inputBytes = 0;
             }
         }
         end(part, lists, rest);
         return lists;
+    }
+
+    private static boolean isOfSameKind(TaskRequest<?> left, TaskRequest<?> right) {
+        return left.startMs() == right.startMs() && Objects.equals(left.shape(), right.shape());
     }
 
     private static void end(

@@ -31,6 +31,9 @@ public final class AllocationShape {
     private static final long OWN_BYTES = 72 + 2 * RECORD_BYTES;
 
     final JobKey job;
+    /** Tells the jobs of neighbouring rows apart without reading their keys, which are rarely in the cache. */
+    private final int jobHash;
+
     final String group;
     final Allocation.Origin origin;
     final Resources resources;
@@ -52,6 +55,7 @@ public final class AllocationShape {
 
     AllocationShape(AllocationDraft row) {
         job = row.job;
+        jobHash = job.hashCode();
         group = row.group;
         origin = row.origin;
         resources = row.resources;
@@ -101,8 +105,10 @@ public final class AllocationShape {
     }
 
     /** Whether one entry placed this shape's rows and {@code row} for one job. */
+    @SuppressWarnings("ReferenceEquality") // The rows of a plan have the same key, whose hash is then not needed.
     boolean isOfSamePlan(AllocationDraft row) {
-        return createIndex == row.createIndex && Objects.equals(job, row.job);
+        return createIndex == row.createIndex
+                && (job == row.job || (jobHash == row.job.hashCode() && job.equals(row.job)));
     }
 
     /** Whether {@code row} agrees in the fields that an allocation keeps for life. */
