@@ -41,20 +41,17 @@ final class GangReconciler {
     private final JobVersion job;
     private final Evaluation evaluation;
     private final StateView view;
-    private final Function<AllocationCursor, ReconcileResult> reconciler;
+    private final Function<AllocationCursor, ReconcileInput> input;
     private final List<Allocation> rows;
     /** The newest allocation of each name, without canaries. */
     private final Map<Allocation.Slot, Allocation> holders = new HashMap<>(); // never iterated
 
     private GangReconciler(
-            JobVersion job,
-            Evaluation evaluation,
-            StateView view,
-            Function<AllocationCursor, ReconcileResult> reconciler) {
+            JobVersion job, Evaluation evaluation, StateView view, Function<AllocationCursor, ReconcileInput> input) {
         this.job = job;
         this.evaluation = evaluation;
         this.view = view;
-        this.reconciler = reconciler;
+        this.input = input;
         rows = view.allocationsOfJob(job.key());
         rows.stream().filter(row -> !row.origin().canary()).forEach(row -> holders.put(row.slot(), row));
     }
@@ -71,12 +68,12 @@ final class GangReconciler {
             Function<AllocationCursor, ReconcileInput> input) {
         return job == null || job.stopped() || !job.spec().isGang()
                 ? Reconciler.reconcile(input.apply(view.cursorOfJob(evaluation.job())))
-                : new GangReconciler(job, evaluation, view, input.andThen(Reconciler::reconcile)).result();
+                : new GangReconciler(job, evaluation, view, input).result();
     }
 
     private ReconcileResult result() {
         if (MemberLoss.of(job.spec()) == MemberLoss.REPLACE) {
-            Changes changes = new Changes(reconciler.apply(view.cursorOfJob(job.key())));
+            Changes changes = new Changes(Reconciler.reconcile(input.apply(view.cursorOfJob(job.key()))));
             return changes.awaitsMember() && !changes.isUpdate() ? changes.withoutPlacements() : changes.wanted;
         }
         List<Allocation> live = rows.stream()
@@ -103,7 +100,11 @@ final class GangReconciler {
         List<Allocation> shown = rows.stream()
                 .map(row -> ids.contains(row.id()) || awaitsRestart(row, isDown) ? asLost(row) : row)
                 .toList();
-        ReconcileResult wanted = reconciler.apply(AllocationCursor.of(shown));
+        List<Allocation> disguised = rows.stream()
+                .filter(row -> row.isShuttingDown() && awaitsRestart(row, isDown))
+                .toList();
+        ReconcileResult wanted = Reconciler.reconcile(
+                input.apply(AllocationCursor.of(shown)), input.apply(AllocationCursor.of(disguised)));
         StopReason reason =
                 view.follows(ApplyRule.GANGS_RESTART_WHOLE) ? StopReason.MEMBER_LOST : StopReason.NOT_NEEDED;
         List<Plan.Stop> stops = new ArrayList<>(wanted.stops());

@@ -71,6 +71,18 @@ public final class Reconciler {
     }
 
     /**
+     * The same for an input that shows some stopped allocations as lost, so that they are replaced.
+     *
+     * @param disguised has those of them that still shut down, as they are stored: they may yet be lost with their
+     *     nodes
+     */
+    public static ReconcileResult reconcile(ReconcileInput input, ReconcileInput disguised) {
+        Reconciler reconciler = new Reconciler(input);
+        reconciler.draft.markStoppedAsLost(disguised);
+        return reconciler.result();
+    }
+
+    /**
      * The changes for a job that is not stopped and has neither allocations nor deployments. Every allocation is
      * missing, so the steps of {@link GroupReconciler} are skipped. The changes are those of {@link #reconcile}, with
      * one placement for each group, and without the numbers for operators.

@@ -22,6 +22,8 @@ import dev.steppe.model.node.DrainSpec;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Plan;
 import java.util.Collections;
 import java.util.List;
@@ -206,6 +208,29 @@ final class GangTest {
         fleet.nodes(2, 8, 0);
 
         assertRunsAnew(members);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 60_000})
+    void aMemberThatStopsForARestartIsLostWithItsNode(long stopOnClientAfterMs) {
+        Disconnect stops = new Disconnect(0, stopOnClientAfterMs, true, Disconnect.Keep.BEST_SCORE);
+        Job job = each(
+                training(JobType.BATCH, MemberLoss.RESTART),
+                group -> group.withPolicies(group.policies().withDisconnect(stops)));
+        List<Allocation> members = start(job, 3);
+        takeDown(members.get(1));
+        AllocationId stopping = members.get(0).id();
+
+        takeDown(members.get(0));
+
+        assertEquals(stopOnClientAfterMs > 0, fleet.view().allocation(stopping).isShuttingDown());
+        fleet.advance(120_000);
+        assertEquals(
+                ClientStatus.LOST, fleet.view().allocation(stopping).status().client());
+        fleet.nodes(2, 8, 0);
+        assertRunsAnew(members);
+        assertTrue(fleet.view().evaluationsOfJob(job.key()).stream()
+                .noneMatch(row -> row.trigger() == Evaluation.Trigger.SWEEP));
     }
 
     @Test
