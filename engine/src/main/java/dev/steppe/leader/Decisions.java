@@ -7,6 +7,7 @@ import dev.steppe.leader.retention.CollectionPolicy;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.state.StateReads;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Decides like a leader, for whoever writes commands to a log without one. Holds nothing. */
@@ -33,7 +34,7 @@ public final class Decisions {
             return CollectionPolicy.decided(rows, view, viewIndex, nowMs);
         } else if (command instanceof Command.RegisterNodes register
                 && !register.options().has(DecisionFields.LOST_PARTS)) {
-            return ShrinkPolicy.decided(register, view);
+            return ShrinkPolicy.decided(register, view, nodeId -> List.of());
         }
         JobSearch search = command instanceof Command.LaunchPeriodic ? JobSearch.of(command, view) : null;
         return search == null ? command : search.finish().decided();

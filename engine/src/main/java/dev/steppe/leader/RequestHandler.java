@@ -70,6 +70,7 @@ final class RequestHandler {
     private final SubmissionQueue submissions;
     private final Authorizer authorizer = new Authorizer();
     private final EpochClock wallClock;
+    private final ProposedNodes proposedNodes = new ProposedNodes();
     /** By node, the calls of its worker whose entries have no outcome yet. Look-up only. */
     private final Map<String, Integer> openCallCounts = new HashMap<>();
 
@@ -402,7 +403,10 @@ final class RequestHandler {
     private void enqueue(long requestId, Command command, StateView view, int level, Consumer<Answer> onResponse) {
         if (command instanceof Command.RegisterNodes register) {
             boolean decides = ApplyRule.LEADERS_DECIDE.holdsAt(level);
-            register(requestId, decides ? ShrinkPolicy.decided(register, view) : register, onResponse);
+            register(
+                    requestId,
+                    decides ? ShrinkPolicy.decided(register, view, proposedNodes::of) : register,
+                    onResponse);
         } else if (command instanceof Command.Report report) {
             reports.add(requestId, report.nodes().get(0), onResponse);
         } else if (command instanceof Command.SyncSession sync) {
@@ -455,8 +459,10 @@ final class RequestHandler {
 
     private void register(long requestId, Command.RegisterNodes register, Consumer<Answer> onResponse) {
         pendingRegistrations.begin(register.nodes());
+        proposedNodes.begin(register.nodes());
         propose(requestId, register, response -> {
             pendingRegistrations.end(register.nodes());
+            proposedNodes.end(register.nodes());
             onResponse.accept(response);
         });
     }

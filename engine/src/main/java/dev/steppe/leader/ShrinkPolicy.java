@@ -13,6 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,17 +25,43 @@ import org.jspecify.annotations.Nullable;
 final class ShrinkPolicy {
     private ShrinkPolicy() {}
 
-    /** The command with what its nodes have lost since their registrations in {@code view}. */
-    static Command.RegisterNodes decided(Command.RegisterNodes command, StateReads view) {
+    /**
+     * The command with what its nodes have lost since their registrations in {@code view}.
+     *
+     * @param proposed by the id of a node, its registrations that may come between the view and this command
+     */
+    static Command.RegisterNodes decided(
+            Command.RegisterNodes command, StateReads view, Function<String, List<Node>> proposed) {
         List<LostParts> losses = new ArrayList<>();
         for (Node node : command.nodes()) {
-            NodeRow before = MissingParts.isSizeDetected(node) ? view.node(node.id()) : null;
-            LostParts lost = before == null ? null : lostParts(before.node(), node);
+            if (!MissingParts.isSizeDetected(node)) {
+                continue;
+            }
+            NodeRow stored = view.node(node.id());
+            LostParts lost = stored == null ? null : lostParts(stored.node(), node);
+            for (Node earlier : proposed.apply(node.id())) {
+                lost = union(lost, lostParts(earlier, node));
+            }
             if (lost != null) {
                 losses.add(lost);
             }
         }
         return command.withOptions(command.options().with(DecisionFields.LOST_PARTS, List.copyOf(losses)));
+    }
+
+    private static @Nullable LostParts union(@Nullable LostParts left, @Nullable LostParts right) {
+        if (left == null || right == null) {
+            return left == null ? right : left;
+        }
+        return new LostParts(
+                left.nodeId(),
+                left.limits().min(right.limits()),
+                sortedUnion(left.cores(), right.cores()),
+                sortedUnion(left.devices(), right.devices()));
+    }
+
+    private static <T extends Comparable<T>> List<T> sortedUnion(List<T> left, List<T> right) {
+        return Stream.concat(left.stream(), right.stream()).distinct().sorted().toList();
     }
 
     /** A part is lost once the client neither offers nor misses it, which takes a setting or a confirmation. */

@@ -106,4 +106,24 @@ final class DecidedEntriesTest {
         assertEquals(decided, log.takeCommitted().get(0));
         assertEquals(StopCause.NODE_SHRUNK, log.view().allocation(id).status().cause());
     }
+
+    @Test
+    void aRegistrationIsComparedWithThoseThatNoViewShowsYet() {
+        open(5);
+        Node whole = MissingParts.NONE.publishedBy(ServerFixture.node("n1"), "record");
+        log.write(new Command.RegisterNodes(List.of(whole)));
+        server.settle();
+        log.takeCommitted();
+        Node larger =
+                whole.toBuilder().capacity(whole.capacity().memoryMib(99_000)).build();
+
+        server.post(new Propose(7, new Command.RegisterNodes(List.of(larger))));
+        server.post(new Propose(8, new Command.RegisterNodes(List.of(whole))));
+        server.settle();
+
+        Resources limits = Resources.MAX.memoryMib(whole.capacity().memoryMb());
+        assertEquals(
+                List.of(new LostParts("n1", limits, List.of(), List.of())),
+                ((Command.RegisterNodes) log.takeCommitted().get(1)).options().get(DecisionFields.LOST_PARTS));
+    }
 }

@@ -1,0 +1,29 @@
+package dev.steppe.leader;
+
+import dev.steppe.model.node.Node;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The nodes of the registrations that this leader has proposed, and that have no outcome yet. Owned by its agent. */
+final class ProposedNodes {
+    private final Map<String, List<Node>> byId = new HashMap<>(); // look-up only
+
+    void begin(List<Node> nodes) {
+        nodes.forEach(node ->
+                byId.computeIfAbsent(node.id(), unused -> new ArrayList<>(1)).add(node));
+    }
+
+    /** Call it once a view shows the registration, or it is lost. */
+    void end(List<Node> nodes) {
+        for (Node node : nodes) {
+            byId.computeIfPresent(node.id(), (unused, open) -> open.remove(node) && open.isEmpty() ? null : open);
+        }
+    }
+
+    /** Oldest first; read-only. */
+    List<Node> of(String nodeId) {
+        return byId.getOrDefault(nodeId, List.of());
+    }
+}
