@@ -13,7 +13,8 @@ import dev.steppe.worker.WorkerSessions;
 
 /**
  * Follows the leader's choice of the rows to collect, from level 5 on. A row stays only if it has changed since the
- * leader's view, if something has come since that may need it, or if the state would be broken without it.
+ * leader's view, if something has come since that may need it, or if the state would be broken without it. The rows
+ * that were to go with a job that stays, stay too ({@link CollectionCommands}).
  *
  * <p>Any other change is harmless: it could just as well have come right after the collection. For example, an ended
  * allocation goes although its healthy successor has failed meanwhile.

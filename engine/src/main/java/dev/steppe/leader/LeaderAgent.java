@@ -257,7 +257,7 @@ public final class LeaderAgent implements WakeableAgent {
         return "leader";
     }
 
-    /** Queues a message from outside the server; false is back-pressure. Any thread, which may validate a job here. */
+    /** Queues a message from outside the server; false is back-pressure. Any thread, which may check its bytes here. */
     public boolean post(LeaderMessage.External message) {
         boolean isServedHere = leading && requests.waitingCount() < REQUESTS_MAX;
         return requests.offer(isServedHere ? submissionChecks.validated(message, levelUpgrade.level()) : message);

@@ -37,7 +37,7 @@ final class OpenHeirs {
         return open != null && open.heir().equals(heir);
     }
 
-    /** The oldest heir if the view shows its entry, which has thus given it nothing; else null. */
+    /** The oldest heir if the view shows the ends of its entry, which has thus given it nothing; else null. */
     @Nullable
     Heir firstRefused(StateView view) {
         if (byJob.isEmpty()) {
@@ -45,7 +45,7 @@ final class OpenHeirs {
         }
         Open first = byJob.values().iterator().next();
         AllocationCursor row = view.cursorAt(first.ending());
-        return row == null || row.isTerminal() ? first.heir() : null;
+        return row == null || row.status().client().isTerminal() ? first.heir() : null;
     }
 
     void remove(JobKey job) {

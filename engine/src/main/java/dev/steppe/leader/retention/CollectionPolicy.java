@@ -365,7 +365,7 @@ public final class CollectionPolicy {
 
     /**
      * Whether a job may be collected with all of its versions, of which {@code current} is the current one. Its other
-     * rows are collected separately: a job that no longer exists is not run again, whichever of its rows remain.
+     * rows are judged separately: a job that no longer exists is not run again, whichever of its rows remain.
      */
     public boolean isCollectable(JobVersion current) {
         JobKey key = current.key();

@@ -46,8 +46,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>That pace is too slow for a busy leader, whose duty cycles and commits each admit thousands of jobs. So all that
  * ends during a pass gives it credit, for which it scans further rows and has several commands in flight. A finished
- * job is read five times in a pass, and an early pass takes a third of the history: 15 looks for each job that it
- * frees. The two ends of a job with one task earn 64, so collection is four times as fast as admission.
+ * job is read up to five times in a pass, and an early pass takes a third of the history: 15 looks for each job that it
+ * frees. The two ends of a job with one task earn 64, so collection is at least four times as fast as admission.
  */
 public final class GarbageCollector {
     /** Rows scanned in one step. A duty cycle without credit makes one step. */

@@ -28,7 +28,7 @@ public final class AllocationShape {
 
     private static final long RECORD_BYTES = 32;
     /** With its origin and resources. */
-    private static final long OWN_BYTES = 72 + 2 * RECORD_BYTES;
+    private static final long OWN_BYTES = 80 + 2 * RECORD_BYTES;
 
     final JobKey job;
     /** Tells the jobs of neighbouring rows apart without reading their keys, which are rarely in the cache. */
