@@ -32,6 +32,7 @@ import dev.steppe.model.reason.CodedReason;
 import dev.steppe.model.reason.ReasonCode;
 import dev.steppe.model.reason.ReleasedSpelling;
 import dev.steppe.model.retention.Cutoffs;
+import dev.steppe.move.Disruption;
 import dev.steppe.move.MoveReport;
 import dev.steppe.move.StoredMove;
 import dev.steppe.planner.EngineWorld;
@@ -379,6 +380,17 @@ final class MoveRunnerTest {
         long index = world.view().index();
         return new CollectionPolicy(world.view(), new Cutoffs(index, index, index, index, index), world.nowMs())
                 .isCollectable(Objects.requireNonNull(world.view().allocation(row.id())));
+    }
+
+    @Test
+    void anAllocationStopsFirstWhileItRunsAVersionThatDemandsIt() {
+        Allocation row = run(stoppingFirst(web(2, 10, Update.NONE))).get(0);
+
+        world.apply(new Command.Submit(web(2, 10, Update.NONE), Command.ANY_INDEX, 0));
+
+        assertEquals(
+                1, Objects.requireNonNull(world.view().job(row.slot().job())).version());
+        assertFalse(Disruption.startsFirst(world.view(), row));
     }
 
     @Test

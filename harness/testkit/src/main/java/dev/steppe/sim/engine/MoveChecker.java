@@ -336,7 +336,8 @@ final class MoveChecker {
         if (group != null
                 && row.status().client() == ClientStatus.RUNNING
                 && move.phase() == Phase.PLACING_INSTEAD
-                && JobBudget.allowsTwoAtOnce(budget.job().spec(), group)) {
+                && JobBudget.allowsTwoAtOnce(budget.job().spec(), group)
+                && runsVersionForTwo(view, row)) {
             boolean hasRoom =
                     Outlook.present(new Census(view)).admits(budget.job().spec(), List.of(group));
             findings.check(!hasRoom, "PL30", "is to stop first, although both may run", row);
@@ -351,6 +352,16 @@ final class MoveChecker {
                 failureCount + " moves have failed and " + arrivingCount + " are under way to",
                 move.toNodeId());
         findings.metIf(arrivingCount == PER_TARGET_MAX, EngineMark.TARGET_AT_ITS_PACE);
+    }
+
+    /** A process that was started as the only one of its name stays so, whatever a newer version allows. */
+    private static boolean runsVersionForTwo(StateView view, Allocation row) {
+        JobVersion own = JobDemand.versionOf(row, view);
+        return own != null
+                && own.spec()
+                        .group(row.slot().group())
+                        .filter(group -> JobBudget.allowsTwoAtOnce(own.spec(), group))
+                        .isPresent();
     }
 
     /** A begin stops nothing, so the leader need not know of the newest failures. But it knows its own moves. */
