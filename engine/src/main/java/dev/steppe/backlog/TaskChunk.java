@@ -50,7 +50,7 @@ public record TaskChunk(JobKey job, List<Row> rows) {
     /** Where a chunk is. */
     record Place(long backlogNumber, int chunk) {
         String key() {
-            return backlogNumber + "-" + chunk;
+            return Long.toString(backlogNumber).concat("-").concat(Integer.toString(chunk));
         }
     }
 

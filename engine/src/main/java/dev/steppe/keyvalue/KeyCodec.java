@@ -40,7 +40,7 @@ public final class KeyCodec<K> {
 
     /** {@code NAMESPACE/ID/}, with the slashes in both escaped, so that no job's text begins with another's. */
     public static String ofJob(JobKey job) {
-        return escaped(job.namespace()) + "/" + escaped(job.id()) + "/";
+        return escaped(job.namespace()).concat("/").concat(escaped(job.id())).concat("/");
     }
 
     /** The job whose {@link #ofJob} the text begins with; null if there is none. */

@@ -45,7 +45,8 @@ public record KeyValueTable<K, V>(String prefix, KeyCodec<K> keys, RowCodec<V> v
 
     /** The key under which the row is stored. */
     public String storedKey(K key) {
-        return prefix + keys.encode(key);
+        // The JIT compiler would expand the method handles behind + in each of the many callers.
+        return prefix.concat(keys.encode(key));
     }
 
     /** The inverse of {@link #storedKey}; null if {@code storedKey} is no key of this table. */
