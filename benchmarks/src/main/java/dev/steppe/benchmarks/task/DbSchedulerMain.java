@@ -92,6 +92,9 @@ public final class DbSchedulerMain extends BenchmarkProgram {
         if (postgres == null || !PostgresServer.hasPrograms(postgres)) {
             throw usageError("cannot find initdb and postgres: install PostgreSQL, or name them with --postgres");
         }
+        if (DbSchedulerMain.class.getResource("/org/postgresql/Driver.class") == null) {
+            throw usageError("cannot find the peer: add the class path in peers.classpath, beside benchmarks.jar");
+        }
     }
 
     @Override
