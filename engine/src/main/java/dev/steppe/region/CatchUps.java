@@ -243,7 +243,28 @@ final class CatchUps {
         long version = theirs.version().jobVersion();
         return !Collections.disjoint(rollout.regions(), served.rollout.regions())
                 && (version < served.current.specVersion()
-                        || (version > other.version() && theirs.status().isTerminal()));
+                        || (version > other.version()
+                                && theirs.status().isTerminal()
+                                && !mayServeLaterVersion(other, served, view)));
+    }
+
+    /**
+     * A rollout that was withdrawn before it started says nothing about the version that serves there. That may be the
+     * later one, unless its number is lower or this region has had it before.
+     */
+    private static boolean mayServeLaterVersion(RegionView other, Served served, StateView view) {
+        if (other.version() < served.current.specVersion() || other.sourceHash() == 0) {
+            return false;
+        }
+        for (Deployment earlier : view.deploymentsOfJob(other.job())) {
+            RolloutMembership rollout = earlier.membership();
+            if (rollout != null
+                    && earlier.id() < served.deployment.id()
+                    && rollout.sourceHash() == other.sourceHash()) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** The command that stages the version in the other region; null while that is too old for the job. */
