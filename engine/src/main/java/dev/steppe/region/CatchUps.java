@@ -66,6 +66,9 @@ final class CatchUps {
         }
     }
 
+    /** @param withdrawn the view whose newest rollout was withdrawn, if the request reads the rollout before that */
+    private record InFlight(JobKey job, @Nullable RegionView withdrawn) {}
+
     /** The version that serves here, and the successful rollout that brought its specification. */
     private record Served(JobVersion current, Deployment deployment, RolloutMembership rollout) {
         /** Null if no rollout brought it, or the job is stopped or about to change. */
@@ -115,8 +118,8 @@ final class CatchUps {
     private final PendingRequests requests;
     private final ObstacleRecorder obstacles;
     private final DeadlineQueue<Lag> due = new DeadlineQueue<>();
-    /** The jobs whose requests are in flight, by region and sequence number. */
-    private final TreeMap<String, TreeMap<Long, JobKey>> inFlight = new TreeMap<>();
+    /** By region and sequence number. */
+    private final TreeMap<String, TreeMap<Long, InFlight>> inFlight = new TreeMap<>();
 
     CatchUps(RegionDirectory directory, PendingRequests requests, ObstacleRecorder obstacles) {
         this.obstacles = obstacles;
@@ -163,24 +166,31 @@ final class CatchUps {
                 due.set(lag, nowMs + RETRY_MS);
             } else {
                 String token = served.tokenHash(view);
-                send(lag, id -> new ViewRequest(id, lag.job, "", token), nowMs, output);
+                send(lag, id -> new ViewRequest(id, lag.job, "", token), null, nowMs, output);
             }
         }
     }
 
     /** The response to a request of this class; null if it timed out. {@code view} is the newest of this region. */
     void answered(Pending request, @Nullable Response response, StateView view, long nowMs, FederationOutput output) {
-        JobKey job = inFlightTo(request.region).remove(request.request.id().sequence());
-        Served served = job == null ? null : Served.of(view, job);
-        if (job == null || served == null) {
+        InFlight sent = inFlightTo(request.region).remove(request.request.id().sequence());
+        Served served = sent == null ? null : Served.of(view, sent.job);
+        if (sent == null || served == null) {
             return;
         }
-        Lag lag = new Lag(job, request.region);
+        Lag lag = new Lag(sent.job, request.region);
         if (!(response instanceof ViewResponse seen)) {
             if (response instanceof Denied && request.request instanceof CommandRequest) {
                 obstacles.compared(served.deployment, lag.region, true, view, output);
             }
             due.set(lag, nowMs + RETRY_MS); // Also after a stage: only the next view shows that the region has it.
+        } else if (sent.withdrawn != null) {
+            if (seen.view().checkIndex() == sent.withdrawn.checkIndex()) {
+                boolean isBehind = seen.view().deployment() != null && isBehind(seen.view(), served, view);
+                act(lag, served, sent.withdrawn, isBehind, view, nowMs, output);
+            } else {
+                due.set(lag, nowMs + RETRY_MS);
+            }
         } else if (request.request instanceof ViewRequest look
                 && !look.rolloutId().isEmpty()) {
             boolean hasDiverged = seen.view().deployment() == null;
@@ -196,16 +206,40 @@ final class CatchUps {
     /** {@code other} has the newest rollout of the region that may lag. */
     private void compare(
             Lag lag, Served served, RegionView other, StateView view, long nowMs, FederationOutput output) {
-        String token = served.tokenHash(view);
         boolean isBehind = isBehind(other, served, view);
+        if (isBehind || other.stopped() || !hasWithdrawnNewest(other)) {
+            act(lag, served, other, isBehind, view, nowMs, output);
+        } else if (other.version() < 0) {
+            act(lag, served, other, true, view, nowMs, output); // There is nothing to replace.
+        } else {
+            String token = served.tokenHash(view);
+            send(lag, id -> new ViewRequest(id, lag.job, ViewRequest.NEWEST_STARTED, token), other, nowMs, output);
+        }
+    }
+
+    /** A withdrawn rollout may be later than the version that serves here, while the version before it is not. */
+    private static boolean hasWithdrawnNewest(RegionView other) {
+        Deployment theirs = other.deployment();
+        return isSettled(other) && theirs != null && theirs.version().jobVersion() > other.version();
+    }
+
+    private void act(
+            Lag lag,
+            Served served,
+            RegionView other,
+            boolean isBehind,
+            StateView view,
+            long nowMs,
+            FederationOutput output) {
+        String token = served.tokenHash(view);
         if (!isBehind && !other.stopped() && isSettled(other)) {
             // It has either caught up at some time, or gone its own way.
-            send(lag, id -> new ViewRequest(id, lag.job, served.rollout.rolloutId(), token), nowMs, output);
+            send(lag, id -> new ViewRequest(id, lag.job, served.rollout.rolloutId(), token), null, nowMs, output);
             return;
         }
         Command stage = isBehind ? stage(served, other, view) : null;
         if (stage != null) {
-            send(lag, id -> new CommandRequest(id, stage, token), nowMs, output);
+            send(lag, id -> new CommandRequest(id, stage, token), null, nowMs, output);
             return;
         }
         obstacles.compared(served.deployment, lag.region, false, view, output);
@@ -240,31 +274,8 @@ final class CatchUps {
         }
         // Otherwise this region never had that rollout, or has collected it. If it shares no region with the one that
         // serves here, nothing tells which of the two is newer.
-        long version = theirs.version().jobVersion();
         return !Collections.disjoint(rollout.regions(), served.rollout.regions())
-                && (version < served.current.specVersion()
-                        || (version > other.version()
-                                && theirs.status().isTerminal()
-                                && !mayServeLaterVersion(other, served, view)));
-    }
-
-    /**
-     * A rollout that was withdrawn before it started says nothing about the version that serves there. That may be the
-     * later one, unless its number is lower or this region has had it before.
-     */
-    private static boolean mayServeLaterVersion(RegionView other, Served served, StateView view) {
-        if (other.version() < served.current.specVersion() || other.sourceHash() == 0) {
-            return false;
-        }
-        for (Deployment earlier : view.deploymentsOfJob(other.job())) {
-            RolloutMembership rollout = earlier.membership();
-            if (rollout != null
-                    && earlier.id() < served.deployment.id()
-                    && rollout.sourceHash() == other.sourceHash()) {
-                return false;
-            }
-        }
-        return true;
+                && theirs.version().jobVersion() < served.current.specVersion();
     }
 
     /** The command that stages the version in the other region; null while that is too old for the job. */
@@ -306,12 +317,17 @@ final class CatchUps {
                 other.level());
     }
 
-    private void send(Lag lag, Function<RequestId, Request> message, long nowMs, FederationOutput output) {
+    private void send(
+            Lag lag,
+            Function<RequestId, Request> message,
+            @Nullable RegionView withdrawn,
+            long nowMs,
+            FederationOutput output) {
         Pending request = requests.open(lag.region, INTENT_ID, false, message, nowMs, output);
-        inFlightTo(lag.region).put(request.request.id().sequence(), lag.job);
+        inFlightTo(lag.region).put(request.request.id().sequence(), new InFlight(lag.job, withdrawn));
     }
 
-    private Map<Long, JobKey> inFlightTo(String region) {
+    private Map<Long, InFlight> inFlightTo(String region) {
         return inFlight.computeIfAbsent(region, unused -> new TreeMap<>());
     }
 }

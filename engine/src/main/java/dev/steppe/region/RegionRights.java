@@ -62,7 +62,8 @@ record RegionRights(String from, String tokenHash, StateView view, long wallTime
     private String lookDenial(ViewRequest look) {
         JobKey job = look.job();
         boolean isAbsent = view.job(job) == null && view.deploymentsOfJob(job).isEmpty();
-        return isAbsent || !look.rolloutId().isEmpty() || sharesJob(job)
+        boolean namesRollout = !look.rolloutId().isEmpty() && !look.rolloutId().equals(ViewRequest.NEWEST_STARTED);
+        return isAbsent || namesRollout || sharesJob(job)
                 ? ""
                 : tokenDenial(rights -> rights.allowsAnything(Capability.Scope.NAMESPACE, job.namespace()));
     }

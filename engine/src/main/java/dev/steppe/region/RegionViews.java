@@ -42,7 +42,10 @@ final class RegionViews {
                 current == null ? 0 : sourceHash(state, current),
                 current != null && current.stopped(),
                 regions(current),
-                withoutHistory(rolloutDeployment(state, job, rolloutId)),
+                withoutHistory(
+                        rolloutId.equals(RegionMessage.ViewRequest.NEWEST_STARTED)
+                                ? newestStarted(state, current)
+                                : rolloutDeployment(state, job, rolloutId)),
                 state.level());
     }
 
@@ -102,6 +105,20 @@ final class RegionViews {
             RolloutMembership membership = deployment.membership();
             if (membership != null
                     && (rolloutId.isEmpty() || membership.rolloutId().equals(rolloutId))) {
+                newest = deployment;
+            }
+        }
+        return newest;
+    }
+
+    /** A rollout that was withdrawn, or is still staged, has a version that the job has not reached. */
+    private static @Nullable Deployment newestStarted(StateView state, @Nullable JobVersion current) {
+        if (current == null) {
+            return null;
+        }
+        Deployment newest = null;
+        for (Deployment deployment : state.deploymentsOfJob(current.key())) {
+            if (deployment.membership() != null && deployment.version().jobVersion() <= current.version()) {
                 newest = deployment;
             }
         }

@@ -165,6 +165,47 @@ final class SecondActionTest {
         assertSuccessful(rollout, "v1");
     }
 
+    /** The version of a has the lower number, which says nothing about its age. */
+    @Test
+    void aCatchUpSparesAVersionOfTheOtherSideThatAWithdrawnRolloutHides() {
+        register();
+        world.cutOff.add("a");
+        submit(app("own", Approval.NONE, OnFailure.DEFAULT), deferring("b", "c"));
+        for (String release : List.of("v1", "v2")) {
+            world.submit("b", app(release, Approval.NONE, OnFailure.DEFAULT), deferring("a"));
+            world.runFor(60_000);
+        }
+        withdrawAVersionInA();
+
+        assertEquals(List.of("own", "v2", "v2"), releases());
+        assertTrue(decisionIn("c").contains("another version serves in a"), decisionIn("c"));
+    }
+
+    @Test
+    void aRegionCatchesUpAlthoughAWithdrawnRolloutHidesItsOldVersion() {
+        register();
+        world.cutOff.add("a");
+        world.submit("b", app("v1", Approval.NONE, OnFailure.DEFAULT), deferring("a"));
+        world.runFor(60_000);
+        withdrawAVersionInA();
+
+        assertEquals(List.of("v1", "v1", "v1"), releases());
+        assertEquals(List.of("", "", ""), decisions());
+    }
+
+    /** Region a reaches b just long enough to stage a version in its own log. Then all regions are connected. */
+    private void withdrawAVersionInA() {
+        world.cutOff.clear();
+        world.cutOff.add("c");
+        long token = world.submit("a", app("withdrawn", Approval.NONE, OnFailure.DEFAULT), deferring("c"));
+        world.runUntil("a has staged it", () -> world.region("a").view().staged(WorldJobs.APP) != null);
+        world.cutOff.add("b");
+        world.runFor(120_000);
+        assertInstanceOf(Effect.Refused.class, world.responses.get(token));
+        world.cutOff.clear();
+        world.runFor(120_000);
+    }
+
     @Test
     void eachSideOfAPartitionSteersItsOwnRollout() {
         register();
