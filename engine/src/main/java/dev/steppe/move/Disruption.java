@@ -52,9 +52,12 @@ public final class Disruption {
     public static boolean allowsTwoAtOnce(StateReads state, Allocation row) {
         JobKey key = row.slot().job();
         JobVersion job = state.job(key);
-        return allowsTwoAtOnce(job, row)
-                && ((job != null && row.origin().isOf(job))
-                        || allowsTwoAtOnce(state.jobVersion(key, row.origin().jobVersion()), row));
+        if (job == null || !allowsTwoAtOnce(job, row)) {
+            return false;
+        }
+        Allocation.Origin origin = row.origin();
+        return origin.isOf(job)
+                || allowsTwoAtOnce(state.jobVersion(key, origin.jobCreateIndex(), origin.jobVersion()), row);
     }
 
     private static boolean allowsTwoAtOnce(@Nullable JobVersion job, Allocation row) {

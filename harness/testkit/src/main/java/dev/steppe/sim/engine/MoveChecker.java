@@ -280,6 +280,11 @@ final class MoveChecker {
                     "PL32",
                     "its job does not allow two at once",
                     List.of(row, successor));
+            findings.check(
+                    isOfPurgedJob(view, row) || runsVersionForTwo(view, row),
+                    "PL32",
+                    "its own version does not allow two at once",
+                    List.of(row, successor));
         }
     }
 
@@ -354,14 +359,20 @@ final class MoveChecker {
         findings.metIf(arrivingCount == PER_TARGET_MAX, EngineMark.TARGET_AT_ITS_PACE);
     }
 
-    /** A process that was started as the only one of its name stays so, whatever a newer version allows. */
-    private static boolean runsVersionForTwo(StateView view, Allocation row) {
+    /** A process may rely on being the only one of its name until it is updated, whatever a newer version allows. */
+    private boolean runsVersionForTwo(StateView view, Allocation row) {
         JobVersion own = JobDemand.versionOf(row, view);
+        findings.check(own != null || isOfPurgedJob(view, row), "PL30", "runs a version that is not kept", row);
         return own != null
                 && own.spec()
                         .group(row.slot().group())
                         .filter(group -> JobBudget.allowsTwoAtOnce(own.spec(), group))
                         .isPresent();
+    }
+
+    private static boolean isOfPurgedJob(StateView view, Allocation row) {
+        JobVersion current = view.job(row.slot().job());
+        return current == null || current.indexes().createIndex() != row.origin().jobCreateIndex();
     }
 
     /** A begin stops nothing, so the leader need not know of the newest failures. But it knows its own moves. */
