@@ -51,6 +51,7 @@ final class Proposals {
     /** The awaited commands that the log has taken, from the oldest without an outcome on. */
     private final ArrayDeque<Awaited> awaited = new ArrayDeque<>();
 
+    private final WorkInFlight work = new WorkInFlight();
     private final AtomicInteger backlogCount = new AtomicInteger();
     private int level = ApplyRule.NEWEST_LEVEL;
     private @Nullable JobAdmission admission;
@@ -113,6 +114,11 @@ final class Proposals {
     /** Whether a command waits for the log to take it. */
     boolean isWaiting() {
         return !waiting.isEmpty();
+    }
+
+    /** The commands that the log has taken, as far as they may give jobs something to place. */
+    WorkInFlight workInFlight() {
+        return work;
     }
 
     /** How many commands the log has taken. */
@@ -276,10 +282,14 @@ final class Proposals {
         openCount++;
         OutcomeHandler tracked =
                 admission == null ? handler : admission.inFlight().track(command, handler);
-        OutcomeListener listener = new OutcomeListener(tracked);
+        OutcomeHandler counted = work.track(command, tracked);
+        OutcomeListener listener = new OutcomeListener(counted);
         ProposeVerdict verdict = raft.propose(scratch, 0, lengthBytes, listener);
-        if (verdict != ProposeVerdict.ACCEPTED && admission != null) {
-            admission.inFlight().forget(tracked);
+        if (verdict != ProposeVerdict.ACCEPTED) {
+            work.forget(counted);
+            if (admission != null) {
+                admission.inFlight().forget(tracked);
+            }
             listener = new OutcomeListener(handler);
         }
         if (verdict == ProposeVerdict.BACK_PRESSURED) {

@@ -237,10 +237,14 @@ public final class EvalBroker {
         return queue.size() > 0;
     }
 
-    /** See {@link JobQueue#heirsOf}. */
-    public List<Heir> heirsOf(FreedRoom room) {
+    /**
+     * See {@link JobQueue#heirsOf}.
+     *
+     * @param proposedPriority the highest of the jobs that entries beyond the view may give something to place
+     */
+    public List<Heir> heirsOf(FreedRoom room, int proposedPriority) {
         int planningPriority = holderCounts.isEmpty() ? Integer.MIN_VALUE : holderCounts.lastKey();
-        return queue.heirsOf(room, planningPriority, this::isPlanning);
+        return queue.heirsOf(room, Math.max(planningPriority, proposedPriority), this::isPlanning);
     }
 
     /** See {@link JobQueue#onHandOver}. */
