@@ -339,6 +339,53 @@ final class BacklogTest {
         assertEquals("b", manual.live("high").get(0).nodeId());
     }
 
+    @Test
+    void noLowerPriorityInheritsWhileTheSubmissionOfAHigherOneIsNotApplied() {
+        List<SessionRequest> ends = endsOnTwoFullNodes();
+        manual.submit(batch("low", 1, 1));
+
+        CompletableFuture<EngineAnswer> submitted = manual.engine.submit(batch("high", 1, 1).withPriority(60));
+        proposeSubmissions();
+        now(manual.engine.exchange(ends.get(0)));
+
+        manual.must(submitted);
+        assertEquals(List.of(), manual.live("low"));
+        assertEquals(1, manual.live("high").size());
+    }
+
+    @Test
+    void anOpenSubmissionOfTheSamePriorityHoldsUpNoHeir() {
+        List<SessionRequest> ends = endsOnTwoFullNodes();
+        manual.submit(batch("first", 1, 1));
+
+        CompletableFuture<EngineAnswer> submitted = manual.engine.submit(batch("second", 1, 1));
+        proposeSubmissions();
+        SessionResponse response = now(manual.engine.exchange(ends.get(0)));
+
+        manual.must(submitted);
+        assertEquals(1, response.start().size());
+        assertEquals(response.index(), manual.live("first").get(0).createIndex());
+    }
+
+    @Test
+    void noLowerPriorityInheritsWhileTheScalingOfAHigherOneIsNotApplied() {
+        List<SessionRequest> ends = endsOnTwoFullNodes();
+        Job high = batch("high", 0, 1).withPriority(60);
+        manual.submit(batch("low", 1, 1), high);
+
+        CompletableFuture<EngineAnswer> scaled = manual.engine.scale(high.key(), "g", 1);
+        now(manual.engine.exchange(ends.get(0)));
+
+        manual.must(scaled);
+        assertEquals(List.of(), manual.live("low"));
+        assertEquals(1, manual.live("high").size());
+    }
+
+    /** Submissions wait for the end of the duty cycle, unless another command must not overtake them. */
+    private void proposeSubmissions() {
+        CompletableFuture<EngineAnswer> unused = manual.engine.stop(batch("absent", 1, 1).key(), true);
+    }
+
     /** The calls that report the end of the only task of the nodes a and b. */
     private List<SessionRequest> endsOnTwoFullNodes() {
         manual.must(manual.engine.setReservation(ReservationConfig.OFF));
