@@ -280,11 +280,13 @@ final class MoveChecker {
                     "PL32",
                     "its job does not allow two at once",
                     List.of(row, successor));
-            findings.check(
-                    isOfPurgedJob(view, row) || runsVersionForTwo(view, row),
-                    "PL32",
-                    "its own version does not allow two at once",
-                    List.of(row, successor));
+            if (successor.createIndex() == view.index()) { // A later update in place starts no process.
+                findings.check(
+                        runsVersionForTwo(view, row),
+                        "PL32",
+                        "gets a successor, although its own version does not allow two at once",
+                        List.of(row, successor));
+            }
         }
     }
 
