@@ -303,7 +303,9 @@ final class EvaluationDispatcher {
             return List.of();
         }
         FreedRoom room = FreedRoom.of(report, startsMax, jobCountMin, state);
-        return room == null ? List.of() : broker.heirsOf(room, proposals.workInFlight().highestPriority(state));
+        return room == null
+                ? List.of()
+                : broker.heirsOf(room, proposals.workInFlight().highestPriority(state));
     }
 
     /** The entry with these heirs is applied or lost. */

@@ -344,7 +344,8 @@ final class BacklogTest {
         List<SessionRequest> ends = endsOnTwoFullNodes();
         manual.submit(batch("low", 1, 1));
 
-        CompletableFuture<EngineAnswer> submitted = manual.engine.submit(batch("high", 1, 1).withPriority(60));
+        CompletableFuture<EngineAnswer> submitted =
+                manual.engine.submit(batch("high", 1, 1).withPriority(60));
         proposeSubmissions();
         now(manual.engine.exchange(ends.get(0)));
 
@@ -383,7 +384,8 @@ final class BacklogTest {
 
     /** Submissions wait for the end of the duty cycle, unless another command must not overtake them. */
     private void proposeSubmissions() {
-        CompletableFuture<EngineAnswer> unused = manual.engine.stop(batch("absent", 1, 1).key(), true);
+        CompletableFuture<EngineAnswer> unused =
+                manual.engine.stop(batch("absent", 1, 1).key(), true);
     }
 
     /** The calls that report the end of the only task of the nodes a and b. */

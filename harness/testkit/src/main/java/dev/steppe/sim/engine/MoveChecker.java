@@ -374,7 +374,8 @@ final class MoveChecker {
 
     private static boolean isOfPurgedJob(StateView view, Allocation row) {
         JobVersion current = view.job(row.slot().job());
-        return current == null || current.indexes().createIndex() != row.origin().jobCreateIndex();
+        return current == null
+                || current.indexes().createIndex() != row.origin().jobCreateIndex();
     }
 
     /** A begin stops nothing, so the leader need not know of the newest failures. But it knows its own moves. */
