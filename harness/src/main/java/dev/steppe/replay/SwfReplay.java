@@ -1,5 +1,7 @@
 package dev.steppe.replay;
 
+import static dev.steppe.replay.ReplayClock.NEVER;
+
 import dev.steppe.api.Engine;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.claim.QueueSettings;
@@ -34,21 +36,11 @@ import org.jspecify.annotations.Nullable;
  * Plays the jobs of a log through the production engine, each as a gang of whole nodes with its user's estimate as its
  * time limit. Fails if a node gets two jobs, or a gang starts in part. Used once, by one thread.
  *
- * <p>The clock goes from event to event: a submission, an end, or the moment at which a waiting job reaches an age that
- * the settings name. While jobs wait, it also stops shortly after each event, for work that the engine has put off.
+ * <p>The events of its {@link ReplayClock} are submissions, ends, and the moments at which a waiting job reaches an age
+ * that the settings name.
  */
 public final class SwfReplay implements ManualRegion.Listener {
-    private static final long NEVER = Long.MAX_VALUE;
     private static final long MS_PER_S = 1_000;
-    private static final long FOLLOW_UP_S = 5;
-
-    /** If jobs wait on an idle fleet, the clock goes on in such steps, and gives up after so many. */
-    private static final long IDLE_STEP_S = 60;
-
-    private static final int IDLE_STEPS_MAX = 120;
-
-    /** The engine counts nanoseconds in a long, which lasts for 292 years. */
-    private static final long YEARS_MAX = 200;
 
     /** Keeps nothing that has ended. A pass reads the whole state, so passes are rare. */
     private static final Retention RETENTION = new Retention(TimeUnit.HOURS.toMillis(6), 0, 0, 0, 0, 0, 0);
@@ -61,6 +53,7 @@ public final class SwfReplay implements ManualRegion.Listener {
     private final List<BatchJob> jobs;
     private final Setup setup;
     private final ManualRegion region;
+    private final ReplayClock clock;
     private final long[] startsS;
     private final int[] startedMembers;
     private final Set<String> busyNodes = new HashSet<>(); // look-up only, never iterated
@@ -68,7 +61,6 @@ public final class SwfReplay implements ManualRegion.Listener {
     private final List<AgeTimer> timers = new ArrayList<>();
     private int submittedCount;
     private int startedCount;
-    private long nowS;
 
     /**
      * The settings of the region.
@@ -99,6 +91,7 @@ public final class SwfReplay implements ManualRegion.Listener {
             }
         }
         region = new ManualRegion(RETENTION, this);
+        clock = new ReplayClock(region, "check that the log's times are in seconds");
     }
 
     /** Plays the log in a new region until all jobs have ended; {@code progress} gets the number of submitted jobs. */
@@ -151,24 +144,15 @@ public final class SwfReplay implements ManualRegion.Listener {
     }
 
     private void play(IntConsumer progress) throws OperatingFault {
-        int idleStepCount = 0;
         while (startedCount < jobs.size() || !endsS.isEmpty()) {
-            long eventS = nextEventS();
-            if (eventS == NEVER && idleStepCount++ == IDLE_STEPS_MAX) {
+            if (!clock.advance(this::nextEventS, startedCount < submittedCount)) {
                 throw neverStarted();
-            } else if (eventS != NEVER) {
-                idleStepCount = 0;
             }
-            if (startedCount < submittedCount && nowS + FOLLOW_UP_S < eventS) {
-                moveClockTo(nowS + FOLLOW_UP_S);
-                eventS = Math.min(eventS, nextEventS());
-            }
-            moveClockTo(eventS == NEVER ? nowS + IDLE_STEP_S : eventS);
-            List<Allocation> ending = endsS.remove(nowS);
+            List<Allocation> ending = endsS.remove(clock.nowS());
             if (ending != null) {
                 region.complete(ending);
             }
-            while (submittedCount < jobs.size() && jobs.get(submittedCount).submitS() <= nowS) {
+            while (submittedCount < jobs.size() && jobs.get(submittedCount).submitS() <= clock.nowS()) {
                 HeapRoom.require(0);
                 submit(submittedCount++);
                 progress.accept(submittedCount);
@@ -183,15 +167,6 @@ public final class SwfReplay implements ManualRegion.Listener {
             nextS = Math.min(nextS, timer.nextS());
         }
         return nextS;
-    }
-
-    private void moveClockTo(long timeS) throws OperatingFault {
-        if (TimeUnit.SECONDS.toDays(timeS) > YEARS_MAX * 365) {
-            throw new OperatingFault("the jobs take more than " + YEARS_MAX
-                    + " years on this fleet: raise --nodes, or check that the log's times are in seconds");
-        }
-        nowS = timeS;
-        region.moveClockTo(timeS * MS_PER_S);
     }
 
     private void submit(int number) throws OperatingFault {
@@ -211,15 +186,16 @@ public final class SwfReplay implements ManualRegion.Listener {
         BatchJob job = jobs.get(number);
         int memberCount = ++startedMembers[number];
         if (memberCount == 1) {
-            startsS[number] = nowS;
+            startsS[number] = clock.nowS();
         }
         if (!busyNodes.add(allocation.nodeId())) {
             throw defect(job, "has got a node that runs another job");
-        } else if (startsS[number] != nowS || memberCount > job.nodeCount()) {
+        } else if (startsS[number] != clock.nowS() || memberCount > job.nodeCount()) {
             throw defect(job, "has not started once, with all its nodes");
         }
         startedCount += memberCount == job.nodeCount() ? 1 : 0;
-        endsS.computeIfAbsent(nowS + job.runS(), unused -> new ArrayList<>()).add(allocation);
+        endsS.computeIfAbsent(clock.nowS() + job.runS(), unused -> new ArrayList<>())
+                .add(allocation);
     }
 
     @Override
@@ -249,7 +225,7 @@ public final class SwfReplay implements ManualRegion.Listener {
         }
 
         long nextS() {
-            while (next < submittedCount && (startedMembers[next] > 0 || dueS() <= nowS)) {
+            while (next < submittedCount && (startedMembers[next] > 0 || dueS() <= clock.nowS())) {
                 next++;
             }
             return next < submittedCount ? dueS() : NEVER;

@@ -25,7 +25,8 @@ import picocli.CommandLine.Spec;
             ReplayOpenbCommand.class,
             ReplayAzureCommand.class,
             ReplayQueueCommand.class,
-            ReplaySwfCommand.class
+            ReplaySwfCommand.class,
+            ReplayGpusCommand.class
         },
         exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
 public final class ReplayCommand implements Runnable {
@@ -34,7 +35,7 @@ public final class ReplayCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "which trace? name openb, azure, queue or swf");
+        throw new ParameterException(spec.commandLine(), "which trace? name openb, azure, queue, swf or gpus");
     }
 
     /** The exit code of a replay. Violated invariants are reported on standard error. */

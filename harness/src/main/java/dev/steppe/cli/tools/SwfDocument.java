@@ -1,18 +1,16 @@
 package dev.steppe.cli.tools;
 
+import static dev.steppe.cli.tools.QueueRuns.rounded;
+
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.replay.BatchWaits;
 import dev.steppe.replay.SwfLog;
 import dev.steppe.replay.SwfLog.BatchJob;
 import dev.steppe.replay.SwfReplay;
 import java.util.List;
 import java.util.Locale;
-import java.util.LongSummaryStatistics;
-import java.util.Map;
-import java.util.OptionalDouble;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -60,16 +58,7 @@ final class SwfDocument {
     }
 
     void add(QueueSetting setting, SwfReplay.Result result) {
-        long afterMs = setting.reservation().afterMs();
-        ObjectNode run = runs.addObject()
-                .put("name", setting.name())
-                .put("scheduler", "steppe")
-                .put("reserveAfterMs", afterMs == ReservationConfig.NEVER ? null : (Long) afterMs)
-                .put("reserveByPriority", setting.reservation().byPriority())
-                .put("smallFirstMs", setting.policy().smallFirstMs())
-                .put("shareHalfLifeMs", setting.policy().shareHalfLifeMs())
-                .put("command", setting.command())
-                .put("cpuUsPerJob", rounded((double) result.engineCpuNs() / 1_000 / jobCount))
+        ObjectNode run = QueueRuns.add(runs, setting, result.engineCpuNs(), jobCount)
                 .put("entriesPerJob", rounded((double) result.entryCount() / jobCount));
         write(run, result.waits());
     }
@@ -90,30 +79,14 @@ final class SwfDocument {
                 percentiles.addObject().put("pct", pct).put("waitS", waits.waitAtPercentileS(pct));
             }
         }
-        write(run.putArray("widths"), "nodes", waits.waitsBy(this::roundedWidth));
+        QueueRuns.addWaits(run.putArray("widths"), "nodes", waits.waitsBy(this::roundedWidth));
         if (hasUsers) {
-            write(run.putArray("users"), "user", waits.waitsBy(BatchJob::user));
+            QueueRuns.addWaits(run.putArray("users"), "user", waits.waitsBy(BatchJob::user));
         }
     }
 
     private long roundedWidth(BatchJob job) {
         return Math.min(nodeCount, Long.highestOneBit(2L * job.nodeCount() - 1));
-    }
-
-    private static void write(ArrayNode list, String key, Map<Long, LongSummaryStatistics> groups) {
-        groups.forEach((value, waitsS) -> list.addObject()
-                .put(key, value)
-                .put("jobs", waitsS.getCount())
-                .put("meanWaitS", rounded(waitsS.getAverage()))
-                .put("maxWaitS", waitsS.getMax()));
-    }
-
-    private static @Nullable Double rounded(OptionalDouble value) {
-        return value.isPresent() ? rounded(value.getAsDouble()) : null;
-    }
-
-    private static double rounded(double value) {
-        return Math.rint(value * 1_000) / 1_000;
     }
 
     ObjectNode root() {

@@ -187,11 +187,11 @@ public final class SwfReport {
         return run.path("name").asText();
     }
 
-    private static String tenths(double value) {
+    static String tenths(double value) {
         return Double.isNaN(value) ? Run.ABSENT : String.format(Locale.ROOT, "%,.1f", value);
     }
 
-    private static List<JsonNode> elements(JsonNode array) {
+    static List<JsonNode> elements(JsonNode array) {
         List<JsonNode> elements = new ArrayList<>();
         array.forEach(elements::add);
         return elements;
