@@ -44,7 +44,7 @@ final class OperatorCommand implements IntentOutbox.ResponseHandler {
 
     private final List<String> problems = new ArrayList<>();
     private @Nullable RolloutMembership underWay;
-    /** The rollout that is meant although another has a higher number; null if the highest is meant. */
+    /** The rollout that is meant and read by its id, as another covers it; null if the newest parts are read. */
     private @Nullable RolloutMembership uncovered;
 
     private boolean isMoved;
@@ -84,7 +84,7 @@ final class OperatorCommand implements IntentOutbox.ResponseHandler {
                 && !command.arguments().containsKey("fresh")
                 && seen.isFresh(command.job(), nowMs - settings.tickMs())
                 && !concernsOtherRegions()
-                && !isOwnRolloutCovered()) {
+                && coveredRollout() == null) {
             newest().ifPresent(newest -> report(newest, nowMs));
         } else {
             look();
@@ -105,6 +105,34 @@ final class OperatorCommand implements IntentOutbox.ResponseHandler {
     private void look() {
         String rolloutId = uncovered == null ? "" : uncovered.rolloutId();
         intentOutbox.request(this, id -> new RolloutIntent.Look(id, command.job(), rolloutId, federated));
+    }
+
+    /** The rollout that is meant, if the newest parts of the regions do not show it whole; else null. */
+    private @Nullable RolloutMembership coveredRollout() {
+        if (isOwnRolloutCovered()) {
+            return underWay;
+        }
+        Map<String, Seen> regions = seen.regions(command.job());
+        Deployment deployment = regions == null ? null : RolloutReports.newest(regions);
+        RolloutMembership highest = deployment == null ? null : deployment.membership();
+        if (regions == null || highest == null) {
+            return null;
+        }
+        // A rollback in one region raises the number of a staged version there, even above that of a later rollout.
+        return highest.regions().stream().anyMatch(name -> showsOtherUnstarted(regions.get(name), highest))
+                ? highest
+                : null;
+    }
+
+    /** Whether the newest part of the region is of another rollout, which is staged there or was withdrawn. */
+    private static boolean showsOtherUnstarted(@Nullable Seen region, RolloutMembership rollout) {
+        Deployment newest = region == null ? null : region.view().deployment();
+        RolloutMembership other = newest == null ? null : newest.membership();
+        return region != null
+                && newest != null
+                && other != null
+                && !other.rolloutId().equals(rollout.rolloutId())
+                && newest.version().jobVersion() > region.view().version();
     }
 
     /**
@@ -135,8 +163,9 @@ final class OperatorCommand implements IntentOutbox.ResponseHandler {
     @Override
     public void looked(Looked looked, long nowMs) {
         seen.add(command.job(), looked, nowMs);
-        if (uncovered == null && !isMoved && isOwnRolloutCovered()) {
-            uncovered = underWay;
+        RolloutMembership covered = uncovered == null && !isMoved ? coveredRollout() : null;
+        if (covered != null) {
+            uncovered = covered;
             look();
         } else if (isMoved || command.verb().equals("status")) {
             newest().ifPresent(newest -> report(newest, nowMs));
