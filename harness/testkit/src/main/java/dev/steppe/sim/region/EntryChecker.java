@@ -79,7 +79,7 @@ final class EntryChecker {
             if (now != null && then == null) {
                 placed(region, now, before, after);
             } else if (now != null && then != null && then.status().desired() == DesiredStatus.RUN) {
-                stopped(region, command, then, now, after);
+                stopped(region, command, then, now, before, after);
                 budget(region, command, then, now, before, after);
             }
         }
@@ -254,7 +254,7 @@ final class EntryChecker {
      */
     private boolean isGivenUp(
             SimRegion region, RolloutHistory rollout, long version, boolean isCurrent, StateView before) {
-        if (isCurrent || rollout.isGivenUpIn(region.name())) {
+        if (isCurrent || (rollout.isGivenUpIn(region.name()) && !rollout.supersededInCatchUp.contains(region.name()))) {
             return rollout.over.contains(region.name()) || rollout.isGivenUpIn(region.name());
         }
         boolean hasServed = before.allocationsOfJob(SimJobs.APP).stream()
@@ -268,7 +268,7 @@ final class EntryChecker {
     }
 
     /** Only its own region has a reason to stop an allocation. */
-    private void stopped(SimRegion region, Command command, Allocation then, Allocation now, StateView after) {
+    private void stopped(SimRegion region, Command command, Allocation then, Allocation now, StateView before, StateView after) {
         if (now.status().desired() == DesiredStatus.RUN || !(command instanceof Command.CommitPlans)) {
             return;
         }
@@ -280,6 +280,7 @@ final class EntryChecker {
                 && then.slot().ordinal() < countOf(current, then.slot().group())
                 && !(canarySlots.contains(CanarySlot.of(region, now)) && hasTwin(now, after));
         boolean isWell = then.status().health() != Health.UNHEALTHY
+                && !(before.isFailing(then.id()) && !region.replicas().isUp(then.id()))
                 && (then.status().client() == ClientStatus.RUNNING
                         || then.status().client() == ClientStatus.PENDING)
                 && node != null
