@@ -66,7 +66,7 @@ final class CatchUps {
         }
     }
 
-    /** @param withdrawn the view whose newest rollout was withdrawn, if the request reads the rollout before that */
+    /** @param withdrawn the view whose newest rollout was withdrawn, if the request reads what that hides */
     private record InFlight(JobKey job, @Nullable RegionView withdrawn) {}
 
     /** The version that serves here, and the successful rollout that brought its specification. */
@@ -184,40 +184,60 @@ final class CatchUps {
                 obstacles.compared(served.deployment, lag.region, true, view, output);
             }
             due.set(lag, nowMs + RETRY_MS); // Also after a stage: only the next view shows that the region has it.
-        } else if (sent.withdrawn != null) {
-            if (seen.view().checkIndex() == sent.withdrawn.checkIndex()) {
-                boolean isBehind = seen.view().deployment() != null && isBehind(seen.view(), served, view);
-                act(lag, served, sent.withdrawn, isBehind, view, nowMs, output);
-            } else {
-                due.set(lag, nowMs + RETRY_MS);
-            }
-        } else if (request.request instanceof ViewRequest look
-                && !look.rolloutId().isEmpty()) {
+        } else if (!(request.request instanceof ViewRequest look)
+                || look.rolloutId().isEmpty()) {
+            compare(lag, served, seen.view(), view, nowMs, output);
+        } else if (sent.withdrawn != null && look.rolloutId().equals(ViewRequest.NEWEST_STARTED)) {
+            compareStarted(lag, served, sent.withdrawn, seen.view(), view, nowMs, output);
+        } else if (sent.withdrawn != null && seen.view().deployment() == null) {
+            String token = served.tokenHash(view);
+            send(
+                    lag,
+                    id -> new ViewRequest(id, lag.job, ViewRequest.NEWEST_STARTED, token),
+                    sent.withdrawn,
+                    nowMs,
+                    output);
+        } else {
             boolean hasDiverged = seen.view().deployment() == null;
             obstacles.compared(served.deployment, lag.region, hasDiverged, view, output);
             if (hasDiverged) {
                 due.set(lag, nowMs + RETRY_MS);
             }
-        } else {
-            compare(lag, served, seen.view(), view, nowMs, output);
         }
     }
 
     /** {@code other} has the newest rollout of the region that may lag. */
     private void compare(
             Lag lag, Served served, RegionView other, StateView view, long nowMs, FederationOutput output) {
-        boolean isBehind = isBehind(other, served, view);
-        if (isBehind || other.stopped() || !hasWithdrawnNewest(other)) {
-            act(lag, served, other, isBehind, view, nowMs, output);
-        } else if (other.version() < 0) {
-            act(lag, served, other, true, view, nowMs, output); // There is nothing to replace.
+        if (other.stopped() || !hasWithdrawnNewest(other)) {
+            act(lag, served, other, isBehind(other, served, view), view, nowMs, output);
         } else {
             String token = served.tokenHash(view);
-            send(lag, id -> new ViewRequest(id, lag.job, ViewRequest.NEWEST_STARTED, token), other, nowMs, output);
+            send(lag, id -> new ViewRequest(id, lag.job, served.rollout.rolloutId(), token), other, nowMs, output);
         }
     }
 
-    /** A withdrawn rollout may be later than the version that serves here, while the version before it is not. */
+    /**
+     * Judges a region whose newest rollout was withdrawn, and which never had the rollout that serves here.
+     * {@code started} has the newest rollout that has started there.
+     */
+    private void compareStarted(
+            Lag lag,
+            Served served,
+            RegionView withdrawn,
+            RegionView started,
+            StateView view,
+            long nowMs,
+            FederationOutput output) {
+        if (started.checkIndex() != withdrawn.checkIndex()) {
+            due.set(lag, nowMs + RETRY_MS);
+            return;
+        }
+        boolean isBehind = started.version() < 0 || (started.deployment() != null && isBehind(started, served, view));
+        act(lag, served, withdrawn, isBehind, view, nowMs, output);
+    }
+
+    /** Such a rollout says nothing about the version that serves in the other region. */
     private static boolean hasWithdrawnNewest(RegionView other) {
         Deployment theirs = other.deployment();
         return isSettled(other) && theirs != null && theirs.version().jobVersion() > other.version();

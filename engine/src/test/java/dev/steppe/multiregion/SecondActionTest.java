@@ -166,8 +166,9 @@ final class SecondActionTest {
     }
 
     /** The version of a has the lower number, which says nothing about its age. */
-    @Test
-    void aCatchUpSparesAVersionOfTheOtherSideThatAWithdrawnRolloutHides() {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2})
+    void aCatchUpSparesAVersionOfTheOtherSideThatAWithdrawnRolloutHides(int laterCount) {
         register();
         world.cutOff.add("a");
         submit(app("own", Approval.NONE, OnFailure.DEFAULT), deferring("b", "c"));
@@ -176,6 +177,13 @@ final class SecondActionTest {
             world.runFor(60_000);
         }
         withdrawAVersionInA();
+        for (int i = 0; i < laterCount; i++) {
+            world.cutOff.add("a");
+            world.submit("b", app(i == 0 ? "v3" : "v2", Approval.NONE, OnFailure.DEFAULT), deferring("a"));
+            world.runFor(60_000);
+        }
+        world.cutOff.clear();
+        world.runFor(60_000);
 
         assertEquals(List.of("own", "v2", "v2"), releases());
         assertTrue(decisionIn("c").contains("another version serves in a"), decisionIn("c"));
