@@ -107,7 +107,8 @@ final class MultiregionWatcher implements RolloutWatcher {
         if (event instanceof Submitted submitted) {
             submitted(submitted, RolloutOptions.NONE);
         } else if (event instanceof RolloutEvent.Commanded commanded) {
-            OperatorCommand command = new OperatorCommand(settings, intentOutbox, commanded, federated, seen);
+            OperatorCommand command =
+                    new OperatorCommand(settings, intentOutbox, commanded, federated, ownRegion, seen);
             commands.add(command);
             command.begin(rollouts.underWay(commanded.job()), nowMs);
         } else if (event instanceof RolloutEvent.Changed changed) {

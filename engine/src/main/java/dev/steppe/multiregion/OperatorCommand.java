@@ -38,6 +38,7 @@ final class OperatorCommand implements IntentOutbox.ResponseHandler {
     private final IntentOutbox intentOutbox;
     private final Commanded command;
     private final List<String> federated;
+    private final String ownRegion;
     private final SeenRollouts seen;
     /** Regions that have not answered. */
     private final TreeSet<String> open = new TreeSet<>();
@@ -56,11 +57,13 @@ final class OperatorCommand implements IntentOutbox.ResponseHandler {
             IntentOutbox intentOutbox,
             Commanded command,
             List<String> federated,
+            String ownRegion,
             SeenRollouts seen) {
         this.settings = settings;
         this.intentOutbox = intentOutbox;
         this.command = command;
         this.federated = federated;
+        this.ownRegion = ownRegion;
         this.seen = seen;
     }
 
@@ -115,7 +118,8 @@ final class OperatorCommand implements IntentOutbox.ResponseHandler {
         Map<String, Seen> regions = seen.regions(command.job());
         Deployment deployment = regions == null ? null : RolloutReports.newest(regions);
         RolloutMembership highest = deployment == null ? null : deployment.membership();
-        if (regions == null || highest == null) {
+        // A read by id needs no token, so only a region of the rollout may send it.
+        if (regions == null || highest == null || !highest.regions().contains(ownRegion)) {
             return null;
         }
         // A rollback in one region raises the number of a staged version there, even above that of a later rollout.

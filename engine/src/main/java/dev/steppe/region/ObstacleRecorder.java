@@ -32,7 +32,9 @@ final class ObstacleRecorder {
         Deployment open = AwaitedDecision.newestOpen(view, job);
         RolloutMembership rollout = open == null ? null : open.membership();
         if (open != null && rollout != null && rollout.rolloutId().equals(rolloutId)) {
-            store(open, Cause.UNREACHABLE, new TreeSet<>(silent), view, output);
+            TreeSet<String> unreachable = new TreeSet<>(silent);
+            unreachable.retainAll(rollout.regions()); // The read of a command also goes to other regions.
+            store(open, Cause.UNREACHABLE, unreachable, view, output);
         }
     }
 
