@@ -346,7 +346,6 @@ final class BacklogTest {
 
         CompletableFuture<EngineAnswer> submitted =
                 manual.engine.submit(batch("high", 1, 1).withPriority(60));
-        proposeSubmissions();
         now(manual.engine.exchange(ends.get(0)));
 
         manual.must(submitted);
@@ -360,7 +359,6 @@ final class BacklogTest {
         manual.submit(batch("first", 1, 1));
 
         CompletableFuture<EngineAnswer> submitted = manual.engine.submit(batch("second", 1, 1));
-        proposeSubmissions();
         SessionResponse response = now(manual.engine.exchange(ends.get(0)));
 
         manual.must(submitted);
@@ -380,12 +378,6 @@ final class BacklogTest {
         manual.must(scaled);
         assertEquals(List.of(), manual.live("low"));
         assertEquals(1, manual.live("high").size());
-    }
-
-    /** Submissions wait for the end of the duty cycle, unless another command must not overtake them. */
-    private void proposeSubmissions() {
-        CompletableFuture<EngineAnswer> unused =
-                manual.engine.stop(batch("absent", 1, 1).key(), true);
     }
 
     /** The calls that report the end of the only task of the nodes a and b. */
