@@ -52,6 +52,10 @@ public record GpuJobTrace(Fleet fleet, List<GpuJob> jobs, int tooWideCount) {
         public int gpuCount() {
             return nodeCount * gpusEach;
         }
+
+        private GpuJob delayedBy(long delayS) {
+            return new GpuJob(row, tenant, submitS + delayS, runS, nodeCount, gpusEach);
+        }
     }
 
     /** Row {@code first}, from 1, and each {@code every}th row after it. */
@@ -91,16 +95,29 @@ public record GpuJobTrace(Fleet fleet, List<GpuJob> jobs, int tooWideCount) {
                             : file + " has " + rowCount + " rows, and none is selected: add rows, or lower --first");
         }
         jobs.sort(Comparator.comparingLong(GpuJob::submitS));
+        spreadOverMinutes(jobs);
         return new GpuJobTrace(fleet, jobs, tooWideCount);
     }
 
-    /** The submissions of one minute are spread over its seconds, as no real jobs arrive in the same instant. */
+    /** No real jobs arrive in the same instant. Three jobs of one minute come at its seconds 0, 20 and 40. */
+    private static void spreadOverMinutes(List<GpuJob> jobs) {
+        for (int first = 0, end = 0; first < jobs.size(); first = end) {
+            while (end < jobs.size()
+                    && jobs.get(end).submitS() == jobs.get(first).submitS()) {
+                end++;
+            }
+            for (int i = first + 1; i < end; i++) {
+                jobs.set(i, jobs.get(i).delayedBy((long) MINUTE_S * (i - first) / (end - first)));
+            }
+        }
+    }
+
     private static GpuJob jobOf(TableReader row, long number, Fleet fleet) throws OperatingFault {
         int gpuCount = (int) row.whole(GPUS, 1, GPUS_MAX);
         return new GpuJob(
                 number,
                 row.text(TENANT),
-                MINUTE_S * row.whole(SUBMIT, 0, MINUTES_MAX) + (number - 1) % MINUTE_S,
+                MINUTE_S * row.whole(SUBMIT, 0, MINUTES_MAX),
                 MINUTE_S * Math.max(1, row.whole(RUN, 0, RUN_MINUTES_MAX)),
                 (gpuCount + fleet.gpusPerNode() - 1) / fleet.gpusPerNode(),
                 Math.min(gpuCount, fleet.gpusPerNode()));

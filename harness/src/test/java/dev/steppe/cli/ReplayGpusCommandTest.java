@@ -23,7 +23,7 @@ final class ReplayGpusCommandTest {
         return CommandRun.of("replay", "gpus", trace, "--nodes", 2, options);
     }
 
-    /** The gang comes at 2:02, and starts when the job that came at 200:04 has run for 600 minutes. */
+    /** The gang comes in minute 2, and starts when the job of minute 200 has run for 600 minutes. */
     @Test
     void withoutReservationsAGangWaitsForAllLaterJobs() throws IOException {
         JsonNode document = replay(
@@ -32,7 +32,7 @@ final class ReplayGpusCommandTest {
 
         assertEquals(5, document.path("jobs").asInt());
         assertEquals(1, document.path("tooWideJobs").asInt());
-        assertEquals(798 * 60 + 2, document.at("/runs/0/maxWaitS").asInt());
+        assertEquals(798 * 60, document.at("/runs/0/maxWaitS").asInt());
         assertEquals(
                 List.of("1", "2", "4", "8", "16"), document.at("/runs/0/widths").findValuesAsText("gpus"));
         assertEquals(List.of("speech", "vision"), document.at("/runs/0/tenants").findValuesAsText("tenant"));
@@ -44,6 +44,17 @@ final class ReplayGpusCommandTest {
                 .document(0);
 
         assertEquals(List.of("1", "8"), document.at("/runs/0/widths").findValuesAsText("gpus"));
+    }
+
+    /** Each job needs both nodes for a minute, so the third waits from second 40 to second 120. */
+    @Test
+    void spreadsTheJobsOfOneMinuteOverItsSeconds() throws IOException {
+        Path trace = Files.writeString(
+                directory.resolve("t.csv"), "gpus,submit_minute,run_minutes\n" + "16,0,1\n".repeat(3));
+
+        JsonNode document = replay(trace, "--json", "--setting", "default").document(0);
+
+        assertEquals(80, document.at("/runs/0/maxWaitS").asInt());
     }
 
     @Test
