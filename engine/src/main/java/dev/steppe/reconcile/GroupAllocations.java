@@ -1,7 +1,9 @@
 package dev.steppe.reconcile;
 
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
+import dev.steppe.model.placement.AllocationFields;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.placement.Plan;
@@ -426,12 +428,21 @@ final class GroupAllocations extends GroupStep {
         surplus = stopHighest(holders, allocation -> migrating.containsKey(allocation.id()), surplus - stayingCount);
         surplus = stopHighest(holders, this::isFailing, surplus);
         surplus = stopHighest(holders, new HashSet<>(namesakes(holders))::contains, surplus);
+        surplus = stopHighest(holders, this::isReportedDown, surplus);
         stopHighest(holders, allocation -> true, surplus);
         keepUntilPromotion(holders, stayingCount);
     }
 
     private boolean isFailing(Allocation allocation) {
         return allocation.status().client() == ClientStatus.FAILED || rescheduledNow.containsKey(allocation.id());
+    }
+
+    /** Whether it is a replica of a service that is unhealthy, or has a failing check. */
+    private boolean isReportedDown(Allocation allocation) {
+        return DisruptionBudget.protects(job.spec())
+                && input.rules().test(ApplyRule.REPLICAS_SHARE_ONE_BUDGET)
+                && (allocation.status().health() == Allocation.Health.UNHEALTHY
+                        || input.nodes().allocationFields(allocation.id()).get(AllocationFields.FAILING));
     }
 
     /**

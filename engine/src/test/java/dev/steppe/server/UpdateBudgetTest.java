@@ -136,6 +136,16 @@ final class UpdateBudgetTest extends MoveScene {
     }
 
     @Test
+    void aLowerCountStopsAReplicaThatIsDownBeforeOneThatServes() {
+        adopt(web(3, 100), "a", "b", "c");
+        report(0, ClientStatus.RUNNING, Health.UNHEALTHY);
+
+        manual.must(engine().scale(WEB, "g", 2));
+
+        assertEquals(List.of("b", "c"), manual.nodesOf("web"));
+    }
+
+    @Test
     void keepsServingReplicasOfALowerCountWhileOthersAreDown() {
         adopt(web(4, 100), "a", "b", "c", "d");
         report(0, ClientStatus.RUNNING, Health.UNHEALTHY);

@@ -268,7 +268,8 @@ final class EntryChecker {
     }
 
     /** Only its own region has a reason to stop an allocation. */
-    private void stopped(SimRegion region, Command command, Allocation then, Allocation now, StateView before, StateView after) {
+    private void stopped(
+            SimRegion region, Command command, Allocation then, Allocation now, StateView before, StateView after) {
         if (now.status().desired() == DesiredStatus.RUN || !(command instanceof Command.CommitPlans)) {
             return;
         }
@@ -280,7 +281,7 @@ final class EntryChecker {
                 && then.slot().ordinal() < countOf(current, then.slot().group())
                 && !(canarySlots.contains(CanarySlot.of(region, now)) && hasTwin(now, after));
         boolean isWell = then.status().health() != Health.UNHEALTHY
-                && !(before.isFailing(then.id()) && !region.replicas().isUp(then.id()))
+                && !(current != null && isSurplusAndDown(region, then, current, before, after))
                 && (then.status().client() == ClientStatus.RUNNING
                         || then.status().client() == ClientStatus.PENDING)
                 && node != null
@@ -294,6 +295,19 @@ final class EntryChecker {
                 region,
                 "stops " + now.slot().name() + " of version " + then.origin().jobVersion()
                         + ", which is current and well");
+    }
+
+    /** Whether the replica is down and known to be, and the group has its count without it and without a successor. */
+    private static boolean isSurplusAndDown(
+            SimRegion region, Allocation replica, JobVersion current, StateView before, StateView after) {
+        String group = replica.slot().group();
+        long keptCount = after.allocationsOfJob(SimJobs.APP).stream()
+                .filter(row -> !row.isTerminal() && before.allocation(row.id()) != null)
+                .filter(row -> row.slot().group().equals(group))
+                .count();
+        return before.isFailing(replica.id())
+                && !region.replicas().isUp(replica.id())
+                && keptCount >= countOf(current, group);
     }
 
     /** Counts the replicas that serve, and those of whose end the servers cannot have been told yet. */
