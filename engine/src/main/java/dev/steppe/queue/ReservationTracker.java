@@ -116,9 +116,14 @@ final class ReservationTracker {
         }
     }
 
-    /** An unplaceable job may be woken with every end. Its plans must not use up the credit of the jobs behind it. */
+    /**
+     * An unplaceable job may be woken with every end. Its plans must not use up the credit of the jobs behind it. A job
+     * that has placed something since its last plan has proved that plan outdated, and needs no credit for the next.
+     */
     private void tryAgain(Candidate candidate) {
-        if (budget.allowsRetry()) {
+        if (candidate.waiter.allocationCount() < candidate.plannedFor) {
+            readmit(candidate);
+        } else if (budget.allowsRetry()) {
             candidate.isRetrying = true;
             readmit(candidate);
         } else {

@@ -490,6 +490,27 @@ final class CalendarTest {
         assertTrue(matcher.planningUnits() < 100_000, matcher.planningUnits() + " units");
     }
 
+    /** The jobs that fit no node have used up the credit for retries, and come first in their order. */
+    @Test
+    void anUnplaceableJobReservesAsSoonAsItHasPlacedSomething() {
+        world.reserve(new ReservationConfig(0, true));
+        world.register(QueueWorld.node("b", 8));
+        world.run(batch("sweep", 2, 4));
+        world.apply(new Command.SetEligibility(List.of("b"), NodeRow.Eligibility.INELIGIBLE));
+        for (int i = 0; i < 400; i++) {
+            world.submit(batch("huge" + i, 1, 16));
+        }
+        world.run(batch("pair", 2, 8).withType(JobType.SERVICE));
+        world.apply(new Command.SetEligibility(List.of("b"), NodeRow.Eligibility.ELIGIBLE));
+        world.register(QueueWorld.node("c", 8));
+        world.run(batch("later", 9, 4));
+
+        world.finish("sweep");
+        world.finish("sweep");
+
+        assertEquals(Set.of("pair"), world.running());
+    }
+
     /** Twenty namespaces with weights wait for twenty full nodes. */
     private CapacityMatcher fullFleet(int waitingCount) {
         world.reserve(new ReservationConfig(0, true));
