@@ -24,6 +24,10 @@ final class AccountReservation {
     private long promisedMs = Promise.UNKNOWN;
     private long overtakenMs = Long.MAX_VALUE;
     private long nodesNotBeforeMs = Promise.UNKNOWN;
+    /** The latest time until which it has let later jobs backfill its accounts while it held nodes. */
+    private long backfillEndMs = Promise.UNKNOWN;
+
+    private long backfilledUntilMs = Promise.UNKNOWN;
 
     /** What it needs of one account. */
     private static final class Part {
@@ -55,8 +59,19 @@ final class AccountReservation {
         return overtakenMs;
     }
 
+    /**
+     * When the accounts have room, if that is after the nodes but within the time that the waiter has left to backfill;
+     * else unknown. The waiter then keeps its nodes. For example, its node is to be free at noon, so a later job gets
+     * its quota until 11:00. If the node is free at 9:00, it stays reserved for 11:00, or backfill would have cost the
+     * waiter its start.
+     */
+    long backfilledUntilMs() {
+        return backfilledUntilMs;
+    }
+
     void forgetPromise() {
         promisedMs = Promise.UNKNOWN;
+        backfillEndMs = Promise.UNKNOWN;
     }
 
     /** Until when its nodes let others backfill while its start is unknown. */
@@ -84,14 +99,22 @@ final class AccountReservation {
             }
         }
         long accountsMs = startMs(horizon);
-        isAwaiting = !parts.isEmpty() && isLater(accountsMs, nodesMs, horizon);
-        write(isAwaiting ? accountsMs : nodesMs, endOf, horizon);
+        boolean isLater = !parts.isEmpty() && isLater(accountsMs, nodesMs, horizon);
+        backfilledUntilMs = isLater && isBackfilled(accountsMs) ? accountsMs : Promise.UNKNOWN;
+        isAwaiting = isLater && backfilledUntilMs == Promise.UNKNOWN;
+        write(startOf(accountsMs, nodesMs), endOf, horizon);
     }
 
     /** Writes the claims again after a change of an account; false if the waiter has to plan again. */
     boolean follow(long nodesMs, LongUnaryOperator endOf, Horizon horizon) {
         long accountsMs = startMs(horizon);
-        if (accountsMs == Ending.NEVER || isAwaiting != isLater(accountsMs, nodesMs, horizon)) {
+        if (accountsMs == Ending.NEVER) {
+            return false;
+        }
+        boolean isLater = isLater(accountsMs, nodesMs, horizon);
+        if (backfilledUntilMs == Promise.UNKNOWN
+                ? isAwaiting != isLater
+                : !isLater || accountsMs != backfilledUntilMs) {
             return false;
         }
         for (Account account : parts.keySet()) {
@@ -99,8 +122,16 @@ final class AccountReservation {
                 return false;
             }
         }
-        write(isAwaiting ? accountsMs : nodesMs, endOf, horizon);
+        write(startOf(accountsMs, nodesMs), endOf, horizon);
         return true;
+    }
+
+    private long startOf(long accountsMs, long nodesMs) {
+        return isAwaiting ? accountsMs : Math.max(nodesMs, backfilledUntilMs);
+    }
+
+    private boolean isBackfilled(long accountsMs) {
+        return backfillEndMs != Promise.UNKNOWN && accountsMs < backfillEndMs + JobReservation.LATE_PLAN_MS;
     }
 
     private boolean isLater(long accountsMs, long nodesMs, Horizon horizon) {
@@ -148,6 +179,13 @@ final class AccountReservation {
         promisedMs = JobReservation.promised(promisedMs, startMs, horizon.nowMs());
         overtakenMs = parts.isEmpty() ? Long.MAX_VALUE : JobReservation.overtaken(promisedMs, startMs, horizon.nowMs());
         long backfillMs = promisedMs == Promise.UNKNOWN ? notBeforeMs() : promisedMs;
+        if (backfilledUntilMs != Promise.UNKNOWN) {
+            overtakenMs = Math.min(overtakenMs, backfillEndMs + JobReservation.LATE_PLAN_MS); // if work is overdue
+        } else if (isAwaiting || parts.isEmpty()) {
+            backfillEndMs = Promise.UNKNOWN;
+        } else if (backfillMs > horizon.nowMs()) {
+            backfillEndMs = Math.max(backfillEndMs, backfillMs);
+        }
         for (Part part : parts.values()) {
             Account account = part.account;
             Usage need = part.need;

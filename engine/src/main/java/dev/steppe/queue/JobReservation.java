@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * and end. Owned by {@link ReservationTracker}.
  *
  * <p>A waiter holds nodes only if its accounts will have room when the nodes have. Otherwise it holds the accounts
- * alone: a job that waits for its own quota must not keep nodes from others.
+ * alone: a job that waits for its own quota must not keep nodes from others. But it does not lose its nodes to
+ * {@linkplain AccountReservation#backfilledUntilMs backfill in its accounts}.
  */
 final class JobReservation {
     /** The cost of writing one claim; see {@link PlanningBudget}. */
@@ -34,7 +35,7 @@ final class JobReservation {
      * A backfilled allocation ends late by the time that its plan took, which is far less than this. A longer delay has
      * another cause, such as a job ahead, and keeping the promise would only leave capacity idle.
      */
-    private static final long LATE_PLAN_MS = 3_000;
+    static final long LATE_PLAN_MS = 3_000;
     /** A promise that lies in the past, and equals no other. */
     private static final long FORGOTTEN = -1;
 
@@ -184,6 +185,7 @@ final class JobReservation {
         count = planned.size();
         plannedCount = count;
         joinStarts();
+        long backfilledBeforeMs = accounts.backfilledUntilMs();
         accounts.take(planned, firstMs, this::endOfLast, horizon);
         deferred = awaitsAccount() ? byNode : Collections.emptyNavigableMap();
         byNode = awaitsAccount() ? Collections.emptyNavigableMap() : byNode;
@@ -195,7 +197,8 @@ final class JobReservation {
         for (Map.Entry<Integer, Part> node : byNode.entrySet()) {
             Part part = node.getValue();
             Part before = former.get(node.getKey());
-            boolean isSame = before != null && before.all.equals(part.all);
+            boolean isSame =
+                    before != null && before.all.equals(part.all) && backfilledBeforeMs == accounts.backfilledUntilMs();
             part.promisedMs = before == null ? Promise.UNKNOWN : before.promisedMs;
             part.span = before == null ? null : before.span;
             part.sinceIndex = before == null || before.isLost ? parts.view().index() : before.sinceIndex;
@@ -460,7 +463,9 @@ final class JobReservation {
         Span before = part.span;
         long endMs = endMsFrom(isAllAtOnce ? lastMs : ofAll.startMs());
         part.span = new Span(ofAll.afterMs(), known(startMs), endMs);
-        long backfillMs = part.promisedMs == Promise.UNKNOWN ? ofFirst.notBeforeMs() : part.promisedMs;
+        long backfillMs = Math.max(
+                part.promisedMs == Promise.UNKNOWN ? ofFirst.notBeforeMs() : part.promisedMs,
+                accounts.backfilledUntilMs());
         parts.claims()
                 .reserve(ordinal, waiter.job, new Reservation(precedence, part.all, awaited, backfillMs, part.span));
         if (before != null && endMs < before.endMs()) {

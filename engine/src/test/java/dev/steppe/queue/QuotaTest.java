@@ -213,6 +213,40 @@ final class QuotaTest {
         assertEquals(Map.of("n", "large"), world.reservations());
     }
 
+    /** The node is to be free after 100 s, and the quota is backfilled for 90 s. Then the node is free at once. */
+    private void backfillTheQuotaOfALargeJob() {
+        world.reserve(new ReservationConfig(0, true));
+        limitCores(4);
+        world.register(node("n", 4));
+        world.run(QueueWorld.in("free", QueueWorld.limited(batch("other", 1, 4), 100_000)), batch("large", 1, 4));
+        world.register(node("small", 1));
+        world.run(QueueWorld.limited(batch("backfill", 1, 1), 90_000));
+        world.finishAll(new JobKey("free", "other"));
+        world.run(QueueWorld.in("free", batch("endless", 1, 4)));
+    }
+
+    @Test
+    void aJobDoesNotLoseItsNodeToBackfillInItsQuota() {
+        backfillTheQuotaOfALargeJob();
+        world.run(QueueWorld.in("free", QueueWorld.limited(batch("short", 1, 4), 60_000)));
+        assertEquals(Set.of("backfill", "short"), world.running());
+
+        world.finishAll(new JobKey("free", "short"));
+        world.finish("backfill");
+
+        assertEquals(Set.of("large"), world.running());
+    }
+
+    @Test
+    void aJobGivesItsNodeUpIfTheBackfillInItsQuotaIsOverdue() {
+        backfillTheQuotaOfALargeJob();
+
+        world.pass(110_000);
+        world.settle();
+
+        assertEquals(Set.of("backfill", "endless"), world.running());
+    }
+
     @Test
     void anImportantJobReservesTheQuotaThatSmallJobsFree() {
         world.register(node("n", 100));
