@@ -74,11 +74,13 @@ public record GpuJobTrace(Fleet fleet, List<GpuJob> jobs, int tooWideCount) {
         try (TableReader rows = TableReader.open(file, List.of(TENANT, GPUS, SUBMIT, RUN), options)) {
             while (rows.next()) {
                 GpuJob job = jobOf(rows, ++rowCount, fleet);
-                if (!selection.contains(rowCount)) {
-                    continue;
-                } else if (job.nodeCount() > Math.min(fleet.nodeCount(), JobRules.ALL_AT_ONCE_MAX)) {
+                boolean isSelected = selection.contains(rowCount);
+                if (isSelected && job.nodeCount() > Math.min(fleet.nodeCount(), JobRules.ALL_AT_ONCE_MAX)) {
                     tooWideCount++;
-                } else if (jobs.add(job) && jobs.size() % ReplayHeap.ROWS_PER_CHECK == 0) {
+                } else if (isSelected) {
+                    jobs.add(job);
+                }
+                if (rowCount % ReplayHeap.ROWS_PER_CHECK == 0) {
                     HeapRoom.require(0);
                 }
             }
