@@ -114,18 +114,26 @@ public final class MoveRules {
         return move.terms().isOfDrain() || isDrained(state, row);
     }
 
+    /** Whether a drain has requested the move, and has been canceled since. */
+    public static boolean hasLostItsDrain(VerifyView state, Allocation row, StoredMove move) {
+        return move.terms().isOfDrain() && !isDraining(state, row);
+    }
+
     /** Whether the move may leave its group without a serving allocation. */
     public static boolean allowsOutage(VerifyView state, Allocation row, StoredMove move) {
-        return move.terms().allowsOutage() && (!move.terms().isOfDrain() || isDraining(state, row));
+        return move.terms().allowsOutage() && !hasLostItsDrain(state, row, move);
     }
 
     /**
      * Whether the move, which has begun, may stop its allocation first: it may be an outage, or another replica of the
      * group serves. The budget does not ensure this, since it ignores an allocation whose health is open, and a gang
-     * that restarts whole. Below level 5, apply takes such a move back by itself.
+     * that restarts whole. Below level 5, apply takes such a move back by itself. A drain that was canceled stops
+     * nothing more.
      */
     public static boolean mayStopFirst(VerifyView state, Allocation row, StoredMove move) {
-        if (allowsOutage(state, row, move) || !state.follows(ApplyRule.REPLICAS_SHARE_ONE_BUDGET)) {
+        if (hasLostItsDrain(state, row, move)) {
+            return false;
+        } else if (allowsOutage(state, row, move) || !state.follows(ApplyRule.REPLICAS_SHARE_ONE_BUDGET)) {
             return true;
         }
         for (AllocationCursor other = state.cursorOfJob(row.slot().job()); other.nextLive(other.position() + 1); ) {

@@ -519,7 +519,12 @@ public final class MoveRunner {
             return budget.refusalOf(row, item.move()) == null
                     && (item.move().phase() == Phase.PLACING_BESIDE
                             ? Disruption.startsFirst(view, row)
-                            : MoveRules.allowsOutage(view, row, item.move()) || budget.hasServingSibling(row));
+                            : mayStopFirst(item, row, budget));
+        }
+
+        private boolean mayStopFirst(Item item, Allocation row, MoveBudget budget) {
+            return !MoveRules.hasLostItsDrain(view, row, item.move())
+                    && (MoveRules.allowsOutage(view, row, item.move()) || budget.hasServingSibling(row));
         }
 
         /** The planner may then have found a replica lacking that serves by now. */

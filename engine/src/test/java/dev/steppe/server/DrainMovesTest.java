@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.api.AllocationReport;
+import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.TaskGroup;
@@ -273,6 +274,28 @@ final class DrainMovesTest extends MoveScene {
 
         assertEquals(1, on("a").size());
         assertEquals(2, nodesOf("web").size());
+    }
+
+    /** The move has begun, as its replica is down, but no plan has placed the successor. */
+    @Test
+    void stopsNothingAfterItsCancellation() {
+        adopt(service("web", 2, task()), "a", "b");
+        manual.report(
+                on("a"), id -> new AllocationReport(id, Allocation.ClientStatus.RUNNING, Allocation.Health.UNHEALTHY));
+        pausePlanning(true);
+        drain("a");
+
+        manual.must(engine().cancelDrain("a", true));
+        pausePlanning(false);
+        idle(MOMENT);
+
+        assertEquals(List.of("a", "b"), nodesOf("web"));
+    }
+
+    private void pausePlanning(boolean isPaused) {
+        SchedulerConfig config = SchedulerConfig.DEFAULT;
+        manual.must(engine().configure(
+                        new SchedulerConfig(config.algorithm(), config.preemption(), false, false, isPaused)));
     }
 
     @Test
