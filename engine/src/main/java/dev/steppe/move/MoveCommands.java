@@ -151,10 +151,8 @@ public final class MoveCommands {
             if (stored == null || stored.phase().isOver() || (hasTarget && MoveRules.isDraining(state, row))) {
                 long position = entry.index() * StoredMove.MOVES_MAX + i;
                 Phase phase = hasTarget ? Phase.WAITING : Phase.SKIPPED;
-                put(
-                        entry,
-                        row.id(),
-                        new StoredMove(position, change.toNodeId(), Terms.OF_DRAIN, phase, change.reason(), false));
+                Terms terms = MoveRules.isDraining(state, row) ? Terms.OF_DRAIN : Terms.BESIDE_DRAIN;
+                put(entry, row.id(), new StoredMove(position, change.toNodeId(), terms, phase, change.reason(), false));
             }
         }
         return entry.done();

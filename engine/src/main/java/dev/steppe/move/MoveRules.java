@@ -114,14 +114,14 @@ public final class MoveRules {
         return move.terms().isOfDrain() || isDrained(state, row);
     }
 
-    /** Whether a drain has requested the move, and has been canceled since. */
+    /** Whether the move was to leave a draining node, whose drain has been canceled since. */
     public static boolean hasLostItsDrain(VerifyView state, Allocation row, StoredMove move) {
-        return move.terms().isOfDrain() && !isDraining(state, row);
+        return move.terms().equals(StoredMove.Terms.OF_DRAIN) && !isDraining(state, row);
     }
 
     /** Whether the move may leave its group without a serving allocation. */
     public static boolean allowsOutage(VerifyView state, Allocation row, StoredMove move) {
-        return move.terms().allowsOutage() && !hasLostItsDrain(state, row, move);
+        return move.terms().isOfDrain() ? isDraining(state, row) : move.terms().allowsOutage();
     }
 
     /**

@@ -71,8 +71,11 @@ public record StoredMove(
         /** Of a request below apply level 4, which was made when every move stopped its allocation first. */
         static final Terms EARLIER = new Terms(true, false, null, false);
 
-        /** Of a move for a drain. The leader lets only the allocations on draining nodes be outages. */
+        /** Of a move that leaves a draining node. */
         static final Terms OF_DRAIN = new Terms(true, false, null, true);
+
+        /** Of a move that makes room for a drain. It may be an outage only once its own node drains too. */
+        static final Terms BESIDE_DRAIN = new Terms(false, false, null, true);
 
         /**
          * How many replicas the group may lack once the move has stopped its allocation first. A gang that restarts

@@ -169,6 +169,29 @@ final class DrainMovesTest extends MoveScene {
         assertEquals(List.of("a"), nodesOf("web"));
     }
 
+    /** The node that it leaves is not draining, and yet its drain has not been canceled. */
+    @Test
+    void makesRoomWithAReplicaThatHasToStopFirst() {
+        exclude("d");
+        adopt(service("large", 1, sized(6_000)), "a");
+        adopt(single("small", 2, sized(3_000)), "b", "c");
+
+        drain("a");
+        for (int round = 0; round < 3; round++) {
+            List<Allocation> stopped = engine().view().allocations(JobKey.of("small")).stream()
+                    .filter(row ->
+                            row.isServerTerminal() && !row.status().client().isTerminal())
+                    .toList();
+            manual.report(stopped, AllocationReport::complete);
+            manual.start("small");
+            manual.start("large");
+            idle(MOMENT);
+        }
+
+        assertEquals(1, nodesOf("small").stream().distinct().count());
+        assertEquals(List.of(), on("a"));
+    }
+
     @Test
     void triesAnotherNodeAfterASuccessorHasFailed() {
         exclude("d");
