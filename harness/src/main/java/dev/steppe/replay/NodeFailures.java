@@ -15,7 +15,11 @@ public final class NodeFailures {
     private final PriorityQueue<Change> changes =
             new PriorityQueue<>(Comparator.comparingLong(Change::timeS).thenComparingInt(Change::node));
 
-    /** @param meanS from the return of a node to its next failure; 0 = no node fails */
+    /**
+     * How often nodes fail, and for how long.
+     *
+     * @param meanS from the return of a node to its next failure; 0 = no node fails
+     */
     public record Setup(long meanS, long repairS, long seed) {
         /** No node fails. */
         public static final Setup NONE = new Setup(0, 0, 0);
