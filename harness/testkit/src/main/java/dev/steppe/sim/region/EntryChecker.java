@@ -254,7 +254,7 @@ final class EntryChecker {
      */
     private boolean isGivenUp(
             SimRegion region, RolloutHistory rollout, long version, boolean isCurrent, StateView before) {
-        if (isCurrent || (rollout.isGivenUpIn(region.name()) && !rollout.supersededInCatchUp.contains(region.name()))) {
+        if (isCurrent || rollout.isGivenUpIn(region.name())) {
             return rollout.over.contains(region.name()) || rollout.isGivenUpIn(region.name());
         }
         boolean hasServed = before.allocationsOfJob(SimJobs.APP).stream()
