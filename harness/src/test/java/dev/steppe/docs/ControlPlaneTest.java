@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.steppe.processes.JavaCommand;
 import dev.steppe.processes.StartsProcesses;
 import dev.steppe.transport.tcp.PortReservations;
-import java.io.BufferedReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Compiles and runs the example of a control plane, as its page says. */
 @StartsProcesses
@@ -21,16 +21,19 @@ final class ControlPlaneTest {
 
     @Test
     @Tag("system")
-    void doesWhatItSays() throws Exception {
+    void doesWhatItSays(@TempDir Path directory) throws Exception {
         int port = PortReservations.reserve(8); // It uses the ports from 2 to 7 after this one.
+        Path out = directory.resolve("out.txt");
         Process program = JavaCommand.of(PROGRAM.toString())
                 .withoutModuleOptions()
                 .options("--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED", "-Dport=" + port)
                 .builder()
+                .redirectOutput(out.toFile())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
-        try (BufferedReader out = program.inputReader(StandardCharsets.UTF_8)) {
-            List<String> lines = out.lines()
+        try {
+            int exitCode = program.waitFor(); // Unlike a read from a pipe, it ends with the timeout of the test.
+            List<String> lines = Files.readAllLines(out).stream()
                     .map(line -> line.replaceAll("node m\\d+ .*", "node"))
                     .toList();
             assertEquals(
@@ -45,7 +48,7 @@ final class ControlPlaneTest {
                             "without the first server 60 run",
                             "after its restart 60 run"),
                     lines);
-            assertEquals(0, program.waitFor());
+            assertEquals(0, exitCode);
         } finally {
             program.destroyForcibly();
         }

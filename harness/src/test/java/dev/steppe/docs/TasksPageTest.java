@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.steppe.processes.JavaCommand;
 import dev.steppe.processes.StartsProcesses;
-import java.io.BufferedReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -67,18 +65,21 @@ final class TasksPageTest {
         String source =
                 PROGRAM.formatted(blocks.get(0), String.join("", blocks.subList(1, 4)), blocks.get(4), blocks.get(5));
 
+        Path out = directory.resolve("out.txt");
         Process program = JavaCommand.of(Files.writeString(directory.resolve("Page.java"), source)
                         .toString())
                 .arguments(directory.resolve("data"))
                 .builder()
+                .redirectOutput(out.toFile())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
 
-        try (BufferedReader out = program.inputReader(StandardCharsets.UTF_8)) {
+        try {
+            int exitCode = program.waitFor();
             assertEquals(
                     List.of("SUCCEEDED", "done in attempt 2", "hello, Ada", "intro of 99 frames"),
-                    out.lines().sorted().toList());
-            assertEquals(0, program.waitFor());
+                    Files.readAllLines(out).stream().sorted().toList());
+            assertEquals(0, exitCode);
         } finally {
             program.destroyForcibly();
         }
