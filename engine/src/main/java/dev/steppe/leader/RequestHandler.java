@@ -434,7 +434,7 @@ final class RequestHandler {
         // An open entry of the node may have the same ends, whose room the view still shows as theirs.
         boolean isOnlyCall = openCallCounts.merge(nodeId, 1, Integer::sum) == 1;
         int startsMax = isOnlyCall ? sync.fields().get(DecisionFields.SPARE_STARTS) : 0;
-        submissions.flush(); // They precede the call in the log, and may have a higher priority than an heir.
+        submissions.flush(); // A submission precedes the call in the log, and may outrank an heir.
         List<Heir> heirs = dispatcher.heirsOf(sync.reported(), startsMax, 1);
         Command command = heirs.isEmpty()
                 ? decided

@@ -71,10 +71,12 @@ public record StoredMove(
         /** Of a request below apply level 4, which was made when every move stopped its allocation first. */
         static final Terms EARLIER = new Terms(true, false, null, false);
 
-        /** Of a move that leaves a draining node. */
+        /** The terms of a move that leaves a draining node. */
         static final Terms OF_DRAIN = new Terms(true, false, null, true);
 
-        /** Of a move that makes room for a drain. It may be an outage only once its own node drains too. */
+        /**
+         * The terms of a move that makes room for a drain. Such a move may be an outage only if its node drains too.
+         */
         static final Terms BESIDE_DRAIN = new Terms(false, false, null, true);
 
         /**

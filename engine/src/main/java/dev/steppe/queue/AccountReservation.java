@@ -24,7 +24,7 @@ final class AccountReservation {
     private long promisedMs = Promise.UNKNOWN;
     private long overtakenMs = Long.MAX_VALUE;
     private long nodesNotBeforeMs = Promise.UNKNOWN;
-    /** The latest time until which it has let later jobs backfill its accounts while it held nodes. */
+    /** The latest time until which the waiter has let later jobs backfill its accounts while holding nodes. */
     private long backfillEndMs = Promise.UNKNOWN;
 
     private long backfilledUntilMs = Promise.UNKNOWN;

@@ -437,7 +437,7 @@ final class GroupAllocations extends GroupStep {
         return allocation.status().client() == ClientStatus.FAILED || rescheduledNow.containsKey(allocation.id());
     }
 
-    /** Whether it is a replica of a service that is unhealthy, or has a failing check. */
+    /** Whether the allocation is a replica of a service that is unhealthy, or has a failing check. */
     private boolean isReportedDown(Allocation allocation) {
         return DisruptionBudget.protects(job.spec())
                 && input.rules().test(ApplyRule.REPLICAS_SHARE_ONE_BUDGET)

@@ -118,7 +118,7 @@ final class CatchUps {
     private final PendingRequests requests;
     private final ObstacleRecorder obstacles;
     private final DeadlineQueue<Lag> due = new DeadlineQueue<>();
-    /** By region and sequence number. */
+    /** The requests in flight, by region and sequence number. */
     private final TreeMap<String, TreeMap<Long, InFlight>> inFlight = new TreeMap<>();
 
     CatchUps(RegionDirectory directory, PendingRequests requests, ObstacleRecorder obstacles) {
@@ -237,7 +237,7 @@ final class CatchUps {
         act(lag, served, withdrawn, isBehind, view, nowMs, output);
     }
 
-    /** Such a rollout says nothing about the version that serves in the other region. */
+    /** A withdrawn rollout says nothing about the version that serves in the other region. */
     private static boolean hasWithdrawnNewest(RegionView other) {
         Deployment theirs = other.deployment();
         return isSettled(other) && theirs != null && theirs.version().jobVersion() > other.version();

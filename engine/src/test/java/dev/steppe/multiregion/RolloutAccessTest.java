@@ -225,6 +225,7 @@ final class RolloutAccessTest {
         assertTrue(isDenied("a", move(RolloutVerb.DROP, rollout, StatusReason.NONE, "a")));
         RegionMessage.RequestId id = new RegionMessage.RequestId(99, 1);
         assertTrue(isDenied("open", new RegionMessage.ViewRequest(id, WorldJobs.APP, "")));
+        assertTrue(isDenied("open", new RegionMessage.ViewRequest(id, WorldJobs.APP, "newest-started")));
     }
 
     private static RegionMessage move(RolloutVerb verb, String rollout, StatusReason reason, String from) {
