@@ -10,6 +10,7 @@ import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.rollout.Deployment;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -140,8 +141,13 @@ public final class GroupUpdate extends GroupStep {
 
     /** The version of new allocations: the current one, or the stable one if a rollout gave the current one up. */
     JobVersion version() {
+        return Objects.requireNonNullElse(fallback(), job);
+    }
+
+    /** The stable version, if it has the group and the current version is halted. That may be the halted one itself. */
+    private @Nullable JobVersion fallback() {
         JobVersion stable = context.isHalted() ? input.stable() : null;
-        return stable != null && stable.spec().group(group.name()).isPresent() ? stable : job;
+        return stable != null && stable.spec().group(group.name()).isPresent() ? stable : null;
     }
 
     /**
@@ -151,7 +157,7 @@ public final class GroupUpdate extends GroupStep {
     int haltedCount() {
         Multiregion multiregion = job.spec().multiregion();
         if (multiregion == null
-                || version().version() == job.version()
+                || fallback() == null
                 || !input.rules().test(ApplyRule.HALTED_VERSIONS_KEEP_THEIR_COUNT)) {
             return 0;
         }

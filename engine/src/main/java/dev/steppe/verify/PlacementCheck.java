@@ -193,14 +193,13 @@ final class PlacementCheck {
     /** After a version was given up in its rollout, lost allocations are replaced with the stable version. */
     private @Nullable String ofHalted(int row) {
         JobVersion stable = context.view().stableVersion(context.plan().job());
-        long wanted = stable != null && stable.spec().group(places.group(row)).isPresent()
-                ? stable.version()
-                : context.job().version();
+        JobVersion fallback =
+                stable != null && stable.spec().group(places.group(row)).isPresent() ? stable : null;
+        long wanted = Objects.requireNonNullElse(fallback, context.job()).version();
         if (places.jobVersion(row) != wanted) {
             return wrongVersion(row, wanted);
         }
-        boolean mayFill =
-                wanted != context.job().version() && context.view().follows(ApplyRule.HALTED_VERSIONS_KEEP_THEIR_COUNT);
+        boolean mayFill = fallback != null && context.view().follows(ApplyRule.HALTED_VERSIONS_KEEP_THEIR_COUNT);
         return places.previous(row) == null && !mayFill
                 ? context.nameOf(row) + " replaces nothing, and version "
                         + context.job().version() + " is halted"
