@@ -50,7 +50,21 @@ final class RolloutStatus {
             statuses.add(
                     RegionStatus.of(region, views.get(region), own.version().jobVersion()));
         }
+        if (statuses.stream().noneMatch(RegionStatus::hasRun)) {
+            statuses.replaceAll(status -> withoutGuess(status, views.get(status.region())));
+        }
         return new RolloutStatus(rollout, statuses, views.get(rollout.region()));
+    }
+
+    /**
+     * Before any region has started, one may lack the deployment because it has refused the version. A higher number
+     * that no rollout made, such as that of a rollback, then does not show that a newer version was submitted. The
+     * submission is withdrawn like any other that did not reach all regions.
+     */
+    private static RegionStatus withoutGuess(RegionStatus status, @Nullable RegionView view) {
+        return status.isOvertaken() && view != null && view.sourceHash() == 0
+                ? new RegionStatus(status.region(), true, null, false)
+                : status;
     }
 
     RolloutMembership rollout() {
