@@ -3,14 +3,19 @@ package dev.steppe.reconcile;
 import dev.steppe.model.field.Fields;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.policy.HealthSource;
+import dev.steppe.model.job.policy.Update;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationFields;
+import dev.steppe.model.placement.History;
 import dev.steppe.state.AllocationCursor;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,18 +45,17 @@ public final class DisruptionBudget {
      * @param fields its {@link AllocationFields}
      */
     public static boolean serves(AllocationCursor row, @Nullable NodeRow node, Fields fields) {
-        Allocation.Status status = row.status();
-        if (row.isTerminal()
-                || status.client() != ClientStatus.RUNNING
-                || fields.get(AllocationFields.FAILING)
-                || row.origin().canary()
-                || !isConnected(node)) {
-            return false;
-        }
-        boolean isHealthy = status.health() == Health.UNKNOWN
-                ? fields.get(AllocationFields.WAS_HEALTHY)
-                : status.health() == Health.HEALTHY;
-        return isHealthy
+        Health health = row.status().health();
+        boolean isHealthy =
+                health == Health.UNKNOWN ? fields.get(AllocationFields.WAS_HEALTHY) : health == Health.HEALTHY;
+        return isHealthy && servesIfHealthy(row, node, fields);
+    }
+
+    private static boolean servesIfHealthy(AllocationCursor row, @Nullable NodeRow node, Fields fields) {
+        return !row.isTerminal()
+                && !isDown(row.status(), fields)
+                && !row.origin().canary()
+                && isConnected(node)
                 && (row.hasPlainHistory()
                         || !(row.transition().migrate() || DisconnectTimeouts.hasToReconnect(row.record())));
     }
@@ -61,6 +65,36 @@ public final class DisruptionBudget {
         return status.client() != ClientStatus.RUNNING
                 || status.health() == Health.UNHEALTHY
                 || fields.get(AllocationFields.FAILING);
+    }
+
+    /**
+     * Whether the allocation lacks only the verdict on its health in order to serve, and its client is about to give
+     * it. The report of either verdict evaluates the job. A program that reports no start times need not report health
+     * either.
+     *
+     * @param versions finds the version of an allocation, or null
+     */
+    public static boolean awaitsVerdict(
+            AllocationCursor row,
+            @Nullable NodeRow node,
+            Fields fields,
+            Function<Allocation.Origin, @Nullable JobVersion> versions,
+            long nowMs) {
+        if (row.status().health() != Health.UNKNOWN
+                || fields.get(AllocationFields.WAS_HEALTHY)
+                || !servesIfHealthy(row, node, fields)) {
+            return false;
+        }
+        JobVersion version = versions.apply(row.origin());
+        Update rules = version == null
+                ? null
+                : version.spec().group(row.group()).map(TaskGroup::update).orElse(null);
+        History history = row.record().history();
+        return rules != null
+                && !rules.isNone()
+                && rules.health() != HealthSource.MANUAL
+                && history.tasks().runningSinceMs() != 0
+                && nowMs < history.createTimeMs() + rules.healthyDeadlineMs();
     }
 
     /** Whether the node exists, and the servers hear from it. */

@@ -2,14 +2,8 @@ package dev.steppe.reconcile;
 
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.field.Fields;
-import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.job.TaskGroup;
-import dev.steppe.model.job.policy.HealthSource;
-import dev.steppe.model.job.policy.Update;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
-import dev.steppe.model.placement.Allocation.Health;
-import dev.steppe.model.placement.AllocationFields;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -99,27 +93,12 @@ final class Replacements extends GroupStep {
         return !isSpared && take(position, limit);
     }
 
-    /**
-     * Whether it runs without a failing check, and its client is about to judge it. The report of either verdict
-     * evaluates the job. A program that reports no start times need not report health either.
-     */
     private boolean awaitsVerdict(int position) {
-        if (DisruptionBudget.isDown(allocations.status(position), fieldsOf(position))
-                || allocations.status(position).health() != Health.UNKNOWN
-                || fieldsOf(position).get(AllocationFields.WAS_HEALTHY)
-                || !input.rules().test(ApplyRule.REPLICAS_SHARE_ONE_BUDGET)) {
-            return false;
-        }
-        Allocation row = allocations.record(position);
-        JobVersion version = input.versionOf(row.origin());
-        Update rules = version == null
-                ? null
-                : version.spec().group(group.name()).map(TaskGroup::update).orElse(null);
-        return rules != null
-                && !rules.isNone()
-                && rules.health() != HealthSource.MANUAL
-                && row.history().tasks().runningSinceMs() != 0
-                && input.nowMs() < row.history().createTimeMs() + rules.healthyDeadlineMs();
+        NodeRow node = input.nodes().node(allocations.nodeId(position));
+        Fields fields = fieldsOf(position);
+        return input.rules().test(ApplyRule.REPLICAS_SHARE_ONE_BUDGET)
+                && DisruptionBudget.awaitsVerdict(
+                        allocations.row(position), node, fields, input::versionOf, input.nowMs());
     }
 
     private boolean take(int position, int limit) {

@@ -2,6 +2,7 @@ package dev.steppe.verify;
 
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Plan;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Verifies that the groups can still spare the serving replicas that a plan stops, after its stops are noted. The
- * planner has counted the same, but another replica may have failed since its view.
+ * planner has counted the same, but another replica may have failed since its view, or a stopped one may have started.
  */
 final class BudgetCheck {
     private BudgetCheck() {}
@@ -40,7 +41,7 @@ final class BudgetCheck {
         for (Plan.Stop stop : stops) {
             AllocationCursor row = context.allocations().known(stop.id());
             TaskGroup group = job.group(row.group()).orElse(null);
-            if (group != null && serves(context.view(), row)) {
+            if (group != null && (serves(context.view(), row) || awaitsVerdict(context, stop, row))) {
                 limits.merge(group.name(), limitOf(context, stop, group), Math::max);
             }
         }
@@ -94,6 +95,20 @@ final class BudgetCheck {
 
     private static boolean serves(VerifyView view, AllocationCursor row) {
         return DisruptionBudget.serves(row, view.node(row.nodeId()), view.allocationFields(row.id()))
+                && !MovesUnderWay.isOnTrial(view, row);
+    }
+
+    /** A new version spares such a replica, which may already serve. A move does not. */
+    private static boolean awaitsVerdict(PlanContext context, Plan.Stop stop, AllocationCursor row) {
+        VerifyView view = context.view();
+        JobKey job = context.plan().job();
+        return (stop.reason() == StopReason.UPDATED || stop.reason() == StopReason.NOT_NEEDED)
+                && DisruptionBudget.awaitsVerdict(
+                        row,
+                        view.node(row.nodeId()),
+                        view.allocationFields(row.id()),
+                        origin -> view.jobVersion(job, origin.jobCreateIndex(), origin.jobVersion()),
+                        context.nowMs())
                 && !MovesUnderWay.isOnTrial(view, row);
     }
 }
