@@ -16,7 +16,6 @@ import java.util.stream.*;
 /** A control plane for 200 machines in 3 zones, on 3 servers. It plays the workers on the machines, too. */
 public final class ControlPlane {
     private static final JobKey WEB = JobKey.of("web");
-    private static final Predicate<Deployment> OVER = deployment -> deployment.status().isTerminal();
     private static final TaskType<String, Void> BUILD =
             TaskType.of("build", PayloadCodec.TEXT, PayloadCodec.NONE).withPriority(20);
     private final Engine engine;
@@ -71,11 +70,11 @@ public final class ControlPlane {
                 });
     }
 
-    /** The service: 30 servers on amd64, spread over the zones, updated 10 at a time after one canary. */
-    private static Job web(String release, double cores) {
-        Update update = new Update(10, 0, 60_000, 0, true).withCanary(1, false); // Fails at once, and then reverts.
+    /** The service: servers on amd64, spread over the zones, updated 10 at a time after one healthy canary. */
+    private static Job web(String release, int count, double cores) {
+        Update update = new Update(10, 0, 60_000, 0, true).withCanary(1, true); // Fails at once, and then reverts.
         Task server = Task.of("server", Resources.cores(cores).memoryGib(1));
-        return Job.of("web", TaskGroup.of("server", 30, server.withEnv(new TreeMap<>(Map.of("RELEASE", release))))
+        return Job.of("web", TaskGroup.of("server", count, server.withEnv(new TreeMap<>(Map.of("RELEASE", release))))
                         .withConstraints(List.of(new Constraint("${meta.arch}", "=", "amd64")))
                         .withSpread("${node.datacenter}").withUpdate(update))
                 .withPriority(70);
@@ -83,32 +82,31 @@ public final class ControlPlane {
 
     private void placeAndExplain() throws Exception {
         await(() -> view.nodes().size() == 200);
-        long version = must(engine.submit(web("1.0", 1))).version();
+        long version = must(() -> engine.submit(web("1.0", 30, 1)));
         System.out.println("web runs in " + engine.settled(WEB).join().running().stream()
                 .map(allocation -> engine.view().node(allocation.nodeId()).orElseThrow().node().datacenter())
                 .collect(Collectors.groupingBy(zone -> zone, TreeMap::new, Collectors.counting())));
-        System.out.println("with 9 cores: " + engine.explain(web("1.0", 9)).join().remedies().get(0));
-        until(version, OVER);
+        System.out.println("with 9 cores: " + engine.explain(web("1.0", 30, 9)).join().remedies().get(0));
+        awaitDeployment(version);
     }
 
     /** A release whose canary is promoted, and one that does not start: the job then returns to the last good one. */
     private void update() throws Exception {
-        long good = must(engine.submit(web("1.1", 1))).version();
-        until(good, deployment -> deployment.groups().get(0).healthyCount() == 1);
-        must(engine.promote(WEB));
-        System.out.println("release 1.1: " + until(good, OVER).status());
-        long broken = must(engine.submit(web("broken", 1))).version();
-        System.out.println("the next release: " + until(broken, OVER).status());
-        System.out.println("the last good one again: " + until(broken + 1, OVER).status());
+        long good = must(() -> engine.submit(web("1.1", 30, 1)));
+        System.out.println("release 1.1: " + awaitDeployment(good).status());
+        long broken = must(() -> engine.submit(web("broken", 30, 1)));
+        System.out.println("the next release: " + awaitDeployment(broken).status());
+        System.out.println("the last good one again: " + awaitDeployment(broken + 1).status());
     }
 
     /** Builds of one core fill every machine; then the service grows and preempts some of them. */
     private void scaleAndPreempt(TaskQueue tasks) throws Exception {
         var preemption = new SchedulerConfig.Preemption(true, false, false, true); // Services may preempt, too.
-        must(engine.configure(new SchedulerConfig(SchedulerConfig.Algorithm.BINPACK, preemption, false, false, false)));
+        var config = new SchedulerConfig(SchedulerConfig.Algorithm.BINPACK, preemption, false, false, false);
+        must(() -> engine.configure(config));
         var builds = tasks.submitAll(IntStream.range(0, 1_600).mapToObj(i -> BUILD.request("c" + i)).toList()).join();
         await(() -> view.nodes().stream().allMatch(row -> view.allocationsOn(row.node().id()).size() == 8));
-        until(must(engine.scale(WEB, "server", 60)).version(), OVER);
+        awaitDeployment(must(() -> engine.submit(web("1.1", 60, 1))));
         var left = builds.stream().filter(id -> tasks.status(id).join().get().state() == TaskStatus.State.RUNNING);
         System.out.println("web has " + running(WEB) + ", beside " + left.count() + " builds");
     }
@@ -116,7 +114,7 @@ public final class ControlPlane {
     /** Empties a machine: the service moves at once, builds have a second to end. */
     private void drainMachine() throws Exception {
         String machine = engine.settled(WEB).join().running().get(0).nodeId();
-        must(engine.drain(machine, Duration.ofSeconds(1)));
+        must(() -> engine.drain(machine, Duration.ofSeconds(1)));
         await(() -> view.allocationsOn(machine).isEmpty());
         System.out.println("one machine less, and web has " + running(WEB));
     }
@@ -137,14 +135,16 @@ public final class ControlPlane {
         }
     }
 
-    /** Waits until the deployment of a version of the service is as wanted. */
-    private synchronized Deployment until(long version, Predicate<Deployment> isWanted) throws InterruptedException {
-        Predicate<Deployment> isFound = found -> found.version().jobVersion() == version && isWanted.test(found);
+    /** Waits until the deployment of a version of the service has ended. */
+    private synchronized Deployment awaitDeployment(long version) throws InterruptedException {
+        Predicate<Deployment> isFound = found -> found.version().jobVersion() == version && found.status().isTerminal();
         await(() -> view.deployments(WEB).stream().anyMatch(isFound));
         return view.deployments(WEB).stream().filter(isFound).findFirst().orElseThrow();
     }
 
-    private static EngineAnswer.Accepted must(CompletableFuture<EngineAnswer> answer) {
-        return answer.join().orElseThrow();
+    /** Returns the job's version. An election leaves the outcome unknown, and these requests may all be repeated. */
+    private static long must(Supplier<CompletableFuture<EngineAnswer>> request) {
+        EngineAnswer answer = request.get().join();
+        return answer instanceof EngineAnswer.Unknown ? must(request) : answer.orElseThrow().version();
     }
 }
