@@ -86,15 +86,14 @@ final class ServingVersion extends GroupStep {
 
     /**
      * The newest stable version, or -1. Its successful deployment is collected once the version has a later deployment.
-     * An operator who marks the current version as stable does not promote its canaries.
+     * It counts even if that deployment has failed: an older version is no better known. An operator who marks the
+     * current version as stable does not promote its canaries.
      */
     private long lastStable() {
         JobVersion stable = input.stable();
         Deployment.GroupState state = context.groupState(group.name());
         boolean isUnpromoted = job.stable() && state != null && state.canaries().isWaiting();
-        return stable == null || isUnpromoted || groupIn(stable).isEmpty() || isGivenUp(stable.version())
-                ? -1
-                : stable.version();
+        return stable == null || isUnpromoted || groupIn(stable).isEmpty() ? -1 : stable.version();
     }
 
     private long lastDeployed() {
