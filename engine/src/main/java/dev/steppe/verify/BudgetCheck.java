@@ -4,6 +4,7 @@ import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.placement.Allocation.Slot;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Plan.StopReason;
@@ -13,8 +14,10 @@ import dev.steppe.reconcile.DisconnectTimeouts;
 import dev.steppe.reconcile.DisruptionBudget;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.VerifyView;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -37,12 +40,13 @@ final class BudgetCheck {
             return null;
         }
         Job job = context.job().spec();
+        Set<Slot> contested = namesToReconnect(context);
         SortedMap<String, Integer> limits = new TreeMap<>();
         for (Plan.Stop stop : stops) {
             AllocationCursor row = context.allocations().known(stop.id());
             TaskGroup group = job.group(row.group()).orElse(null);
             if (group != null && (serves(context.view(), row) || awaitsVerdict(context, stop, row))) {
-                limits.merge(group.name(), limitOf(context, stop, group), Math::max);
+                limits.merge(group.name(), limitOf(context, stop, group, contested), Math::max);
             }
         }
         for (Map.Entry<String, Integer> limit : limits.entrySet()) {
@@ -58,21 +62,39 @@ final class BudgetCheck {
     }
 
     /** A replacement that gives way to its reconnected original takes nothing from the group. */
-    private static int limitOf(PlanContext context, Plan.Stop stop, TaskGroup group) {
+    private static int limitOf(PlanContext context, Plan.Stop stop, TaskGroup group, Set<Slot> contested) {
         Job job = context.job().spec();
         StoredMove move = stop.reason() == StopReason.MIGRATING ? MovesUnderWay.of(context.view(), stop.id()) : null;
         if (move != null) {
             return move.terms().lackingMax(job, group);
         }
         return stop.reason() == StopReason.UPDATED
-                        || (stop.reason() == StopReason.NOT_NEEDED && !followsReconnecting(context))
+                        || (stop.reason() == StopReason.NOT_NEEDED && !followsReconnecting(context, contested))
                 ? DisruptionBudget.limitOfUpdate(job, group)
                 : DisruptionBudget.UNLIMITED;
     }
 
-    /** Whether the allocation at the cursor stands in for one that was disconnected, through others that have ended. */
-    private static boolean followsReconnecting(PlanContext context) {
+    /** The names of the live allocations that were disconnected, and are not accepted again yet. For look-ups only. */
+    private static Set<Slot> namesToReconnect(PlanContext context) {
+        Set<Slot> names = new HashSet<>();
         AllocationCursor row = context.allocations().rows();
+        for (int from = 0; row.nextLive(from); from = row.position() + 1) {
+            if (!row.hasPlainHistory() && DisconnectTimeouts.hasToReconnect(row.record())) {
+                names.add(row.record().slot());
+            }
+        }
+        return names;
+    }
+
+    /**
+     * Whether the allocation at the cursor stands in for one that was disconnected, through others that have ended. If
+     * one of these was evicted, only the name shows that.
+     */
+    private static boolean followsReconnecting(PlanContext context, Set<Slot> contested) {
+        AllocationCursor row = context.allocations().rows();
+        if (!contested.isEmpty() && contested.contains(row.record().slot())) {
+            return true;
+        }
         do {
             AllocationId previous = row.previous();
             row = previous == null ? null : context.allocations().find(previous);

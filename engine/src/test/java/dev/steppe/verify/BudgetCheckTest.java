@@ -57,6 +57,18 @@ final class BudgetCheckTest {
         scene.accepts(stopping());
     }
 
+    /** Its first replacement was evicted, so no link leads to the stopped replica. */
+    @Test
+    void acceptsTheStopOfAReplicaWhoseNameReturnsToAReconnectedOne() {
+        AllocationId original = scene.running(0, "n2");
+        History.ServerState unknown = new History.ServerState(ClientStatus.UNKNOWN, 1);
+        History history = scene.state().allocation(original).history().withStates(List.of(unknown), 0);
+        scene.change(original, row -> row.history(history));
+        start(stopped, Health.HEALTHY);
+
+        scene.accepts(stopping());
+    }
+
     private void start(AllocationId id, Health health) {
         History history = scene.state().allocation(id).history().withTasks(new History.Tasks(0, false, NOW_MS), NOW_MS);
         Allocation.Status status = new Allocation.Status(DesiredStatus.RUN, ClientStatus.RUNNING, health, "");
