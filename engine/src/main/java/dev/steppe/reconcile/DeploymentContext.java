@@ -33,7 +33,7 @@ record DeploymentContext(
         boolean isStable) {
     enum Sequel {
         NONE,
-        /** The version was given up: it gets no new allocations, and the newest stable version replaces what ends. */
+        /** The version was given up: the newest stable version, which may be the same, replaces what ends. */
         HALTED,
         /** The version has passed its rollout without a healthy replica, so its next allocations get a deployment. */
         UNTRIED,

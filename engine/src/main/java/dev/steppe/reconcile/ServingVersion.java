@@ -8,6 +8,7 @@ import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -86,14 +87,24 @@ final class ServingVersion extends GroupStep {
 
     /**
      * The newest stable version, or -1. Its successful deployment is collected once the version has a later deployment.
-     * It counts even if that deployment has failed: an older version is no better known. An operator who marks the
-     * current version as stable does not promote its canaries.
+     * It counts even if that deployment has failed: an older version is no better known.
      */
     private long lastStable() {
         JobVersion stable = input.stable();
-        Deployment.GroupState state = context.groupState(group.name());
-        boolean isUnpromoted = job.stable() && state != null && state.canaries().isWaiting();
-        return stable == null || isUnpromoted || groupIn(stable).isEmpty() ? -1 : stable.version();
+        return stable == null || groupIn(stable).isEmpty() || isUnpromoted(stable) ? -1 : stable.version();
+    }
+
+    /** An operator who marks a version as stable does not promote its canaries. */
+    private boolean isUnpromoted(JobVersion stable) {
+        Deployment.GroupState current = context.groupState(group.name());
+        List<Deployment.GroupState> states = input.deployments().stream()
+                .filter(deployment -> deployment.isOf(stable))
+                .map(deployment -> deployment.group(group.name()))
+                .filter(Objects::nonNull)
+                .toList();
+        return (job.stable() && current != null && current.canaries().isWaiting())
+                || (!states.isEmpty()
+                        && states.stream().allMatch(state -> state.canaries().isWaiting()));
     }
 
     private long lastDeployed() {
