@@ -78,6 +78,7 @@ final class EntryChecker {
             }
             if (now != null && then == null) {
                 placed(region, now, before, after);
+                repaired(region, now, before);
             } else if (now != null && then != null && then.status().desired() == DesiredStatus.RUN) {
                 stopped(region, command, then, now, before, after);
                 budget(region, command, then, now, before, after);
@@ -234,6 +235,26 @@ final class EntryChecker {
                 "places " + now.slot().name() + " of version " + version + ", which it has given up");
     }
 
+    /** The version that serves beside the canaries of a newer version is repaired, and not replaced by an older one. */
+    private void repaired(SimRegion region, Allocation now, StateView before) {
+        AllocationId previousId = now.previous();
+        Allocation previous = previousId == null ? null : before.allocation(previousId);
+        JobVersion current = before.job(SimJobs.APP);
+        if (previous == null || current == null || previous.origin().canary()) {
+            return;
+        }
+        long served = previous.origin().jobVersion();
+        RolloutHistory rollout = rollouts.rolloutOf(region, served);
+        require(
+                now.origin().jobVersion() >= served
+                        || rollout == null
+                        || isGivenUp(region, rollout, served, served == current.version(), before),
+                "S7",
+                region,
+                "replaces " + now.slot().name() + " of version " + served + ", which serves, in the older version "
+                        + now.origin().jobVersion());
+    }
+
     /** A drain moves a replica that serves as it is and under its name, which spreads no version. */
     private static boolean isMoved(Allocation successor, StateView before) {
         AllocationId previousId = successor.previous();
@@ -254,7 +275,7 @@ final class EntryChecker {
      */
     private boolean isGivenUp(
             SimRegion region, RolloutHistory rollout, long version, boolean isCurrent, StateView before) {
-        if (isCurrent || rollout.isGivenUpIn(region.name())) {
+        if (isCurrent || (rollout.isGivenUpIn(region.name()) && !rollout.supersededInCatchUp.contains(region.name()))) {
             return rollout.over.contains(region.name()) || rollout.isGivenUpIn(region.name());
         }
         boolean hasServed = before.allocationsOfJob(SimJobs.APP).stream()

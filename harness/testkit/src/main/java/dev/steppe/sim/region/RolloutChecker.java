@@ -191,6 +191,9 @@ final class RolloutChecker {
             history.started.add(region.name());
         } else if (now.status().isAbsorbed()) {
             history.abandoned.add(region.name());
+            if (now.status() == DeploymentStatus.CANCELLED && now.reason() == StatusReason.SUPERSEDED) {
+                history.supersededInCatchUp.add(region.name());
+            }
         }
     }
 

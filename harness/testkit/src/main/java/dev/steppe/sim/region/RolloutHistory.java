@@ -27,6 +27,8 @@ final class RolloutHistory {
     final TreeSet<String> failed = new TreeSet<>();
     /** Regions that gave it up without failing the rollout: it was superseded, or they were deferred. */
     final TreeSet<String> abandoned = new TreeSet<>();
+    /** The deferred regions among the {@link #abandoned} in which a newer version has cancelled the catch-up. */
+    final TreeSet<String> supersededInCatchUp = new TreeSet<>();
 
     final TreeSet<String> successful = new TreeSet<>();
     /** Whether an operator unblocked or failed a region, or stopped the job there. */
