@@ -245,9 +245,14 @@ final class EntryChecker {
         }
         long served = previous.origin().jobVersion();
         RolloutHistory rollout = rollouts.rolloutOf(region, served);
+        // A deployment without a rollout fails too, such as the first one after a count of 0.
+        boolean hasFailed = before.deploymentsOfJob(SimJobs.APP).stream()
+                .anyMatch(deployment -> deployment.status() == DeploymentStatus.FAILED
+                        && deployment.version().jobVersion() >= served);
         require(
                 now.origin().jobVersion() >= served
                         || rollout == null
+                        || hasFailed
                         || isGivenUp(region, rollout, served, served == current.version(), before),
                 "S7",
                 region,
