@@ -701,6 +701,8 @@
               <configuration>
                 <compilerArgs>
                   <arg>${steppe.lint}</arg>
+                  <!-- Each concatenation by invokedynamic costs a new JVM generated classes, and the JIT compiler time. -->
+                  <arg>-XDstringConcat=inline</arg>
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
