@@ -96,18 +96,21 @@ public final class BacklogWriter {
         int chunk = backlog.firstChunk();
         while (taken.size() < count && chunk <= backlog.lastChunk()) {
             TaskChunk.Place place = placeOf(chunk);
-            TaskChunk stored = TaskChunk.at(state, place);
-            List<TaskChunk.Row> rows = stored == null ? List.of() : stored.rows();
-            int end = 0;
-            for (; end < rows.size() && taken.size() < count; end++) {
-                JobVersion task = toJob(rows.get(end), place, shape);
+            String key = TaskChunk.TABLE.storedKey(place.key());
+            KeyValue stored = state.keyValue(key);
+            TaskChunk.Reader rows = stored == null ? null : new TaskChunk.Reader(stored.value());
+            for (; rows != null && rows.hasNext() && taken.size() < count; removedCount++) {
+                JobVersion task = toJob(rows.next(), place, shape);
                 if (task != null) {
                     taken.add(task);
                 }
             }
-            removedCount += end;
-            put(place, rows.subList(end, rows.size()));
-            chunk += end == rows.size() ? 1 : 0;
+            if (rows != null && rows.hasNext()) {
+                state.putKeyValue(key, rows.rest(), entry.index());
+            } else {
+                state.dropKeyValue(key, entry.index());
+                chunk++;
+            }
         }
         put(backlog.with(0, removedCount, Math.min(chunk, backlog.lastChunk()), backlog.lastChunk()));
         return taken;

@@ -12,6 +12,7 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +52,38 @@ public record TaskChunk(JobKey job, List<Row> rows) {
     record Place(long backlogNumber, int chunk) {
         String key() {
             return Long.toString(backlogNumber).concat("-").concat(Integer.toString(chunk));
+        }
+    }
+
+    /** Reads the tasks of a stored chunk, oldest first, so that taking one task does not decode the others. */
+    static final class Reader {
+        private final ByteBuffer in;
+        private final JobKey job;
+        private final int headerBytes;
+
+        Reader(Opaque bytes) {
+            in = ByteBuffer.wrap(bytes.bytes());
+            byte version = in.get();
+            if (version != VERSION) {
+                throw new IllegalArgumentException("it has version " + version + "; start a newer build");
+            }
+            job = new JobKey(takeText(in), takeText(in));
+            headerBytes = in.position();
+        }
+
+        boolean hasNext() {
+            return in.hasRemaining();
+        }
+
+        Row next() {
+            return new Row(new WaitingTask(takeText(in), Opaque.of(take(in))), in.getLong());
+        }
+
+        /** The chunk without the tasks that were read. */
+        Opaque rest() {
+            byte[] rest = Arrays.copyOf(in.array(), headerBytes + in.remaining());
+            in.get(in.position(), rest, headerBytes, in.remaining());
+            return Opaque.of(rest);
         }
     }
 
@@ -102,18 +135,13 @@ public record TaskChunk(JobKey job, List<Row> rows) {
     }
 
     private static TaskChunk decode(Opaque bytes) {
-        ByteBuffer in = ByteBuffer.wrap(bytes.bytes());
         try {
-            byte version = in.get();
-            if (version != VERSION) {
-                throw new IllegalArgumentException("it has version " + version + "; start a newer build");
-            }
-            JobKey job = new JobKey(takeText(in), takeText(in));
+            Reader reader = new Reader(bytes);
             List<Row> rows = new ArrayList<>();
-            while (in.hasRemaining()) {
-                rows.add(new Row(new WaitingTask(takeText(in), Opaque.of(take(in))), in.getLong()));
+            while (reader.hasNext()) {
+                rows.add(reader.next());
             }
-            return new TaskChunk(job, rows);
+            return new TaskChunk(reader.job, rows);
         } catch (BufferUnderflowException cutShort) {
             throw new IllegalArgumentException("it is cut short", cutShort);
         }

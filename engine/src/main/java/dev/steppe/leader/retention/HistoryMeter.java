@@ -2,8 +2,10 @@ package dev.steppe.leader.retention;
 
 import dev.steppe.keyvalue.KeyCodec;
 import dev.steppe.model.job.HeapSize;
+import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.pipeline.RunOutcomes;
@@ -22,6 +24,10 @@ final class HistoryMeter {
     private static final int ALLOCATION_BYTES = 4 * RowSize.ALLOCATION_BYTES;
 
     private long endedBytes;
+
+    // The groups that were measured last, and their size. The jobs of one template share their groups.
+    private List<TaskGroup> latestGroups = List.of();
+    private long latestGroupsBytes;
 
     /** The sum over all journals. */
     long endedBytes() {
@@ -51,7 +57,7 @@ final class HistoryMeter {
     }
 
     /** A job that has not succeeded keeps its retention, and so does its outcome. A task does not. */
-    private static long bytesOfRun(KeyValue outcome, StateView view) {
+    private long bytesOfRun(KeyValue outcome, StateView view) {
         JobKey key = KeyCodec.jobOf(
                 outcome.key().substring(RunOutcomes.TABLE.prefix().length()));
         JobVersion job = key == null ? null : view.job(key);
@@ -62,8 +68,17 @@ final class HistoryMeter {
         return RunOutcomes.isSuccess(outcome) || job.spec().hasHandler()
                 ? outcomeBytes
                         + JobGrowth.ROWS_BYTES
-                        + HeapSize.of(job.spec())
+                        + heapBytesOf(job.spec())
                         + (long) job.spec().totalCount() * RowSize.ALLOCATION_BYTES
                 : 0;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Comparing the groups would cost as much as measuring them.
+    private long heapBytesOf(Job spec) {
+        if (spec.groups() != latestGroups) {
+            latestGroups = spec.groups();
+            latestGroupsBytes = HeapSize.ofGroups(spec);
+        }
+        return HeapSize.withoutGroups(spec) + latestGroupsBytes;
     }
 }
