@@ -92,6 +92,11 @@ public final class EndedAllocations {
         return job != null && ordinal >= group.count() && run.firstVersionOf(group.name()) >= 0;
     }
 
+    /** The same for an allocation of this origin. An allocation of a purged job is part of no run. */
+    boolean isBeyondCount(TaskGroup group, int ordinal, Allocation.Origin origin) {
+        return isBeyondCount(group, ordinal) || (job != null && ordinal >= group.count() && isOfPurgedJob(job, origin));
+    }
+
     /** Adds the allocations that have ended meanwhile; returns the positions of the remaining ones. */
     int[] update(AllocationCursor row) {
         IntHashSet successors = new IntHashSet(); // a reconnection compares them with their predecessors

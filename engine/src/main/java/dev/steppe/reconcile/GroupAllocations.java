@@ -161,7 +161,8 @@ final class GroupAllocations extends GroupStep {
 
     /** A stopped allocation counts only if a drain has stopped it for good, or it is overdue or lost too often. */
     private void sortOut(int position, BitSet relevant) {
-        boolean isBeyondCount = allocations.ended.isBeyondCount(group, allocations.ordinal(position));
+        boolean isBeyondCount =
+                allocations.ended.isBeyondCount(group, allocations.ordinal(position), allocations.origin(position));
         if (allocations.isServerTerminal(position)) {
             boolean isDrained = isBatch && !isBeyondCount && EndedAllocations.isDrained(job, allocations.row(position));
             boolean keepsName = isDrained
