@@ -43,6 +43,7 @@ final class ClaimFilter {
     private final ProposedState proposal;
     private final GrantedNodes grantedNodes;
     private final Predicate<Precedence> binds;
+    private final Predicate<Precedence> isOfOtherJob;
     private final Int2IntHashMap placedCounts = new Int2IntHashMap(0); // by ordinal, on claimed nodes
     /** How many more allocations may go to nodes that are granted at the job's own priority. */
     private int shareLeft;
@@ -56,6 +57,9 @@ final class ClaimFilter {
 
     private boolean sparesLaterJobs = true;
     private boolean hasSpared;
+    private boolean maySpareReservations;
+    private boolean sparesReservations;
+    private boolean hasSparedReservation;
     private @Nullable TaskGroup lastGroup;
     private NodeAmounts lastNeed = NodeAmounts.NONE;
 
@@ -74,6 +78,7 @@ final class ClaimFilter {
         this.search = search;
         this.proposal = proposal;
         binds = precedence -> precedence.binds(job.key(), position);
+        isOfOtherJob = precedence -> !precedence.job().equals(job.key());
         shareLeft = Integer.MAX_VALUE;
     }
 
@@ -85,6 +90,7 @@ final class ClaimFilter {
         }
         // A grant does not name its group, and a gang is packed as a whole.
         boolean isPlainBatch = spec.type().runsToCompletion() && spec.groups().size() == 1 && !spec.allAtOnce();
+        maySpareReservations = isPlainBatch;
         if (isPlainBatch && grantedNodes.nodeCount() - own.size() > PASSED_MAX) {
             ownNodes = own.iterator();
             passOwnNode();
@@ -145,6 +151,23 @@ final class ClaimFilter {
         return wasNarrower;
     }
 
+    /** Whether the job is plain batch work, and has so far found room beside all reservations. */
+    boolean maySpareReservations() {
+        return maySpareReservations;
+    }
+
+    /** While this is set, {@link #refusal} also honours the reservations that do not hold against the job. */
+    void setSparesReservations(boolean spares) {
+        sparesReservations = spares;
+    }
+
+    /** No further search spares reservations. Returns whether a search has passed over a node for their sake. */
+    boolean stopSparingReservations() {
+        boolean wasNarrower = maySpareReservations && hasSparedReservation;
+        maySpareReservations = false;
+        return wasNarrower;
+    }
+
     /** Whether {@link #refusal} may also concern other nodes than the {@link #claimedNodes}. */
     boolean mayRefuseAnyNode() {
         return claims.future() != null;
@@ -200,10 +223,14 @@ final class ClaimFilter {
         long endMs = runMs == 0 ? Long.MAX_VALUE : claims.endMs(runMs);
         NodeAmounts need = needOn(ordinal, group);
         NodeAmounts free = freeFor(need, ordinal).minus(ahead);
-        return NodeClaim.spare(free, claim.reservations(), bindsOn(claim), endMs)
-                        .covers(need)
-                ? null
-                : Claim.RESERVED;
+        if (!NodeClaim.spare(free, claim.reservations(), bindsOn(claim), endMs).covers(need)) {
+            return Claim.RESERVED;
+        }
+        boolean isSpared = sparesReservations
+                && !NodeClaim.spare(free, claim.reservations(), isOfOtherJob, endMs)
+                        .covers(need);
+        hasSparedReservation |= isSpared;
+        return isSpared ? Claim.RESERVED : null;
     }
 
     /** What the job must leave to moves. It takes their room only if it finds no other, and could evict them. */

@@ -406,13 +406,34 @@ final class PlanDraft {
     }
 
     private @Nullable PlacementChoice chooseAmongClaims(Wish request, GroupContext now) {
-        PlacementChoice placementChoice = search.choose(request, now);
         ClaimFilter claims = now.claims();
+        PlacementChoice placementChoice = claims != null && claims.maySpareReservations()
+                ? chooseBesideReservations(request, now, claims)
+                : search.choose(request, now);
         if (placementChoice == null && claims != null && claims.widen()) {
             search.forgetRefusals();
             return search.choose(request, now);
         }
         return placementChoice;
+    }
+
+    /**
+     * A job that may take reserved room does so last, unless it prefers some nodes. Otherwise bin packing would fill
+     * the node that is being emptied for a larger job, while jobs behind both get the other free room.
+     */
+    private @Nullable PlacementChoice chooseBesideReservations(Wish request, GroupContext now, ClaimFilter claims) {
+        if (search.isOnlyPacked(request)) {
+            claims.setSparesReservations(true);
+            PlacementChoice choice = search.choose(request, now);
+            claims.setSparesReservations(false);
+            if (choice != null || !claims.stopSparingReservations()) {
+                return choice;
+            }
+            search.forgetRefusals();
+        } else if (claims.stopSparingReservations()) {
+            search.forgetRefusals();
+        }
+        return search.choose(request, now);
     }
 
     /** Returns false if the placement is left to the next plan, because this one would become too long. */

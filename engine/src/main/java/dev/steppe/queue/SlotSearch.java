@@ -212,6 +212,12 @@ final class SlotSearch {
         return lack < 0 ? Integer.MAX_VALUE / 2 + ahead.size() : lack;
     }
 
+    /** Whether a job behind the waiter holds the node, and would have to start over if the waiter took it. */
+    private boolean isReservedBehind(int ordinal, List<Reservation> ahead) {
+        int ownCount = horizon.holder().reservation.nodes().contains(ordinal) ? 1 : 0;
+        return parts.claims().reservationsOn(ordinal).size() > ahead.size() + ownCount;
+    }
+
     /** The first slot of each feasible node that is large enough. */
     private List<Offer> firstOffers(int count) {
         StateView view = parts.view();
@@ -237,8 +243,8 @@ final class SlotSearch {
                 reservedCount += reservedCount < count ? slotsAtLast(ordinal, count) : 0;
                 lack = lackBeside(ahead, ordinal);
             }
-            if (lack == 0 && parts.calendar().isHeld(ordinal)) {
-                lack = 1; // Moves may hold all that looks free, so the search must not end here.
+            if (lack == 0 && (parts.calendar().isHeld(ordinal) || isReservedBehind(ordinal, ahead))) {
+                lack = 1; // Moves or later jobs may hold all that looks free, so the search must not end here.
             }
             if (isPlain || feasibility.reason(ordinal) == null) {
                 keys[keyCount++] = lack << Integer.SIZE | ordinal;

@@ -158,6 +158,36 @@ final class ClaimFilterTest {
     }
 
     @Test
+    void batchWorkTakesTheReservationsOfJobsBehindOnlyWhenNothingElseIsFree() {
+        region.nodes(2, 3);
+        Claims claims = claims(reserved(BEHIND, 2, Reservation.UNKNOWN));
+
+        assertEquals(List.of("n1", "n1", "n1", "n0", "n0"), nodesOf(attempt(EIGHT, claims)));
+    }
+
+    @Test
+    void packsWhatTheReservationOfAJobBehindDoesNotNeed() {
+        region.nodes(2, 3);
+        Job single = batch("job", 50, 1, 1);
+        Job brief = withPolicies(
+                single, old -> new GroupPolicies(old.reschedule(), old.migrate(), old.disconnect(), 1_000, null));
+
+        assertEquals(List.of("n0"), nodesOf(attempt(single, claims(reserved(BEHIND, 1, Reservation.UNKNOWN)))));
+        assertEquals(List.of("n0"), nodesOf(attempt(brief, claims(reserved(BEHIND, 2, NOW_MS + 1_000)))));
+    }
+
+    @Test
+    void followsItsOwnPreferencesOntoTheReservationOfAJobBehind() {
+        region.nodes(2, 3);
+        Job single = batch("job", 50, 1, 1);
+        Job spread = single.withGroups(List.of(single.groups().get(0).withSpread("${meta.id}")));
+        Claims claims = claims(reserved(BEHIND, 2, Reservation.UNKNOWN));
+
+        assertEquals(List.of("n0"), nodesOf(attempt(spread, claims)));
+        assertEquals(List.of("n0"), nodesOf(attempt(gang(single), claims)));
+    }
+
+    @Test
     void usesItsOwnGrantWhateverElseIsClaimed() {
         region.nodes(8);
         assertEquals(2, placedCount(EIGHT, claims(granted(grant(AHEAD, 8), grant(OWN, 2)))));

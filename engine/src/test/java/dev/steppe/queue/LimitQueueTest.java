@@ -8,6 +8,8 @@ import static dev.steppe.queue.QueueWorld.seated;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.claim.Claims;
+import dev.steppe.claim.NodeClaim;
 import dev.steppe.claim.QueueSettings;
 import dev.steppe.command.Command;
 import dev.steppe.keyvalue.RegionLimits;
@@ -104,6 +106,27 @@ final class LimitQueueTest {
                 QueueReport.ofJob(JobKey.of("small"), world.view(), null)
                         .orElseThrow()
                         .waitsFor());
+    }
+
+    @Test
+    void aJobThatGetsItsSeatIsGrantedAFreeNodeThatNoLaterJobHolds() {
+        world.reserve(new ReservationConfig(0, false));
+        seats(1);
+        world.register(QueueWorld.node("a", 2));
+        world.run(batch("on-a", 1, 1));
+        world.register(QueueWorld.node("b", 2.5));
+        world.run(batch("on-b", 1, 1.25));
+        world.run(seated(batch("seated", 1, 1.25), 1));
+        world.run(seated(batch("ahead", 1, 1), 1).withPriority(55), batch("large", 1, 2));
+        assertEquals(Map.of("a", "large"), world.reservations());
+
+        List<Claims> planned = new ArrayList<>();
+        world.beforeNextAnswer(() -> planned.add(world.claims()));
+        world.finish("seated");
+
+        assertEquals(1, planned.get(0).on(world.ordinalOf("b")).grantedTo(JobKey.of("ahead")));
+        NodeClaim onA = planned.get(0).on(world.ordinalOf("a"));
+        assertEquals(JobKey.of("large"), onA.reservations().get(0).precedence().job());
     }
 
     @Test
