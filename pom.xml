@@ -52,7 +52,7 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
     <project.build.outputTimestamp>2026-12-31T00:00:00Z</project.build.outputTimestamp>
@@ -62,48 +62,47 @@
     <steppe.module>dev.steppe.${project.artifactId}</steppe.module>
 
     <!-- Libraries -->
-    <agrona.version>2.6.0</agrona.version>
-    <archunit.version>1.5.0</archunit.version>
-    <asm.version>9.10.1</asm.version>
-    <awaitility.version>4.4.0</awaitility.version>
+    <agrona.version>2.7.2</agrona.version>
+    <archunit.version>1.5.1</archunit.version>
+    <asm.version>9.11.1</asm.version>
+    <awaitility.version>4.4.1</awaitility.version>
     <bcrypt.version>0.10.2</bcrypt.version>
     <cron-utils.version>9.2.1</cron-utils.version>
-    <fastcsv.version>4.3.0</fastcsv.version>
+    <fastcsv.version>4.4.1</fastcsv.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <htm.version>3.1.1</htm.version>
-    <jackson.version>2.22.4</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <!-- Has no patch releases. -->
-    <jackson-annotations.version>2.22</jackson-annotations.version>
-    <japicmp.version>0.27.0</japicmp.version>
-    <jazzer.version>0.24.0</jazzer.version>
+    <jackson-annotations.version>2.23</jackson-annotations.version>
+    <japicmp.version>1.1.0</japicmp.version>
+    <jazzer.version>0.30.0</jazzer.version>
     <jcstress.version>0.16</jcstress.version>
     <jctools.version>4.0.7</jctools.version>
     <jmh.version>1.37</jmh.version>
     <jqwik.version>1.9.3</jqwik.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <jspecify.version>1.0.0</jspecify.version>
-    <junit.version>5.14.4</junit.version>
-    <micrometer.version>1.18.0</micrometer.version>
-    <netty.version>4.2.20.Final</netty.version>
-    <nimbus.version>10.10</nimbus.version>
+    <jspecify.version>1.0.1</jspecify.version>
+    <junit.version>5.14.5</junit.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <nimbus.version>10.11.2</nimbus.version>
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.10.0</prometheus.version>
     <re2j.version>1.9</re2j.version>
     <sbe.version>1.38.1</sbe.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
-    <vertx.version>5.2.3</vertx.version>
+    <vertx.version>5.2.5</vertx.version>
 
     <!-- Style -->
-    <checkstyle.version>11.1.0</checkstyle.version>
+    <checkstyle.version>14.6.0</checkstyle.version>
     <palantir.version>2.103.0</palantir.version>
 
-    <!-- Compiler checks. Error Prone 2.48 and later do not run on 17; 2.42 does not run on 25: see profile newer-jdk. -->
-    <errorprone.version>2.42.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <!-- Compiler checks -->
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <steppe.lint>-Xlint:all,-processing,-serial,-options</steppe.lint>
     <!-- Every JDK brings new warnings, which must not stop a user's build: only the profile checks fails on them. -->
     <steppe.warnings.fail>false</steppe.warnings.fail>
-    <steppe.errorprone.newer/>
     <!-- The checks take as long as the tests, so only the profile checks turns them on. javac refuses an empty argument. -->
     <steppe.errorprone>-XDcompilePolicy=simple</steppe.errorprone>
     <steppe.nullaway/>
@@ -111,7 +110,7 @@
     <!-- The tag of the checks that are tests. An exclusion cannot be empty, so that profile names a tag that no test has. -->
     <steppe.test.unchecked>check</steppe.test.unchecked>
 
-    <!-- The one list of JVM flags, the same for 17 and 25. The harness jar carries its exports and opens in its manifest. -->
+    <!-- The one list of JVM flags. The harness jar carries its exports and opens in its manifest. -->
     <steppe.jvm.flags>-XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED --add-exports=java.base/jdk.internal.misc=ALL-UNNAMED --add-exports=java.base/jdk.internal.ref=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED --add-opens=java.base/java.lang=ALL-UNNAMED --add-opens=java.base/java.lang.reflect=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED -Dchronicle.announcer.disable=true -Dchronicle.analytics.disable=true</steppe.jvm.flags>
 
     <!-- Filled by JaCoCo in the profile coverage; must exist without it. -->
@@ -319,12 +318,12 @@
         <!-- That of Commons Compress; a peer in the benchmarks wants an older one. -->
         <groupId>commons-io</groupId>
         <artifactId>commons-io</artifactId>
-        <version>2.20.0</version>
+        <version>2.22.0</version>
       </dependency>
       <dependency>
         <groupId>org.tukaani</groupId>
         <artifactId>xz</artifactId>
-        <version>1.12</version>
+        <version>1.13</version>
       </dependency>
       <dependency>
         <!-- Zstandard in Java: 0.25 MB, where zstd-jni has 6.5 MB. -->
@@ -483,32 +482,32 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-antrun-plugin</artifactId>
-          <version>3.1.0</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-site-plugin</artifactId>
-          <version>3.21.0</version>
+          <version>3.22.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
           <executions>
             <execution>
               <id>default-jar</id>
@@ -526,7 +525,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-source-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
           <executions>
             <execution>
               <id>sources</id>
@@ -571,8 +570,7 @@
           <!-- Installs POMs that stand alone: without parent, build and test dependencies. -->
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>flatten-maven-plugin</artifactId>
-          <!-- Later versions need Maven 3.9. -->
-          <version>1.7.3</version>
+          <version>1.10.2</version>
           <configuration>
             <flattenMode>oss</flattenMode>
             <outputDirectory>${project.build.directory}</outputDirectory>
@@ -591,7 +589,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-shade-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.6.2</version>
           <configuration>
             <createDependencyReducedPom>false</createDependencyReducedPom>
             <filters>
@@ -677,7 +675,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.14.1</version>
+          <version>3.16.0</version>
           <configuration>
             <showWarnings>true</showWarnings>
             <showDeprecation>true</showDeprecation>
@@ -723,7 +721,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <argLine>@{argLine} ${steppe.test.jvm} ${steppe.jvm.flags}</argLine>
             <failIfNoTests>false</failIfNoTests>
@@ -752,7 +750,7 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>build-helper-maven-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.9.1</version>
           <executions>
             <execution>
               <!-- Shared fixtures, which each module compiles into its own tests: package tables, cases, child JVMs and waiting. -->
@@ -772,7 +770,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-enforcer-plugin</artifactId>
-          <version>3.7.0</version>
+          <version>3.8.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -827,7 +825,7 @@
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
           <configuration>
             <java>
               <includes>
@@ -852,7 +850,7 @@
         <plugin>
           <groupId>org.jacoco</groupId>
           <artifactId>jacoco-maven-plugin</artifactId>
-          <version>0.8.15</version>
+          <version>0.8.16</version>
           <executions>
             <execution>
               <id>coverage-agent</id>
@@ -872,7 +870,7 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.5.1</version>
+          <version>3.8.1</version>
           <dependencies>
             <dependency>
               <groupId>uk.co.real-logic</groupId>
@@ -901,10 +899,10 @@
             <configuration>
               <rules>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
                 </requireJavaVersion>
                 <requireMavenVersion>
-                  <version>[3.8,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <requirePluginVersions/>
                 <dependencyConvergence/>
@@ -1098,18 +1096,6 @@
       </build>
     </profile>
     <profile>
-      <!-- A newer compiler needs a newer Error Prone. -->
-      <id>newer-jdk</id>
-      <activation>
-        <jdk>[21,)</jdk>
-      </activation>
-      <properties>
-        <errorprone.version>2.50.0</errorprone.version>
-        <!-- This version also warns where identity is meant, as in "is this the owner's thread". -->
-        <steppe.errorprone.newer>-Xep:ReferenceEquality:OFF</steppe.errorprone.newer>
-      </properties>
-    </profile>
-    <profile>
       <!-- mvn -Pprogram package -pl harness -am: the jars alone. No test is compiled. -->
       <id>program</id>
       <properties>
@@ -1279,8 +1265,8 @@
         <steppe.style.phase>verify</steppe.style.phase>
         <steppe.test.unchecked>nothing</steppe.test.unchecked>
         <steppe.javadoc.phase>verify</steppe.javadoc.phase>
-        <!-- -Xplugin takes one argument, hence one line. -->
-        <steppe.errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/.* ${steppe.errorprone.newer}</steppe.errorprone>
+        <!-- -Xplugin takes one argument, hence one line. ReferenceEquality also warns where identity is meant, as for threads. -->
+        <steppe.errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/.* -Xep:ReferenceEquality:OFF</steppe.errorprone>
         <!-- picocli and JMH fill fields that carry their annotations, and JMH calls what carries @Setup before the rest. -->
         <steppe.nullaway>-Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.steppe -XepOpt:NullAway:CustomInitializerAnnotations=org.openjdk.jmh.annotations.Setup -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.ParentCommand,picocli.CommandLine.Mixin,picocli.CommandLine.ArgGroup,org.openjdk.jmh.annotations.Param</steppe.nullaway>
       </properties>

@@ -21,18 +21,18 @@
 
     <!-- Peers, for comparison only; never shipped. -->
     <aeron.version>1.51.0</aeron.version>
-    <db-scheduler.version>16.1.0</db-scheduler.version>
+    <db-scheduler.version>16.12.0</db-scheduler.version>
     <fenzo.version>1.0.1</fenzo.version>
-    <hikari.version>6.3.0</hikari.version>
-    <jaxb.version>4.0.4</jaxb.version>
-    <jraft.version>1.3.15</jraft.version>
+    <hikari.version>7.1.0</hikari.version>
+    <jaxb.version>4.0.6</jaxb.version>
+    <jraft.version>1.4.1</jraft.version>
     <mesos.version>0.21.0</mesos.version>
-    <microraft.version>0.7</microraft.version>
-    <postgresql.version>42.7.7</postgresql.version>
+    <microraft.version>0.9</microraft.version>
+    <postgresql.version>42.7.15</postgresql.version>
     <protobuf.version>3.5.1</protobuf.version>
     <ratis.version>3.3.0</ratis.version>
-    <slf4j.version>2.0.18</slf4j.version>
-    <timefold.version>1.27.0</timefold.version>
+    <slf4j.version>2.0.20</slf4j.version>
+    <timefold.version>2.2.0</timefold.version>
   </properties>
 
   <dependencyManagement>
@@ -314,7 +314,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.9.0</version>
+        <version>3.11.0</version>
         <executions>
           <execution>
             <id>class-path-of-the-peers</id>

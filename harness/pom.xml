@@ -24,7 +24,7 @@
     <!-- Replaying what fuzzers found is a campaign, so other runs save its JVM. -->
     <steppe.fuzz.phase>none</steppe.fuzz.phase>
     <!-- The version that cron-utils uses. -->
-    <slf4j.version>2.0.7</slf4j.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <nomad-sdk.version>0.11.3.0</nomad-sdk.version>
     <!-- The SDK uses members of Jackson that were removed since; its test loads this version beside ours. -->
     <nomad-sdk.jackson.version>2.10.3</nomad-sdk.jackson.version>
@@ -278,7 +278,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.9.0</version>
+        <version>3.11.0</version>
         <executions>
           <execution>
             <id>jackson-of-the-nomad-sdk</id>
@@ -376,7 +376,7 @@
     <profile>
       <!--
         mvn -Pdist package: a tar.gz and a Debian package, each with its own Java runtime, for this processor. The runtime
-        is that of the newest JDK here, or of -Dsteppe.dist.jdk=DIRECTORY. From Java 25 on the packages have an archive.
+        is that of the newest JDK here, or of -Dsteppe.dist.jdk=DIRECTORY.
       -->
       <id>dist</id>
       <properties>
@@ -532,7 +532,7 @@
           <plugin>
             <groupId>org.cyclonedx</groupId>
             <artifactId>cyclonedx-maven-plugin</artifactId>
-            <version>2.9.1</version>
+            <version>2.9.3</version>
             <executions>
               <execution>
                 <id>libraries</id>

@@ -16,7 +16,7 @@
   <description>PIT and its plugins, for .ci/mutation. Never shipped.</description>
 
   <properties>
-    <pit.version>1.30.2</pit.version>
+    <pit.version>1.31.0</pit.version>
     <maven.install.skip>true</maven.install.skip>
     <maven.test.skip>true</maven.test.skip>
   </properties>

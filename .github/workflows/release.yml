@@ -17,8 +17,6 @@ jobs:
       - id: runtime
         uses: actions/setup-java@v6
         with: { distribution: temurin, java-version: 25 }
-      - uses: actions/setup-java@v6
-        with: { distribution: temurin, java-version: 17 }
       - name: Build twice, and compare
         env:
           RUNTIME: ${{ steps.runtime.outputs.path }}

@@ -15,7 +15,7 @@ inputs:
   gate:
     description: >-
       Where steppe-gate.jar comes from. A file or URL that ends in .jar, or the git URL of Steppe with an optional #REF.
-      Default: it is built from the repository of this action. Building needs Maven and a JDK 17 or later.
+      Default: it is built from the repository of this action. Building needs Maven 3.10 and a JDK 25 or later.
     default: ""
   base:
     description: >-

@@ -7,7 +7,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-java@v6
-        with: { distribution: temurin, java-version: 21, cache: maven }
+        with: { distribution: temurin, java-version: 25, cache: maven }
       # The repository of Steppe, and the commit or tag whose gate you want.
       - uses: OWNER/steppe/.github/actions/gate@REF
         with:

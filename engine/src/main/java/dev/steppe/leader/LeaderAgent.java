@@ -5,7 +5,6 @@ import dev.steppe.access.Principal;
 import dev.steppe.access.RightsTransfer;
 import dev.steppe.access.TemplateRightsCache;
 import dev.steppe.base.Entropy;
-import dev.steppe.base.Invariant;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.gateway.CatalogReader;
 import dev.steppe.gateway.GatewayMessage;
@@ -423,35 +422,27 @@ public final class LeaderAgent implements WakeableAgent {
         }
     }
 
-    /** Java 17 cannot check that the cases are exhaustive, so {@code LeaderAgentTest} does. */
     private void serveServer(GatewayMessage.OfServer message, LeaderMessage.Request request) {
         Consumer<Answer> onResponse = request.onResponse();
         long requestId = message.requestId();
-        if (message instanceof GatewayMessage.Read && isRaisingLevel() && stall.reason() == null) {
-            handler.awaitEarlierCommands(requestId, onResponse);
-        } else if (message instanceof GatewayMessage.Read) {
-            group.readUnderLease(requestId, onResponse);
-        } else if (message instanceof GatewayMessage.Relayed relayed) {
-            onRequest(ClientRelay.unwrap(relayed, onResponse));
-        } else if (message instanceof GatewayMessage.WithEffect write) {
-            serve(new LeaderMessage.Request(
-                    write.request(), request.principal(), new Responses.EffectReceiver(onResponse)));
-        } else if (message instanceof GatewayMessage.ChangeMembers change) {
-            if (change.change() == GatewayMessage.MemberChange.ADD_NON_VOTING) {
+        switch (message) {
+            case GatewayMessage.Read _
+            when isRaisingLevel() && stall.reason() == null -> handler.awaitEarlierCommands(requestId, onResponse);
+            case GatewayMessage.Read _ -> group.readUnderLease(requestId, onResponse);
+            case GatewayMessage.Relayed relayed -> onRequest(ClientRelay.unwrap(relayed, onResponse));
+            case GatewayMessage.WithEffect write ->
+                serve(new LeaderMessage.Request(
+                        write.request(), request.principal(), new Responses.EffectReceiver(onResponse)));
+            case GatewayMessage.ChangeMembers change
+            when change.change() == GatewayMessage.MemberChange.ADD_NON_VOTING ->
                 autopilot.addNonVoter(change, published.get(), levelUpgrade.level(), onResponse);
-            } else {
-                group.change(change, onResponse);
+            case GatewayMessage.ChangeMembers change -> group.change(change, onResponse);
+            case GatewayMessage.DeleteEvaluations delete -> handler.delete(delete, term, published::get, onResponse);
+            case GatewayMessage.DescribeMembers _ -> onResponse.accept(group.members(requestId));
+            case GatewayMessage.Collect _ -> {
+                leaderTasks.collect();
+                onResponse.accept(new GatewayMessage.Accepted(requestId, 0, -1));
             }
-        } else if (message instanceof GatewayMessage.DeleteEvaluations delete) {
-            handler.delete(delete, term, published::get, onResponse);
-        } else if (message instanceof GatewayMessage.DescribeMembers) {
-            onResponse.accept(group.members(requestId));
-        } else if (message instanceof GatewayMessage.Collect) {
-            leaderTasks.collect();
-            onResponse.accept(new GatewayMessage.Accepted(requestId, 0, -1));
-        } else {
-            throw Invariant.broken(
-                    "the leader has no handler for " + message.getClass().getSimpleName(), requestId);
         }
     }
 

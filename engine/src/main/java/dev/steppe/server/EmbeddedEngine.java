@@ -1023,7 +1023,6 @@ final class EmbeddedEngine implements Engine, Metered, WorkerHost {
             loops.close();
         }
         cleaner.run();
-        RecordCaches.clear();
     }
 
     private CompletableFuture<EngineAnswer> propose(Command command) {

@@ -228,9 +228,9 @@ final class NodeIndexTest {
         long leastBytes = Long.MAX_VALUE; // the least of several rounds, as the first ones may include the compiler
         for (int round = 0; round < 5; round++) {
             long beforeBytes =
-                    threads.getThreadAllocatedBytes(Thread.currentThread().getId());
+                    threads.getThreadAllocatedBytes(Thread.currentThread().threadId());
             sum += takeAndGiveBack(index, places, candidateCache, 1_000);
-            long bytes = threads.getThreadAllocatedBytes(Thread.currentThread().getId()) - beforeBytes;
+            long bytes = threads.getThreadAllocatedBytes(Thread.currentThread().threadId()) - beforeBytes;
             leastBytes = Math.min(leastBytes, bytes);
         }
         assertTrue(sum > 0);

@@ -135,7 +135,7 @@ final class NodeSearchTest {
         fleet.fill(600);
         NodeSearch search = new NodeSearch(Shard.WHOLE);
         search.show(fleet.commit().nodes());
-        long thread = Thread.currentThread().getId();
+        long thread = Thread.currentThread().threadId();
         var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
         long sum = 0;
         for (int i = 0; i < 20_000; i++) {

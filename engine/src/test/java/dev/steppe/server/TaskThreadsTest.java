@@ -91,13 +91,10 @@ final class TaskThreadsTest {
         return word;
     }
 
-    /** Virtual threads where the JDK has them, and a cached pool on Java 17. */
     @Test
     void aCancelInterruptsOnlyItsOwnThread() throws Exception {
-        boolean isVirtual = Runtime.version().feature() >= 21;
-        String factory = isVirtual ? "newVirtualThreadPerTaskExecutor" : "newCachedThreadPool";
         start(
-                (ExecutorService) Executors.class.getMethod(factory).invoke(null),
+                Executors.newVirtualThreadPerTaskExecutor(),
                 (word, task) -> awaitRelease(word) + " " + Thread.currentThread());
         TaskId<String> canceled = tasks.submit(ECHO, "a").join();
         TaskId<String> spared = tasks.submit(ECHO, "b").join();
@@ -108,7 +105,7 @@ final class TaskThreadsTest {
         Eventually.equal(TaskStatus.State.CANCELED, () -> status(canceled).state());
         release.countDown();
 
-        assertTrue(tasks.await(spared).join().startsWith(isVirtual ? "b VirtualThread" : "b Thread[pool"));
+        assertTrue(tasks.await(spared).join().startsWith("b VirtualThread"));
     }
 
     /** Unlike the pools of the JDK, this executor leaves the flag of its thread as a task has left it. */

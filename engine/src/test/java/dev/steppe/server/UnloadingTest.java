@@ -53,10 +53,9 @@ final class UnloadingTest {
     }
 
     private String run(int firstPort) throws Exception {
-        // After Java 17 the caches of records are soft references, which only time or a lack of memory clears.
-        int softLifeMsPerMb = Runtime.version().feature() > 17 ? 0 : 1_000;
+        // The JDK's caches of records are soft references, which only time or a lack of memory clears.
         Process child = JavaCommand.of(Host.class)
-                .options("-XX:SoftRefLRUPolicyMSPerMB=" + softLifeMsPerMb)
+                .options("-XX:SoftRefLRUPolicyMSPerMB=0")
                 .arguments(directory, firstPort)
                 .builder()
                 .redirectError(ProcessBuilder.Redirect.INHERIT)

@@ -21,7 +21,7 @@ final class JvmChecks {
             "-XX:+UseSerialGC",
             "one thread collects garbage while all others wait");
 
-    private static final int FIRST_LTS_BEYOND = 21;
+    private static final int JAVA_MIN = 25;
 
     private JvmChecks() {}
 
@@ -35,14 +35,15 @@ final class JvmChecks {
                     "jdk", value, Verdict.UNFIT, "use a release build: this is a debug build, several times slower");
         }
         int feature = (int) MachineFiles.number(version);
-        return feature >= FIRST_LTS_BEYOND
+        return feature >= JAVA_MIN
                 ? Check.ok("jdk", value)
                 : new Check(
                         "jdk",
                         value,
                         Verdict.ADVICE,
-                        "consider Java " + FIRST_LTS_BEYOND + " or later: it has a collector with pauses below a"
-                                + " millisecond (-XX:+UseZGC -XX:+ZGenerational), which Java " + feature + " lacks");
+                        "install Java " + JAVA_MIN
+                                + " before you upgrade this agent: this release of Steppe does not run on Java "
+                                + feature);
     }
 
     /** {@code flags} begin with {@code -X}. */

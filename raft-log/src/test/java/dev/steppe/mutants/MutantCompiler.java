@@ -68,7 +68,7 @@ final class MutantCompiler implements AutoCloseable {
         Map<String, ByteArrayOutputStream> written = new TreeMap<>();
         StringWriter complaints = new StringWriter();
         List<String> options = List.of(
-                "--release", "17", "-proc:none", "-nowarn", "-classpath", System.getProperty("java.class.path"));
+                "--release", "25", "-proc:none", "-nowarn", "-classpath", System.getProperty("java.class.path"));
         boolean isCompiled = compiler.getTask(complaints, new InMemory(files, written), null, options, null, units)
                 .call();
         if (!isCompiled) {

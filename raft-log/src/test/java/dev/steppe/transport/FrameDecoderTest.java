@@ -241,6 +241,6 @@ class FrameDecoderTest {
 
     private static long allocatedBytes() {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-        return threads.getThreadAllocatedBytes(Thread.currentThread().getId());
+        return threads.getThreadAllocatedBytes(Thread.currentThread().threadId());
     }
 }

@@ -20,7 +20,7 @@ final class PauseWatch {
 
     /** All pauses so far. */
     Histogram end() throws InterruptedException {
-        Thread.sleep(1_500); // Events arrive once a second; Java 17 cannot fetch them earlier.
+        events.stop(); // Waits until the recorded events are consumed.
         events.close();
         events.awaitTermination();
         return pausesUs;

@@ -6,7 +6,7 @@ import ai.timefold.solver.core.api.domain.solution.PlanningScore;
 import ai.timefold.solver.core.api.domain.solution.PlanningSolution;
 import ai.timefold.solver.core.api.domain.valuerange.ValueRangeProvider;
 import ai.timefold.solver.core.api.domain.variable.PlanningVariable;
-import ai.timefold.solver.core.api.score.buildin.hardmediumsoftlong.HardMediumSoftLongScore;
+import ai.timefold.solver.core.api.score.HardMediumSoftScore;
 import ai.timefold.solver.core.api.score.calculator.IncrementalScoreCalculator;
 import ai.timefold.solver.core.api.solver.SolverFactory;
 import ai.timefold.solver.core.config.score.director.ScoreDirectorFactoryConfig;
@@ -106,11 +106,11 @@ public final class Timefold {
 
         @PlanningScore
         @Nullable
-        HardMediumSoftLongScore score;
+        HardMediumSoftScore score;
     }
 
     /** First the rules. Then few bins and uneven loads for packing, or else even loads and few moves. */
-    public static final class Score implements IncrementalScoreCalculator<Solution, HardMediumSoftLongScore> {
+    public static final class Score implements IncrementalScoreCalculator<Solution, HardMediumSoftScore> {
         private Bins bins = new Bins(new long[0], new long[0][], 0, 1);
         private long[][] loads = {};
         private int[] counts = {};
@@ -154,10 +154,10 @@ public final class Timefold {
         }
 
         @Override
-        public HardMediumSoftLongScore calculateScore() {
+        public HardMediumSoftScore calculateScore() {
             return movesMax == PACKING
-                    ? HardMediumSoftLongScore.of(-violations, -usedCount, squares)
-                    : HardMediumSoftLongScore.of(-violations - Math.max(0, moveCount - movesMax), -squares, -moveCount);
+                    ? HardMediumSoftScore.of(-violations, -usedCount, squares)
+                    : HardMediumSoftScore.of(-violations - Math.max(0, moveCount - movesMax), -squares, -moveCount);
         }
 
         @Override
@@ -169,21 +169,5 @@ public final class Timefold {
         public void afterVariableChanged(Object item, String variable) {
             add((Item) item, 1);
         }
-
-        @Override
-        public void beforeEntityAdded(Object item) {}
-
-        @Override
-        public void afterEntityAdded(Object item) {
-            add((Item) item, 1);
-        }
-
-        @Override
-        public void beforeEntityRemoved(Object item) {
-            add((Item) item, -1);
-        }
-
-        @Override
-        public void afterEntityRemoved(Object item) {}
     }
 }

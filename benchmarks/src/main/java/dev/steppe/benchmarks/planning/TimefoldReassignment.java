@@ -6,7 +6,7 @@ import ai.timefold.solver.core.api.domain.solution.PlanningScore;
 import ai.timefold.solver.core.api.domain.solution.PlanningSolution;
 import ai.timefold.solver.core.api.domain.valuerange.ValueRangeProvider;
 import ai.timefold.solver.core.api.domain.variable.PlanningVariable;
-import ai.timefold.solver.core.api.score.buildin.hardsoftlong.HardSoftLongScore;
+import ai.timefold.solver.core.api.score.HardSoftScore;
 import ai.timefold.solver.core.api.score.calculator.IncrementalScoreCalculator;
 import ai.timefold.solver.core.api.solver.SolverFactory;
 import ai.timefold.solver.core.config.score.director.ScoreDirectorFactoryConfig;
@@ -76,7 +76,7 @@ public final class TimefoldReassignment {
 
         @PlanningScore
         @Nullable
-        HardSoftLongScore score;
+        HardSoftScore score;
     }
 
     /** The violations, and then the cost, both relative to the origins. */
@@ -151,15 +151,14 @@ public final class TimefoldReassignment {
             loadCosts[machine] = now;
         }
 
-        HardSoftLongScore score() {
-            return HardSoftLongScore.of(
-                    -violations - locations.violationCount() - dependencies.violationCount(),
-                    -(long) (cost + (double) instance.weights().service() * mostMoved.cost()));
+        HardSoftScore score() {
+            return HardSoftScore.of(-violations - locations.violationCount() - dependencies.violationCount(), -(long)
+                    (cost + (double) instance.weights().service() * mostMoved.cost()));
         }
     }
 
     /** Follows the solver's changes. */
-    public static final class Score implements IncrementalScoreCalculator<Solution, HardSoftLongScore> {
+    public static final class Score implements IncrementalScoreCalculator<Solution, HardSoftScore> {
         private @Nullable Totals totals;
 
         @Override
@@ -169,7 +168,7 @@ public final class TimefoldReassignment {
         }
 
         @Override
-        public HardSoftLongScore calculateScore() {
+        public HardSoftScore calculateScore() {
             return Objects.requireNonNull(totals).score();
         }
 
@@ -181,17 +180,5 @@ public final class TimefoldReassignment {
 
         @Override
         public void beforeVariableChanged(Object entity, String variable) {}
-
-        @Override
-        public void beforeEntityAdded(Object entity) {}
-
-        @Override
-        public void afterEntityAdded(Object entity) {}
-
-        @Override
-        public void beforeEntityRemoved(Object entity) {}
-
-        @Override
-        public void afterEntityRemoved(Object entity) {}
     }
 }

@@ -34,11 +34,7 @@ public final class AsciiLocale {
         System.setErr(new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8));
         try {
             setToUtf8("sun.nio.fs.Util", "jnuEncoding");
-            if (Runtime.version().feature() == 17) {
-                setToUtf8("java.nio.charset.Charset", "defaultCharset");
-            } else {
-                setToUtf8("java.lang.ProcessImpl", "JNU_CHARSET");
-            }
+            setToUtf8("java.lang.ProcessImpl", "JNU_CHARSET");
             return typed(arguments);
         } catch (ReflectiveOperationException | IOException e) {
             System.err.println("steppe: without a locale, characters beyond ASCII may be lost: set LC_ALL=C.UTF-8");

@@ -86,10 +86,7 @@ public final class AgentClient {
         return new AgentClient(new AgentEndpoint(parsed, tls), parsed, region, namespace, "", false);
     }
 
-    /**
-     * Ends all HTTP clients of a process that is about to exit. Otherwise the JVM waits 300 ms for their selectors, and
-     * Java 17 cannot close a client.
-     */
+    /** Ends all HTTP clients of a process that is about to exit. Otherwise the JVM waits 300 ms for their selectors. */
     public static void endAll() {
         Thread[] threads = new Thread[Thread.activeCount()];
         for (int i = Thread.enumerate(threads) - 1; i >= 0; i--) {

@@ -48,7 +48,7 @@ final class EnvironmentScript {
     void write(Membership membership, Path workDir, Map<String, String> env) throws IOException {
         // Not a temporary file: ext4 sends a file to the disk at once that was created first and truncated then.
         // Several threads may start the same run.
-        Path draft = file.resolveSibling("environment-" + Thread.currentThread().getId() + ".new");
+        Path draft = file.resolveSibling("environment-" + Thread.currentThread().threadId() + ".new");
         Files.writeString(
                 draft,
                 USER + membership.user() + "\n"

@@ -35,6 +35,7 @@ final class ProcessorTime {
                 .orElse(Duration.ZERO)
                 .toNanos();
         // The calling thread only waits for the benchmark, and reads these clocks.
+        @SuppressWarnings("deprecation") // Java 11 has no threadId().
         long ownId = Thread.currentThread().getId();
         for (long id : threads.getAllThreadIds()) {
             if (id != ownId) {
